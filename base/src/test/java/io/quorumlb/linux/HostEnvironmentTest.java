@@ -84,8 +84,8 @@ class HostEnvironmentTest {
         try (var in = process.outputWriter(StandardCharsets.UTF_8)) {
             in.write(rules);
         }
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, process.waitFor(), said);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, process.waitFor(), output);
     }
 
     @Test

@@ -18,19 +18,19 @@ class TextFileTest {
     private static final int MAX = 100;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @ParameterizedTest
     @CsvSource({"UTF-8,", "UTF-8, \ufeff", "UTF-16LE,", "UTF-16LE, \ufeff", "UTF-16BE,", "UTF-16BE, \ufeff"})
     void readsEveryDetectableEncoding(String charset, String mark) throws Exception {
-        Path file = folder.resolve("site.yaml");
+        Path file = directory.resolve("site.yaml");
         Files.write(file, ((mark == null ? "" : mark) + "name: bücher\r\n").getBytes(Charset.forName(charset)));
         assertEquals("name: bücher\r\n", TextFile.read(file, MAX));
     }
 
     @Test
     void anEmptyFileIsAnEmptyText() throws Exception {
-        assertEquals("", TextFile.read(Files.createFile(folder.resolve("empty")), MAX));
+        assertEquals("", TextFile.read(Files.createFile(directory.resolve("empty")), MAX));
     }
 
     @Test
@@ -44,14 +44,14 @@ class TextFileTest {
 
     @Test
     void unreadableFileIsReportedWithTheReason() throws IOException {
-        Files.createFile(folder.resolve("site.yaml"));
-        assertEquals("no such file; did you mean 'site.yaml'?", why(folder.resolve("site.yml")));
-        assertEquals("no such file", why(folder.resolve("members.txt")));
-        assertEquals("no such file, and no directory " + folder.resolve("none"), why(folder.resolve("none/a")));
-        assertEquals("is a directory; specify a file in it", why(folder));
-        assertEquals("read failed: Not a directory", why(folder.resolve("site.yaml/a")));
-        Files.write(folder.resolve("long"), new byte[MAX + 1]);
-        assertEquals("larger than the limit of 100 bytes", why(folder.resolve("long")));
+        Files.createFile(directory.resolve("site.yaml"));
+        assertEquals("no such file; did you mean 'site.yaml'?", why(directory.resolve("site.yml")));
+        assertEquals("no such file", why(directory.resolve("members.txt")));
+        assertEquals("no such file, and no directory " + directory.resolve("none"), why(directory.resolve("none/a")));
+        assertEquals("is a directory; specify a file in it", why(directory));
+        assertEquals("read failed: Not a directory", why(directory.resolve("site.yaml/a")));
+        Files.write(directory.resolve("long"), new byte[MAX + 1]);
+        assertEquals("larger than the limit of 100 bytes", why(directory.resolve("long")));
     }
 
     private static String why(Path file) {

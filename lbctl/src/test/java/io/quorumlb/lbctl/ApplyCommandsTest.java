@@ -80,7 +80,7 @@ class ApplyCommandsTest {
         }
     }
 
-    private ApplyRequest asked() {
+    private ApplyRequest requested() {
         return (ApplyRequest) node.requests().getLast();
     }
 
@@ -91,9 +91,9 @@ class ApplyCommandsTest {
         CommandResult.at(node, "apply -f " + file + " --prune --expected-revision 6")
                 .endsWith(ExitCode.SUCCESS)
                 .writes("create segment p2\nset member web/be1: weight 1 -> 2\n2 changes, revision 7\n");
-        assertEquals("web", asked().getSite().getPools(0).getName());
-        assertTrue(asked().getPrune() && !asked().getDryRun());
-        assertEquals(6, asked().getOptions().getExpectedRevision());
+        assertEquals("web", requested().getSite().getPools(0).getName());
+        assertTrue(requested().getPrune() && !requested().getDryRun());
+        assertEquals(6, requested().getOptions().getExpectedRevision());
     }
 
     @Test
@@ -117,27 +117,27 @@ class ApplyCommandsTest {
                         .err());
         CommandResult.at(node, "diff -f " + file)
                 .endsWith(ExitCode.FAILURE)
-                .says("was exported at revision 5 but the configuration is at 7, so 'lbctl apply' will reject it");
-        assertEquals(5, asked().getSite().getRevision());
+                .prints("was exported at revision 5 but the configuration is at 7, so 'lbctl apply' will reject it");
+        assertEquals(5, requested().getSite().getRevision());
     }
 
     @Test
     void applyOfAnExportPrintsTheNextRevision() throws IOException {
         Files.writeString(Path.of(file), "revision: 5\npools:\n- name: web\n  slots: 1024\n");
         node.answers("Apply", response().toBuilder().clearPools().build());
-        String said = CommandResult.at(node, "apply -f " + file)
+        String output = CommandResult.at(node, "apply -f " + file)
                 .endsWith(ExitCode.SUCCESS)
                 .out();
         assertTrue(
-                said.endsWith("revision 7\nbefore applying %s again, set 'revision: 7' in it (currently 5)\n"
+                output.endsWith("revision 7\nbefore applying %s again, set 'revision: 7' in it (currently 5)\n"
                         .formatted(file)),
-                said);
+                output);
     }
 
     @Test
     void rejectedDiffIsAnErrorAndNotADifference() {
         node.fails("Apply", Status.INVALID_ARGUMENT.withDescription("pools[web]: slots 1000 is no power of two"));
-        CommandResult.at(node, "diff -f " + file).endsWith(ExitCode.UNKNOWN).says("slots 1000 is no power of two");
+        CommandResult.at(node, "diff -f " + file).endsWith(ExitCode.UNKNOWN).prints("slots 1000 is no power of two");
         CommandResult.at(node, "apply --dry-run -f " + file).endsWith(ExitCode.FAILURE);
     }
 
@@ -164,7 +164,7 @@ class ApplyCommandsTest {
                         be1       512    700  50.0%        68.4%     194     6           0
                         be2       512    324  50.0%        31.6%       6   194           3
                         """);
-        assertTrue(asked().getDryRun());
+        assertTrue(requested().getDryRun());
     }
 
     @Test
@@ -197,7 +197,7 @@ class ApplyCommandsTest {
     void diffUsesTheExitCodesOfDiff() {
         node.answers("Apply", response());
         CommandResult.at(node, "diff -f " + file).endsWith(ExitCode.FAILURE);
-        assertTrue(asked().getDryRun() && !asked().getPrune());
+        assertTrue(requested().getDryRun() && !requested().getPrune());
         try (FakeNode other = new FakeNode()) {
             other.answers("Apply", NOTHING);
             CommandResult.at(other, "diff --prune -f " + file)
@@ -239,7 +239,7 @@ class ApplyCommandsTest {
         node.reset().answers("Apply", applied).fails("WaitForGeneration", Status.INVALID_ARGUMENT);
         CommandResult.at(node, "apply --wait installed -f " + file)
                 .endsWith(ExitCode.SUCCESS)
-                .says("the node's release verifies only member changes");
+                .prints("the node's release verifies only member changes");
     }
 
     @Test
@@ -261,8 +261,8 @@ class ApplyCommandsTest {
                         ExplainMemberResponse.newBuilder().setEffectiveWeight(1).build());
         CommandResult.at(node, "apply --wait serving --timeout 2500ms -f " + file)
                 .endsWith(ExitCode.UNKNOWN)
-                .says("web/be1 is serving on")
-                .says("timed out before checking whether web/be");
+                .prints("web/be1 is serving on")
+                .prints("timed out before checking whether web/be");
     }
 
     @Test
@@ -272,7 +272,7 @@ class ApplyCommandsTest {
         CommandResult.at(node, "apply -f " + file)
                 .endsWith(ExitCode.FAILURE)
                 .writes("")
-                .says("members[web/be1]: weight 1001");
+                .prints("members[web/be1]: weight 1001");
     }
 
     @Test
@@ -295,28 +295,28 @@ class ApplyCommandsTest {
         } finally {
             System.setIn(before);
         }
-        assertEquals("be1", asked().getSite().getMembers(0).getName());
+        assertEquals("be1", requested().getSite().getMembers(0).getName());
     }
 
     @Test
     void unreadableManifestSendsNoRequest() throws IOException {
-        CommandResult.at(node, "apply").endsWith(ExitCode.USAGE).says("--file");
+        CommandResult.at(node, "apply").endsWith(ExitCode.USAGE).prints("--file");
         CommandResult.at(node, "apply -f " + directory.resolve("nil"))
                 .endsWith(ExitCode.USAGE)
-                .says("--file %s: no such file".formatted(directory.resolve("nil")));
-        CommandResult.at(node, "apply -f " + directory).endsWith(ExitCode.USAGE).says("is a directory");
+                .prints("--file %s: no such file".formatted(directory.resolve("nil")));
+        CommandResult.at(node, "apply -f " + directory).endsWith(ExitCode.USAGE).prints("is a directory");
         Path odd = directory.resolve("odd");
         Files.write(odd, new byte[] {'#', '\n', (byte) 0xfc});
         CommandResult.at(node, "diff -f " + odd)
                 .endsWith(ExitCode.USAGE)
-                .says("odd:2: a character outside a comment is not valid UTF-8");
+                .prints("odd:2: a character outside a comment is not valid UTF-8");
         Files.writeString(odd, "pools:\n- nam: web\n");
         CommandResult.at(node, "diff -f " + odd)
                 .endsWith(ExitCode.USAGE)
-                .says("odd:2: pools[0]: unknown field 'nam', did you mean 'name'?");
+                .prints("odd:2: pools[0]: unknown field 'nam', did you mean 'name'?");
         CommandResult.at(node, "apply -f " + file + " --expected-revision -1")
                 .endsWith(ExitCode.USAGE)
-                .says("--expected-revision");
+                .prints("--expected-revision");
         assertEquals(List.of(), node.requests());
     }
 
@@ -345,11 +345,12 @@ class ApplyCommandsTest {
         Files.writeString(Path.of(file), "listeners:\n- {name: a, vip: 10.99.0.1, protocol: tcp, port: 80}\n");
         CommandResult.at(node, "apply --prune " + file)
                 .endsWith(ExitCode.FAILURE)
-                .says("--prune would delete 2 of 3 serving listeners: b, c. Apply a partial manifest"
+                .prints("--prune would delete 2 of 3 serving listeners: b, c. Apply a partial manifest"
                         + " with its label selector, for example -l team=a. To delete them, add --allow-outage");
         assertEquals(1, node.requests().size());
         CommandResult.at(node, "apply --prune --allow-outage " + file).endsWith(ExitCode.SUCCESS);
-        assertEquals(Protocol.PROTOCOL_TCP, asked().getSite().getListeners(0).getProtocol());
+        assertEquals(
+                Protocol.PROTOCOL_TCP, requested().getSite().getListeners(0).getProtocol());
 
         Files.writeString(Path.of(file), """
                 listeners:
@@ -367,21 +368,21 @@ class ApplyCommandsTest {
             for (String command : List.of("apply", "diff")) {
                 CommandResult.at(node, command + " --prune -f " + file)
                         .endsWith(ExitCode.USAGE)
-                        .says("--prune would delete the whole configuration; add --allow-empty");
+                        .prints("--prune would delete the whole configuration; add --allow-empty");
             }
         }
         assertEquals(List.of(), node.requests());
         CommandResult.at(node, "apply --prune --allow-empty -f " + file).endsWith(ExitCode.SUCCESS);
-        assertTrue(asked().getPrune());
+        assertTrue(requested().getPrune());
     }
 
     /** Exports to a stream that takes nothing, and returns what was said of that. */
-    private String exported(String trouble) {
+    private String exported(String error) {
         node.answers("Export", ExportResponse.newBuilder().setRevision(7).build());
         var full = new OutputStream() {
             @Override
             public void write(int octet) throws IOException {
-                throw new IOException(trouble);
+                throw new IOException(error);
             }
         };
         var err = new ByteArrayOutputStream();

@@ -107,8 +107,8 @@ class BackupCommandsTest {
         Path file = directory.resolve("shop.backup");
         CommandResult.at(node, "backup " + file)
                 .endsWith(ExitCode.SUCCESS)
-                .says("knows no leader")
-                .says("possible secrets were omitted");
+                .prints("knows no leader")
+                .prints("possible secrets were omitted");
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
         BackupFile written = BackupFile.read(Files.readAllBytes(file), Optional.empty());
         ClusterSnapshot kept = ClusterSnapshot.parseFrom(written.state());
@@ -127,7 +127,9 @@ class BackupCommandsTest {
             assertTrue(verified.out().contains(part), verified::toString);
         }
         CommandResult.line("backup -o json --verify " + file).endsWith(ExitCode.SUCCESS);
-        CommandResult.at(node, "backup " + file).endsWith(ExitCode.FAILURE).says("already exists; nothing was written");
+        CommandResult.at(node, "backup " + file)
+                .endsWith(ExitCode.FAILURE)
+                .prints("already exists; nothing was written");
     }
 
     @Test
@@ -142,7 +144,7 @@ class BackupCommandsTest {
                         .addOmittedSecrets("webhook ops")
                         .build());
         Path file = directory.resolve("shop.backup");
-        CommandResult.at(node, "backup " + file).endsWith(ExitCode.SUCCESS).says("possible secrets were omitted");
+        CommandResult.at(node, "backup " + file).endsWith(ExitCode.SUCCESS).prints("possible secrets were omitted");
         BackupFile written = BackupFile.read(Files.readAllBytes(file), Optional.empty());
         assertEquals(masked.build(), ClusterSnapshot.parseFrom(written.state()));
         assertEquals(
@@ -160,7 +162,7 @@ class BackupCommandsTest {
                 .endsWith(ExitCode.SUCCESS);
         CommandResult.line("backup --verify " + file)
                 .endsWith(ExitCode.FAILURE)
-                .says("is encrypted: pass the passphrase");
+                .prints("is encrypted: pass the passphrase");
         BackupFile written = BackupFile.read(Files.readAllBytes(file), Optional.of(new Passphrase("correct horse")));
         assertEquals(
                 BackupSecrets.BACKUP_SECRETS_INCLUDE,
@@ -177,7 +179,7 @@ class BackupCommandsTest {
         Files.write(file, Arrays.copyOf(whole, whole.length - 5));
         CommandResult.line("backup --verify " + file)
                 .endsWith(ExitCode.FAILURE)
-                .says("is damaged: the file is truncated");
+                .prints("is damaged: the file is truncated");
     }
 
     @Test

@@ -99,11 +99,11 @@ class BulkCommandsTest {
         createService("held", 3);
         cluster.runWithDefaultTimeout("member drain --pool held")
                 .endsWith(ExitCode.FAILURE)
-                .says("listener held on 10.98.0.3 without eligible members")
-                .says("disruption guard");
+                .prints("listener held on 10.98.0.3 without eligible members")
+                .prints("disruption guard");
         cluster.runWithDefaultTimeout("member drain --pool held")
                 .endsWith(ExitCode.FAILURE)
-                .says("disruption guard");
+                .prints("disruption guard");
         succeed("pool delete held --cascade");
     }
 
@@ -111,12 +111,12 @@ class BulkCommandsTest {
     void cascadeNamesTheServiceAndUndoRestoresIt() {
         createService("gone", 4);
         String before = manifest();
-        cluster.run("pool delete gone").endsWith(ExitCode.FAILURE).says("add --cascade");
-        cluster.run("pool delete gone --cascade --dry-run").says("listener gone on 10.98.0.4 out of service");
+        cluster.run("pool delete gone").endsWith(ExitCode.FAILURE).prints("add --cascade");
+        cluster.run("pool delete gone --cascade --dry-run").prints("listener gone on 10.98.0.4 out of service");
         assertEquals(before, manifest());
         CommandResult deleted = cluster.run("pool delete gone --cascade")
                 .endsWith(ExitCode.SUCCESS)
-                .says("listener gone on 10.98.0.4 out of service");
+                .prints("listener gone on 10.98.0.4 out of service");
         assertPrints("4 changes", deleted.out());
         undo(deleted.out());
         assertEquals(before, manifest());
@@ -136,7 +136,7 @@ class BulkCommandsTest {
             segment delete nil --cascade            | FAILURE | segment 'nil' does not exist
             """)
     void invalidCommandsAreRejected(String line, ExitCode code, String message) {
-        cluster.run(line).endsWith(code).says(message);
+        cluster.run(line).endsWith(code).prints(message);
     }
 
     @Test
@@ -170,8 +170,8 @@ class BulkCommandsTest {
             // The fake returns the same counters for each of the three pools: 3 * (1 + 2 + 8).
             CommandResult.at(node, "member drain -l rack=7 --wait gone --timeout 10m")
                     .endsWith(ExitCode.SUCCESS)
-                    .says("the selection has 33 connections")
-                    .says("the selection has received no packets for 30 s");
+                    .prints("the selection has 33 connections")
+                    .prints("the selection has received no packets for 30 s");
         }
     }
 
@@ -182,7 +182,7 @@ class BulkCommandsTest {
                 .answers("ListGuardHolds", ListGuardHoldsResponse.getDefaultInstance())) {
             CommandResult.at(node, "member drain -l rack=7 --wait gone --timeout 10m")
                     .endsWith(ExitCode.FAILURE)
-                    .says("does not list the selected members");
+                    .prints("does not list the selected members");
         }
     }
 
@@ -191,7 +191,7 @@ class BulkCommandsTest {
         try (var node = new FakeNode().fails("ChangeMembers", Status.UNIMPLEMENTED)) {
             CommandResult.at(node, "member drain -l rack=7 --dry-run")
                     .endsWith(ExitCode.FAILURE)
-                    .says("does not implement this RPC");
+                    .prints("does not implement this RPC");
         }
     }
 }

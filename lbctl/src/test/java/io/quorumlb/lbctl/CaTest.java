@@ -35,7 +35,7 @@ class CaTest {
         ca = directory.resolve("ca");
         CommandResult ran = CommandResult.line("ca init --ca " + ca)
                 .endsWith(ExitCode.SUCCESS)
-                .says("keep " + ca.resolve("ca.key"));
+                .prints("keep " + ca.resolve("ca.key"));
         assertTrue(ran.out().contains("authority quorumlb authority"), ran.out());
     }
 
@@ -84,12 +84,12 @@ class CaTest {
         byte[] authority = Files.readAllBytes(ca.resolve("ca.key"));
         CommandResult.line("ca init --ca " + ca)
                 .endsWith(ExitCode.FAILURE)
-                .says("ca.key already exists; nothing was written");
+                .prints("ca.key already exists; nothing was written");
         assertArrayEquals(authority, Files.readAllBytes(ca.resolve("ca.key")));
 
         run("ca issue n1 --for node").endsWith(ExitCode.SUCCESS);
         String key = Files.readString(ca.resolve("n1/node.key"));
-        run("ca issue n1 --for node").endsWith(ExitCode.FAILURE).says("node.key already exists; nothing was written");
+        run("ca issue n1 --for node").endsWith(ExitCode.FAILURE).prints("node.key already exists; nothing was written");
         assertEquals(key, Files.readString(ca.resolve("n1/node.key")));
         run("ca issue n1 --for node --replace").endsWith(ExitCode.SUCCESS);
         assertNotEquals(key, Files.readString(ca.resolve("n1/node.key")));
@@ -99,7 +99,7 @@ class CaTest {
     void otherCaInTheSameDirectoryIsKept() throws Exception {
         Path access = Files.createDirectory(directory.resolve("access"));
         Files.writeString(access.resolve("ca.crt"), "two of them");
-        run("ca issue n1 --for node --out " + access).endsWith(ExitCode.FAILURE).says("ca.crt already exists");
+        run("ca issue n1 --for node --out " + access).endsWith(ExitCode.FAILURE).prints("ca.crt already exists");
         assertEquals("two of them", Files.readString(access.resolve("ca.crt")));
         assertTrue(Files.notExists(access.resolve("node.key")));
     }
@@ -139,7 +139,7 @@ class CaTest {
         CommandResult.line("ca issue n1 --for node --ca " + other).endsWith(ExitCode.SUCCESS);
         run("ca renew " + other.resolve("n1/node.crt"))
                 .endsWith(ExitCode.USAGE)
-                .says(
+                .prints(
                         "the certificate is signed by CN=other, not by this CA (CN=quorumlb authority); specify another --ca");
     }
 
@@ -163,9 +163,9 @@ class CaTest {
         assertEquals(List.of("client.crt", "ca.crt"), names(ca.resolve("eve")));
     }
 
-    private static List<String> names(Path folder) {
+    private static List<String> names(Path dir) {
         return Stream.of("client.crt", "client.key", "ca.crt")
-                .filter(name -> Files.exists(folder.resolve(name)))
+                .filter(name -> Files.exists(dir.resolve(name)))
                 .toList();
     }
 
@@ -186,8 +186,8 @@ class CaTest {
                 "ca init --name x| --name 'x': expected 2..64 letters",
                 "ca| one of: init, issue, renew, request",
             })
-    void invalidArgumentsAreReportedWithTheirLimit(String line, String said) {
-        CommandResult.line(line).endsWith(ExitCode.USAGE).says(said).writes("");
+    void invalidArgumentsAreReportedWithTheirLimit(String line, String output) {
+        CommandResult.line(line).endsWith(ExitCode.USAGE).prints(output).writes("");
     }
 
     @Test
@@ -195,13 +195,13 @@ class CaTest {
         Files.copy(directory.resolve("ca/ca.crt"), directory.resolve("x.csr"));
         run("ca issue n1 --for node --csr " + directory.resolve("x.csr"))
                 .endsWith(ExitCode.USAGE)
-                .says("the file contains no certificate request (-----BEGIN CERTIFICATE REQUEST-----)");
+                .prints("the file contains no certificate request (-----BEGIN CERTIFICATE REQUEST-----)");
         Path mixed = Files.createDirectory(directory.resolve("mixed"));
         run("ca issue n1 --for node").endsWith(ExitCode.SUCCESS);
         Files.copy(ca.resolve("ca.crt"), mixed.resolve("ca.crt"));
         Files.copy(ca.resolve("n1/node.key"), mixed.resolve("ca.key"));
         CommandResult.line("ca issue n2 --for node --ca " + mixed)
                 .endsWith(ExitCode.USAGE)
-                .says("the key does not match " + mixed.resolve("ca.crt"));
+                .prints("the key does not match " + mixed.resolve("ca.crt"));
     }
 }

@@ -76,9 +76,9 @@ class CaTrustTest {
         }
     }
 
-    private PeerAccess node(NodeId node, Path folder) throws IOException {
+    private PeerAccess node(NodeId node, Path dir) throws IOException {
         var settings = new PeerSettings(
-                folder.resolve("node.crt"), folder.resolve("node.key"), folder.resolve("ca.crt"), PeerTls.REQUIRE);
+                dir.resolve("node.crt"), dir.resolve("node.key"), dir.resolve("ca.crt"), PeerTls.REQUIRE);
         return PeerAccess.open(Optional.of(settings), node, new TreeSet<>(List.of(N1, N2)), ends::add, refused::add);
     }
 
@@ -110,7 +110,7 @@ class CaTrustTest {
     void nodesAcceptEachOtherAndRejectForeignCertificates() throws Exception {
         try (PeerAccess first = node(N1, directory.resolve("ca/n1"));
                 PeerAccess second = node(N2, directory.resolve("ca/n2"));
-                PeerAccess stranger = node(N2, directory.resolve("other/n2"))) {
+                PeerAccess foreign = node(N2, directory.resolve("other/n2"))) {
             Server server = serve(
                     first.serverCredentials(),
                     new HealthStatusManager().getHealthService().bindService());
@@ -119,9 +119,9 @@ class CaTrustTest {
                 assertEquals(List.of(), List.copyOf(refused));
                 assertThrows(
                         StatusRuntimeException.class,
-                        () -> call(server, stranger.channelCredentials(N1), CaTrustTest::health));
-                RejectedPeer told = refused.poll(SECONDS_MAX, TimeUnit.SECONDS);
-                assertTrue(String.valueOf(told).contains("is not trusted"), String.valueOf(told));
+                        () -> call(server, foreign.channelCredentials(N1), CaTrustTest::health));
+                RejectedPeer reported = refused.poll(SECONDS_MAX, TimeUnit.SECONDS);
+                assertTrue(String.valueOf(reported).contains("is not trusted"), String.valueOf(reported));
             } finally {
                 server.shutdownNow().awaitTermination();
             }
@@ -130,11 +130,11 @@ class CaTrustTest {
 
     @Test
     void aRunningNodeTakesItsRenewedCertificate() throws Exception {
-        Path folder = directory.resolve("ca/n1");
-        try (PeerAccess _ = node(N1, folder)) {
+        Path dir = directory.resolve("ca/n1");
+        try (PeerAccess _ = node(N1, dir)) {
             Instant before = ends.take();
             CommandResult.line("ca renew --days 300 %s --ca %s"
-                            .formatted(folder.resolve("node.crt"), directory.resolve("ca")))
+                            .formatted(dir.resolve("node.crt"), directory.resolve("ca")))
                     .endsWith(ExitCode.SUCCESS);
             Instant now = before;
             while (now.equals(before)) {
@@ -161,9 +161,9 @@ class CaTrustTest {
 
     @Test
     void clientsHaveTheRoleThatTheyWereCertifiedFor() throws Exception {
-        Path folder = directory.resolve("ca/n2");
+        Path dir = directory.resolve("ca/n2");
         var settings = new AccessSettings.Secured(
-                folder.resolve("node.crt"), folder.resolve("node.key"), folder.resolve("ca.crt"), Optional.empty());
+                dir.resolve("node.crt"), dir.resolve("node.key"), dir.resolve("ca.crt"), Optional.empty());
         try (ClientAccess access = ClientAccess.open(settings, N2, ends::add)) {
             Server server = serve(access.grpc(), access.guarded(new NoPools()));
             try {
@@ -191,12 +191,12 @@ class CaTrustTest {
         return shown(directory.resolve("ca").resolve(name), "client");
     }
 
-    private static ChannelCredentials shown(Path folder, String file) throws IOException {
+    private static ChannelCredentials shown(Path dir, String file) throws IOException {
         return TlsChannelCredentials.newBuilder()
                 .keyManager(
-                        folder.resolve(file + ".crt").toFile(),
-                        folder.resolve(file + ".key").toFile())
-                .trustManager(folder.resolve("ca.crt").toFile())
+                        dir.resolve(file + ".crt").toFile(),
+                        dir.resolve(file + ".key").toFile())
+                .trustManager(dir.resolve("ca.crt").toFile())
                 .build();
     }
 

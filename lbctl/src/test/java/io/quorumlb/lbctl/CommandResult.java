@@ -61,7 +61,7 @@ record CommandResult(int status, String out, String err) {
         return this;
     }
 
-    CommandResult says(String part) {
+    CommandResult prints(String part) {
         assertEquals(true, err.contains(part), () -> "'%s' is not in: %s".formatted(part, err));
         return this;
     }

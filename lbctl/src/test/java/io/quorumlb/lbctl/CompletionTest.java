@@ -224,6 +224,6 @@ class CompletionTest {
 
     @Test
     void unknownShellIsAUsageError() {
-        CommandResult.line("completion fish").endsWith(ExitCode.USAGE).says("fish");
+        CommandResult.line("completion fish").endsWith(ExitCode.USAGE).prints("fish");
     }
 }

@@ -33,8 +33,8 @@ class DevCommandsTest {
 
     @BeforeAll
     void start() throws IOException {
-        var told = new PipedInputStream();
-        var out = new PrintStream(new PipedOutputStream(told), true, StandardCharsets.UTF_8);
+        var reported = new PipedInputStream();
+        var out = new PrintStream(new PipedOutputStream(reported), true, StandardCharsets.UTF_8);
         program = Thread.ofPlatform().start(() -> {
             try (out) {
                 new DevProgram().run(new DevMode.Options(23100, true), out);
@@ -44,7 +44,7 @@ class DevCommandsTest {
                 Thread.currentThread().interrupt();
             }
         });
-        var lines = new BufferedReader(new InputStreamReader(told, StandardCharsets.UTF_8));
+        var lines = new BufferedReader(new InputStreamReader(reported, StandardCharsets.UTF_8));
         var heard = new StringBuilder();
         for (String line = lines.readLine(); endpoints.isEmpty() && line != null; line = lines.readLine()) {
             heard.append(line).append('\n');
@@ -73,7 +73,7 @@ class DevCommandsTest {
         run("dev faults").writes("probes of web/be1 fail\nprobes of all members of mail from n1, n2 fail\n");
         run("dev heal web/be9")
                 .endsWith(ExitCode.FAILURE)
-                .says("'web/be9' has no active fault; active faults: member web/be1, pool mail");
+                .prints("'web/be9' has no active fault; active faults: member web/be1, pool mail");
         run("dev heal member web/be1").writes("member web/be1 healed\n");
         run("dev heal").writes("pool mail healed\n");
         run("dev heal").endsWith(ExitCode.SUCCESS).writes("no faults to clear\n");
@@ -93,12 +93,12 @@ class DevCommandsTest {
     void usageErrorsAreReported() {
         run("dev fail web/be9")
                 .endsWith(ExitCode.FAILURE)
-                .says("member 'web/be9' not found; members: web/be1, web/be2");
-        run("dev fail n9").endsWith(ExitCode.FAILURE).says("node 'n9' not found; the nodes are n1, n2, n3");
-        run("dev fail member").endsWith(ExitCode.USAGE).says("missing member name, for example: member web/be1");
+                .prints("member 'web/be9' not found; members: web/be1, web/be2");
+        run("dev fail n9").endsWith(ExitCode.FAILURE).prints("node 'n9' not found; the nodes are n1, n2, n3");
+        run("dev fail member").endsWith(ExitCode.USAGE).prints("missing member name, for example: member web/be1");
         run("dev fail disk n1")
                 .endsWith(ExitCode.USAGE)
-                .says("unknown fault kind 'disk'; expected member, pool, node, link or switch");
+                .prints("unknown fault kind 'disk'; expected member, pool, node, link or switch");
     }
 
     @Test
@@ -106,7 +106,7 @@ class DevCommandsTest {
         try (var node = new FakeNode()) {
             CommandResult.at(node, "dev fail n1")
                     .endsWith(ExitCode.FAILURE)
-                    .says("fault injection requires an 'lbnode dev' cluster");
+                    .prints("fault injection requires an 'lbnode dev' cluster");
         }
     }
 }

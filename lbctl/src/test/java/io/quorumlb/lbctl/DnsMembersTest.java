@@ -105,11 +105,11 @@ class DnsMembersTest {
     @Test
     void mistakesAreRejectedWithTheirField() {
         String create = "pool create bad --dns-server %s ".formatted(zone.server());
-        cluster.run(create + "--dns-hold 5s").endsWith(ExitCode.USAGE).says("require --dns");
-        cluster.run(create + "--dns http://web.test").endsWith(ExitCode.USAGE).says("NAME:PORT");
-        cluster.run(create + "--dns 10.20.0.2:80").says("is an address");
-        cluster.run(create + "--dns web..test:80").says("is not a DNS name");
-        cluster.run(create + "--dns web.test:80 --dns-ttl-min 2m").says("is below");
-        cluster.run(create + "--dns web.test:80 --dns-segment typo").says("segment 'typo'");
+        cluster.run(create + "--dns-hold 5s").endsWith(ExitCode.USAGE).prints("require --dns");
+        cluster.run(create + "--dns http://web.test").endsWith(ExitCode.USAGE).prints("NAME:PORT");
+        cluster.run(create + "--dns 10.20.0.2:80").prints("is an address");
+        cluster.run(create + "--dns web..test:80").prints("is not a DNS name");
+        cluster.run(create + "--dns web.test:80 --dns-ttl-min 2m").prints("is below");
+        cluster.run(create + "--dns web.test:80 --dns-segment typo").prints("segment 'typo'");
     }
 }

@@ -50,7 +50,7 @@ class FailoverTest {
         first.close();
         CommandResult.line("--endpoints %s,%s cluster status".formatted(dead, second.endpoint()))
                 .endsWith(ExitCode.SUCCESS)
-                .says("lbctl: %s connection refused; trying the next node\n".formatted(dead))
+                .prints("lbctl: %s connection refused; trying the next node\n".formatted(dead))
                 .writesGolden("converged.txt");
     }
 
@@ -80,7 +80,7 @@ class FailoverTest {
         second.fails("ListPools", Status.UNAVAILABLE.withDescription("no leader is known"));
         CommandResult.line("--endpoints %s:%s pool list".formatted(SeveralAddresses.NAME, port))
                 .endsWith(ExitCode.UNKNOWN)
-                .says("no leader is known");
+                .prints("no leader is known");
         assertEquals(2, second.requests().size(), "each command tries each address once");
     }
 
@@ -102,7 +102,7 @@ class FailoverTest {
             CommandResult.line("--endpoints %s,%s --timeout 2s member drain web/be1"
                             .formatted(endpoint, second.endpoint()))
                     .endsWith(ExitCode.SUCCESS)
-                    .says(endpoint + " no response within ");
+                    .prints(endpoint + " no response within ");
         }
     }
 
@@ -112,7 +112,7 @@ class FailoverTest {
         first.close();
         CommandResult.line("cluster status --endpoints %s,nosuch.invalid:7403".formatted(dead))
                 .endsWith(ExitCode.UNKNOWN)
-                .says("no node is available: %s connection refused, nosuch.invalid:7403 unknown host".formatted(dead))
+                .prints("no node is available: %s connection refused, nosuch.invalid:7403 unknown host".formatted(dead))
                 .writes("");
     }
 
@@ -121,7 +121,7 @@ class FailoverTest {
         first.fails("DrainMember", Status.UNAVAILABLE.withDescription("no leader is known"));
         atBoth("member drain web/be1 --wait committed")
                 .endsWith(ExitCode.SUCCESS)
-                .says("no leader is known; trying the next node")
+                .prints("no leader is known; trying the next node")
                 .writes("web/be1 drained, revision 18\n");
     }
 
@@ -130,7 +130,7 @@ class FailoverTest {
         first.breaksOff("DrainMember");
         atBoth("member drain web/be1 --wait committed")
                 .endsWith(ExitCode.SUCCESS)
-                .says("connection closed before the response arrived; trying the next node")
+                .prints("connection closed before the response arrived; trying the next node")
                 .writes("web/be1 drained, revision 18\n");
         assertEquals(1, ids().size(), () -> "of both nodes: " + ids());
         assertEquals(1, first.requests().size());
@@ -142,7 +142,7 @@ class FailoverTest {
         first.neverAnswers("DrainMember");
         atBoth("member drain web/be1 --wait committed --timeout 4s")
                 .endsWith(ExitCode.SUCCESS)
-                .says("trying the next node");
+                .prints("trying the next node");
         assertEquals(1, ids().size(), () -> "of both nodes: " + ids());
     }
 
@@ -150,7 +150,7 @@ class FailoverTest {
     void unansweredWriteHasAnUnknownOutcome() {
         second.breaksOff("EnableMember");
         first.breaksOff("EnableMember");
-        atBoth("member enable web/be1").endsWith(ExitCode.UNKNOWN).says("the write may still be committed");
+        atBoth("member enable web/be1").endsWith(ExitCode.UNKNOWN).prints("the write may still be committed");
     }
 
     @Test
@@ -173,19 +173,19 @@ class FailoverTest {
         first.breaksOff("GetClusterStatus");
         atBoth("cluster status")
                 .endsWith(ExitCode.SUCCESS)
-                .says("connection closed before the response arrived; trying the next node");
+                .prints("connection closed before the response arrived; trying the next node");
     }
 
     @Test
     void slowReadLeavesTimeForTheNextNode() {
         first.neverAnswers("GetClusterStatus");
-        atBoth("cluster status --timeout 1s").endsWith(ExitCode.SUCCESS).says("trying the next node");
+        atBoth("cluster status --timeout 1s").endsWith(ExitCode.SUCCESS).prints("trying the next node");
     }
 
     @Test
     void rejectionIsNotRetried() {
         first.fails("GetClusterStatus", Status.PERMISSION_DENIED.withDescription("viewers only"));
-        atBoth("cluster status").endsWith(ExitCode.FAILURE).says("rejected: viewers only");
+        atBoth("cluster status").endsWith(ExitCode.FAILURE).prints("rejected: viewers only");
         assertEquals(0, second.requests().size());
     }
 
@@ -194,7 +194,7 @@ class FailoverTest {
         first.fails("LinearizableRead", Status.UNIMPLEMENTED).answers("GetClusterStatus", Samples.converged());
         CommandResult.at(first, "cluster status --linearizable --timeout 2m")
                 .endsWith(ExitCode.UNKNOWN)
-                .says("runs a version without linearizable reads");
+                .prints("runs a version without linearizable reads");
         var response = LinearizableReadResponse.newBuilder().setGetClusterStatus(Samples.converged());
         second.reset().answers("LinearizableRead", response.build());
         atBoth("cluster status --linearizable --timeout 2m")

@@ -163,11 +163,11 @@ final class FakeNode implements AutoCloseable {
         WriteOptions options = (WriteOptions) request.getField(field);
         requestIds.add(options.getRequestId());
         WriteOptions rest = options.toBuilder().clearRequestId().build();
-        Message.Builder asked = request.toBuilder();
+        Message.Builder requested = request.toBuilder();
         requests.add(
                 rest.equals(WriteOptions.getDefaultInstance())
-                        ? asked.clearField(field).build()
-                        : asked.setField(field, rest).build());
+                        ? requested.clearField(field).build()
+                        : requested.setField(field, rest).build());
     }
 
     private Answer next(String method) {

@@ -70,12 +70,12 @@ class GuardMessagesTest {
                 """);
 
         CommandResult ran =
-                cluster.run("apply -f " + file).endsWith(ExitCode.FAILURE).says("disruption guard");
+                cluster.run("apply -f " + file).endsWith(ExitCode.FAILURE).prints("disruption guard");
 
-        cluster.run("apply -f " + file).endsWith(ExitCode.FAILURE).says("disruption guard");
+        cluster.run("apply -f " + file).endsWith(ExitCode.FAILURE).prints("disruption guard");
         cluster.run("apply --wait committed -f " + file)
                 .endsWith(ExitCode.SUCCESS)
-                .says("disruption guard");
+                .prints("disruption guard");
         String status = cluster.run("status").out();
         assertFalse(status.contains(" 2/0 "), status);
         String explained = cluster.run("member explain applied/a").out();
@@ -99,7 +99,7 @@ class GuardMessagesTest {
         assertFalse(ran.err().contains("waiting for"), ran::toString);
         cluster.run("member set drained/b --weight 0")
                 .endsWith(ExitCode.SUCCESS)
-                .says("disruption guard");
+                .prints("disruption guard");
     }
 
     @Test
@@ -111,7 +111,7 @@ class GuardMessagesTest {
         cluster.runUntil("member explain following/a", ran -> ran.status() == 0);
         cluster.runUntil("member explain following/b", ran -> ran.status() == 0);
 
-        cluster.run("member drain leading/a --wait committed").says("lbctl pool override following");
+        cluster.run("member drain leading/a --wait committed").prints("lbctl pool override following");
     }
 
     @Test

@@ -73,12 +73,12 @@ class InstallWaitTest {
         node.answers("WaitForGeneration", VERIFIED);
         CommandResult.at(node, "member drain web/be1")
                 .endsWith(ExitCode.SUCCESS)
-                .says("lbctl: web/be1 drained, committed as revision 18\n")
+                .prints("lbctl: web/be1 drained, committed as revision 18\n")
                 .writesGolden("verified.txt");
-        var asked = (WaitForGenerationRequest) node.requests().getLast();
-        assertEquals("web", asked.getPool());
-        assertEquals(18, asked.getRevision());
-        assertTrue(asked.getTimeoutMillis() > 0 && asked.getTimeoutMillis() <= 5000, asked::toString);
+        var requested = (WaitForGenerationRequest) node.requests().getLast();
+        assertEquals("web", requested.getPool());
+        assertEquals(18, requested.getRevision());
+        assertTrue(requested.getTimeoutMillis() > 0 && requested.getTimeoutMillis() <= 5000, requested::toString);
     }
 
     @Test
@@ -120,9 +120,9 @@ class InstallWaitTest {
         node.fails("WaitForGeneration", Status.UNAVAILABLE.withDescription("stopping"));
         CommandResult.at(node, "member drain web/be1")
                 .endsWith(ExitCode.UNKNOWN)
-                .says("committed as revision 18")
-                .says("cannot determine whether revision 18 of pool web is installed")
-                .says("stopping")
+                .prints("committed as revision 18")
+                .prints("cannot determine whether revision 18 of pool web is installed")
+                .prints("stopping")
                 .writes("");
     }
 
@@ -149,7 +149,7 @@ class InstallWaitTest {
                 .answers("WaitForGeneration", VERIFIED);
         CommandResult.at(node, "member create be4 10.30.0.3:8080 --pool web --segment p3 --wait installed")
                 .endsWith(ExitCode.SUCCESS)
-                .says("member be4 created, committed as revision 19");
+                .prints("member be4 created, committed as revision 19");
         assertEquals(19, ((WaitForGenerationRequest) node.requests().getLast()).getRevision());
     }
 
@@ -163,12 +163,12 @@ class InstallWaitTest {
         node.answers("WaitForGeneration", NOT_YET).answers("WaitForGeneration", VERIFIED);
         CommandResult.at(node, line)
                 .endsWith(ExitCode.SUCCESS)
-                .says("lbctl: waiting for %s: verified by 1 of 3 nodes; missing n2 (INSTALLING)".formatted(words))
+                .prints("lbctl: waiting for %s: verified by 1 of 3 nodes; missing n2 (INSTALLING)".formatted(words))
                 .writesGolden("verified.txt");
-        var asked = (WaitForGenerationRequest) node.requests().getFirst();
-        assertEquals("web", asked.getPool());
-        assertEquals(generation, asked.getGeneration());
-        assertEquals(revision, asked.getRevision());
+        var requested = (WaitForGenerationRequest) node.requests().getFirst();
+        assertEquals("web", requested.getPool());
+        assertEquals(generation, requested.getGeneration());
+        assertEquals(revision, requested.getRevision());
     }
 
     @Test
@@ -176,7 +176,7 @@ class InstallWaitTest {
         node.fails("WaitForGeneration", Status.NOT_FOUND.withDescription("there is no pool 'wbe'"));
         CommandResult.at(node, "pool wait wbe")
                 .endsWith(ExitCode.FAILURE)
-                .says("there is no pool 'wbe'")
+                .prints("there is no pool 'wbe'")
                 .writes("");
     }
 
@@ -205,8 +205,8 @@ class InstallWaitTest {
                 .answers("ExplainMember", explained(100, Ruling.RULING_MAJORITY_UP, ""));
         CommandResult.at(node, "member enable web/be1 --wait serving")
                 .endsWith(ExitCode.SUCCESS)
-                .says("web/be1 is not serving yet: a majority sees it down (connection refused)")
-                .says("web/be1 is serving on 2 nodes");
+                .prints("web/be1 is not serving yet: a majority sees it down (connection refused)")
+                .prints("web/be1 is serving on 2 nodes");
         assertEquals(7, ((WaitForGenerationRequest) node.requests().getLast()).getGeneration());
     }
 
@@ -216,7 +216,7 @@ class InstallWaitTest {
                 .answers("ExplainMember", explained(0, Ruling.RULING_DRAINED, "an operator has drained it"));
         CommandResult.at(node, "member drain web/be1 --wait serving --timeout 1h")
                 .endsWith(ExitCode.FAILURE)
-                .says("an operator has drained it");
+                .prints("an operator has drained it");
     }
 
     @Test
@@ -226,7 +226,7 @@ class InstallWaitTest {
                 .answersAfter(Duration.ofSeconds(1), "ExplainMember", DOWN);
         CommandResult.at(node, "member replace web/be1 10.20.0.9 --timeout 1400ms")
                 .endsWith(ExitCode.FAILURE)
-                .says("the member may serve later: raise --timeout");
+                .prints("the member may serve later: raise --timeout");
     }
 
     @Test
@@ -242,8 +242,8 @@ class InstallWaitTest {
             CommandResult.line("member enable web/be1 --wait serving --timeout 1h --endpoints %s,%s"
                             .formatted(node.endpoint(), other.endpoint()))
                     .endsWith(ExitCode.SUCCESS)
-                    .says("trying the next node")
-                    .says("web/be1 is serving on");
+                    .prints("trying the next node")
+                    .prints("web/be1 is serving on");
         }
     }
 
@@ -284,8 +284,8 @@ class InstallWaitTest {
                 .answers("ExplainMember", explained(7, Ruling.RULING_MAJORITY_UP, ""));
         CommandResult.at(node, "member replace web/be1 " + typed)
                 .endsWith(ExitCode.SUCCESS)
-                .says("web/be1-3 is serving on")
-                .says("web/be1 drained, will be deleted in 1h");
+                .prints("web/be1-3 is serving on")
+                .prints("web/be1 drained, will be deleted in 1h");
         Member created = node.requests().stream()
                 .filter(CreateMemberRequest.class::isInstance)
                 .map(request -> ((CreateMemberRequest) request).getMember())
@@ -309,7 +309,7 @@ class InstallWaitTest {
         replacing(member("be1", "10.20.0.2:8080")).answers("ExplainMember", DOWN);
         CommandResult.at(node, "member replace web/be1 10.20.0.9 --timeout 1200ms")
                 .endsWith(ExitCode.FAILURE)
-                .says("web/be1 is unchanged; repeat the command to resume, or remove be1-2");
+                .prints("web/be1 is unchanged; repeat the command to resume, or remove be1-2");
         assertTrue(node.requests().stream().noneMatch(DrainMemberRequest.class::isInstance));
     }
 
@@ -319,7 +319,7 @@ class InstallWaitTest {
                 .answers("ExplainMember", explained(7, Ruling.RULING_MAJORITY_UP, ""));
         CommandResult.at(node, "member replace web/be1 10.20.0.9")
                 .endsWith(ExitCode.SUCCESS)
-                .says("web/fresh is serving on");
+                .prints("web/fresh is serving on");
         assertTrue(node.requests().stream().noneMatch(CreateMemberRequest.class::isInstance));
     }
 
@@ -353,7 +353,7 @@ class InstallWaitTest {
     private void assertRedirectsToMain() {
         CommandResult.at(node, "member replace web/be1 10.20.0.9")
                 .endsWith(ExitCode.FAILURE)
-                .says("run 'lbctl member replace main/be1 10.20.0.9'");
+                .prints("run 'lbctl member replace main/be1 10.20.0.9'");
     }
 
     @Test
@@ -361,6 +361,6 @@ class InstallWaitTest {
         replacing(member("be2", "10.20.0.2:8080"));
         CommandResult.at(node, "member replace web/be1 10.20.0.9")
                 .endsWith(ExitCode.FAILURE)
-                .says("member 'web/be1' does not exist; see 'lbctl member list --pool web'");
+                .prints("member 'web/be1' does not exist; see 'lbctl member list --pool web'");
     }
 }

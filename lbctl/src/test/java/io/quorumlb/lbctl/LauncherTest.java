@@ -36,7 +36,7 @@ class LauncherTest {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    private record Ended(int status, String said) {}
+    private record Ended(int status, String output) {}
 
     private Ended run(Map<String, String> environment, String... words) throws IOException, InterruptedException {
         List<String> line = new ArrayList<>(List.of(words));
@@ -45,8 +45,8 @@ class LauncherTest {
         builder.environment().keySet().removeIf(name -> name.startsWith("LC_") || name.equals("LANG"));
         builder.environment().putAll(environment);
         Process process = builder.start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Ended(process.waitFor(), said);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new Ended(process.waitFor(), output);
     }
 
     @Test
@@ -57,8 +57,8 @@ class LauncherTest {
             environment.put("JAVA_HOME", System.getProperty("java.home"));
             environment.put("LBCTL_JAVA_OPTS", "-XshowSettings:properties -version");
             Ended ended = run(environment);
-            assertEquals(0, ended.status(), ended::said);
-            assertTrue(ended.said().contains("sun.jnu.encoding = UTF-8"), () -> locale + ": " + ended.said());
+            assertEquals(0, ended.status(), ended::output);
+            assertTrue(ended.output().contains("sun.jnu.encoding = UTF-8"), () -> locale + ": " + ended.output());
         }
     }
 
@@ -71,11 +71,11 @@ class LauncherTest {
         environment.put("JAVA_HOME", home.resolve("java").toString());
         script(home.resolve("java").resolve("bin").resolve("java"), "#!/bin/sh\necho \"$@\"\n");
         String jars = " %s/lib/lbctl.jar".formatted(home.toRealPath());
-        String said = run(environment, "member", "list").said();
-        assertTrue(said.contains(jars + " io.quorumlb.lbctl.Lbctl member list"), said);
+        String output = run(environment, "member", "list").output();
+        assertTrue(output.contains(jars + " io.quorumlb.lbctl.Lbctl member list"), output);
         for (String line : List.of("ca init", "node add n4", "node replace n3")) {
-            said = run(environment, line.split(" ")).said();
-            assertTrue(said.contains("%s:%s/lib/ca/signing.jar io".formatted(jars, home.toRealPath())), said);
+            output = run(environment, line.split(" ")).output();
+            assertTrue(output.contains("%s:%s/lib/ca/signing.jar io".formatted(jars, home.toRealPath())), output);
         }
     }
 
@@ -85,7 +85,7 @@ class LauncherTest {
         script(java.resolve("bin").resolve("java"), "#!/bin/sh\nexit 1\n");
         Files.writeString(java.resolve("release"), "JAVA_VERSION=\"17.0.15\"\n");
         Ended ended = run(Map.of("JAVA_HOME", java.toString()));
-        assertEquals(ExitCode.UNKNOWN.status(), ended.status(), ended::said);
-        assertTrue(ended.said().contains("\"17.0.15\", Java 25 is needed"), ended::said);
+        assertEquals(ExitCode.UNKNOWN.status(), ended.status(), ended::output);
+        assertTrue(ended.output().contains("\"17.0.15\", Java 25 is needed"), ended::output);
     }
 }

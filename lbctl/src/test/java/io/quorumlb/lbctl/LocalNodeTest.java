@@ -43,7 +43,7 @@ class LocalNodeTest {
         Path socket = directory.resolve("api.sock");
         CommandResult.line("--endpoints unix:%s,%s cluster status".formatted(socket, node.endpoint()))
                 .endsWith(ExitCode.SUCCESS)
-                .says("lbctl: unix:%s cannot open the socket: No such file or directory; trying the next node"
+                .prints("lbctl: unix:%s cannot open the socket: No such file or directory; trying the next node"
                         .formatted(socket))
                 .writesGolden("converged.txt");
     }
@@ -53,7 +53,7 @@ class LocalNodeTest {
         Path socket = directory.resolve("api.sock");
         Path ca = directory.resolve("missing.crt");
         String line = "--endpoints unix:%s,%s --tls-ca %s cluster status".formatted(socket, node.endpoint(), ca);
-        CommandResult.line(line).endsWith(ExitCode.USAGE).says("--tls-ca " + ca);
+        CommandResult.line(line).endsWith(ExitCode.USAGE).prints("--tls-ca " + ca);
         try (var _ = node.local(socket)) {
             CommandResult.line(line).endsWith(ExitCode.SUCCESS);
         }
@@ -67,8 +67,8 @@ class LocalNodeTest {
             CommandResult.line(
                             "--endpoints unix:%s,%s --tls-ca %s pool delete web".formatted(socket, node.endpoint(), ca))
                     .endsWith(ExitCode.UNKNOWN)
-                    .says(ca.toString())
-                    .says("the write may still be committed");
+                    .prints(ca.toString())
+                    .prints("the write may still be committed");
         }
     }
 

@@ -118,7 +118,7 @@ class ManifestApplyTest {
         cluster.run("pool create later").endsWith(ExitCode.SUCCESS);
 
         CommandResult ran =
-                cluster.run("apply -f " + file).endsWith(ExitCode.FAILURE).says("export again");
+                cluster.run("apply -f " + file).endsWith(ExitCode.FAILURE).prints("export again");
 
         assertFalse(ran.err().contains("retry"), ran::toString);
         Matcher option = Pattern.compile("--expected-revision \\d+").matcher(ran.err());

@@ -106,7 +106,7 @@ class MemberSetupTest {
     void optionsForDirectReturnAreNotIgnoredInAnotherMode() {
         attempt(Forwarding.FORWARDING_SOURCE_NAT, "--vip 192.0.2.60")
                 .endsWith(ExitCode.USAGE)
-                .says("--vip applies only to forwarding direct or tunnel, not to source-nat");
+                .prints("--vip applies only to forwarding direct or tunnel, not to source-nat");
         attempt(Forwarding.FORWARDING_UNSPECIFIED, "--permanent").endsWith(ExitCode.USAGE);
     }
 }

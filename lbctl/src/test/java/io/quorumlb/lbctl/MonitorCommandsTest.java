@@ -96,7 +96,7 @@ class MonitorCommandsTest {
     @Test
     void unknownPoolIsReported() {
         node.fails("ListHealthMonitors", Status.NOT_FOUND.withDescription("pool 'wbe' does not exist"));
-        CommandResult.at(node, "monitor show wbe").endsWith(ExitCode.FAILURE).says("pool 'wbe' does not exist");
+        CommandResult.at(node, "monitor show wbe").endsWith(ExitCode.FAILURE).prints("pool 'wbe' does not exist");
     }
 
     static Stream<Arguments> changes() {
@@ -152,7 +152,7 @@ class MonitorCommandsTest {
                 SetHealthMonitorResponse.newBuilder().setRevision(18).build());
         CommandResult.at(node, "monitor set web " + options)
                 .endsWith(ExitCode.SUCCESS)
-                .says("To revert: lbctl undo 18")
+                .prints("To revert: lbctl undo 18")
                 .writes("monitor of pool web updated, revision 18\n");
         assertEquals(
                 SetHealthMonitorRequest.newBuilder()
@@ -169,11 +169,11 @@ class MonitorCommandsTest {
         Files.writeString(file, "-----BEGIN EC PRIVATE KEY-----");
         CommandResult.at(node, "monitor set web --probe-ca " + file)
                 .endsWith(ExitCode.USAGE)
-                .says("the file contains a private key");
+                .prints("the file contains a private key");
         Files.writeString(file, "web.example.com");
         CommandResult.at(node, "monitor set web --probe-ca " + file)
                 .endsWith(ExitCode.USAGE)
-                .says("no readable PEM certificate");
+                .prints("no readable PEM certificate");
         assertEquals(List.of(), node.requests());
     }
 
@@ -207,7 +207,7 @@ class MonitorCommandsTest {
                         Status.ABORTED.withDescription("pools[web] was last changed by revision 10"));
         CommandResult.at(node, "monitor set web --rise 4")
                 .endsWith(ExitCode.FAILURE)
-                .says("pools[web] was last changed by revision 10")
+                .prints("pools[web] was last changed by revision 10")
                 .writes("");
     }
 }

@@ -133,9 +133,9 @@ class NodeAddTest {
 
     /** Opens what was offered last with the token that was said. */
     private JoinOffer offered(CommandResult ran) throws Exception {
-        Matcher said = INVITATION.matcher(ran.err());
-        assertTrue(said.find(), ran::toString);
-        var token = new JoinToken(said.group(1));
+        Matcher output = INVITATION.matcher(ran.err());
+        assertTrue(output.find(), ran::toString);
+        var token = new JoinToken(output.group(1));
         OfferJoinRequest last = node.requests().stream()
                 .filter(OfferJoinRequest.class::isInstance)
                 .map(OfferJoinRequest.class::cast)

@@ -100,7 +100,7 @@ class NodeMaintenanceTest {
     void nodeWithoutRoutesReportsNoAnnouncement() throws TextFormat.ParseException {
         progress("node: 'n2' reachable: true leader: 'n3' without_bgp: true serving: true announced: true");
         CommandResult ran =
-                run("node maintenance off n2").endsWith(ExitCode.SUCCESS).says("ready to own VIPs");
+                run("node maintenance off n2").endsWith(ExitCode.SUCCESS).prints("ready to own VIPs");
         assertFalse(ran.err().contains("route"), ran.err());
     }
 
@@ -154,7 +154,7 @@ class NodeMaintenanceTest {
         progress("node: 'n2' reachable: true leader: 'n3' serving: true");
         node.answers(
                 "ListVips", ListVipsResponse.newBuilder().setRebalanceMoves(2).build());
-        run("node maintenance off n2").endsWith(ExitCode.SUCCESS).says("'lbctl vip rebalance' would move 2");
+        run("node maintenance off n2").endsWith(ExitCode.SUCCESS).prints("'lbctl vip rebalance' would move 2");
     }
 
     @Test
@@ -173,7 +173,7 @@ class NodeMaintenanceTest {
                 Status.FAILED_PRECONDITION.withDescription("without n2 only n1 would be left; --force"));
         var _ = run("node maintenance on n2")
                 .endsWith(ExitCode.FAILURE)
-                .says("without n2 only n1 would be left; --force");
+                .prints("without n2 only n1 would be left; --force");
     }
 
     @ParameterizedTest
@@ -188,6 +188,6 @@ class NodeMaintenanceTest {
                 "node maintenance off n2 --force| --reason and --force apply only to 'on'",
             })
     void usageErrorShowsTheExpectedForm(String line, String part) {
-        var _ = run(line).endsWith(ExitCode.USAGE).says(part);
+        var _ = run(line).endsWith(ExitCode.USAGE).prints(part);
     }
 }

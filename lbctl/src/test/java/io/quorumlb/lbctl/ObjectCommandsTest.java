@@ -96,7 +96,7 @@ class ObjectCommandsTest {
     @Test
     void endlessPaginationIsAborted() {
         node.answers("ListPools", pools("t1", "a"));
-        CommandResult.at(node, "pool list").endsWith(ExitCode.UNKNOWN).says("repeated a page token");
+        CommandResult.at(node, "pool list").endsWith(ExitCode.UNKNOWN).prints("repeated a page token");
     }
 
     @Test
@@ -173,7 +173,7 @@ class ObjectCommandsTest {
         node.fails("ListPools", Status.NOT_FOUND.withDescription("pool 'wbe' does not exist"));
         CommandResult.at(node, "pool show wbe")
                 .endsWith(ExitCode.FAILURE)
-                .says("pool 'wbe' does not exist; list the existing objects and check the name")
+                .prints("pool 'wbe' does not exist; list the existing objects and check the name")
                 .writes("");
     }
 
@@ -295,10 +295,10 @@ class ObjectCommandsTest {
                           state: LOAD_BALANCER_STATE_DISABLED description: "all that sells" } }"""));
     }
 
-    private static Arguments set(String line, String list, Message present, String asked) {
+    private static Arguments set(String line, String list, Message present, String requested) {
         var request = ApplyRequest.newBuilder();
         try {
-            TextFormat.merge(asked + " options { expected_revision: 17 }", request);
+            TextFormat.merge(requested + " options { expected_revision: 17 }", request);
         } catch (TextFormat.ParseException e) {
             throw new AssertionError(e);
         }
@@ -307,7 +307,7 @@ class ObjectCommandsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("sets")
-    void setFallsBackToApplyWithTheDesiredObject(String line, String list, Message present, Message asked) {
+    void setFallsBackToApplyWithTheDesiredObject(String line, String list, Message present, Message requested) {
         // A released node has no update RPCs.
         node.answers(list, present)
                 .answers("Apply", DONE)
@@ -317,7 +317,7 @@ class ObjectCommandsTest {
                 .endsWith(ExitCode.SUCCESS)
                 .writes("set pool web: min_eligible 1 -> 2\n1 change, revision 18\n");
         assertEquals(
-                List.of(asked),
+                List.of(requested),
                 node.requests().stream().filter(ApplyRequest.class::isInstance).toList());
     }
 
@@ -360,7 +360,7 @@ class ObjectCommandsTest {
 
         CommandResult.at(node, "member set web/be1 --weight 0 --mac 01:00:00:00:00:01")
                 .endsWith(ExitCode.FAILURE)
-                .says("multicast");
+                .prints("multicast");
 
         var request = (UpdateMemberRequest) node.requests().getLast();
         assertEquals(List.of("weight", "static_mac"), request.getUpdateMask().getPathsList());

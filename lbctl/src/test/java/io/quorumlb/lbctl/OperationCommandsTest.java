@@ -397,6 +397,6 @@ class OperationCommandsTest {
                 "member drain web/be1 --deadline 10m --then explode| --then: 'explode' is not one of [delete]",
             })
     void invalidCommandLinesAreUsageErrors(String line, String part) {
-        CommandResult.line(line).endsWith(ExitCode.USAGE).says(part).writes("");
+        CommandResult.line(line).endsWith(ExitCode.USAGE).prints(part).writes("");
     }
 }

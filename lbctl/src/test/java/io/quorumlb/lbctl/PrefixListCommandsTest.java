@@ -40,7 +40,7 @@ class PrefixListCommandsTest {
     }
 
     private void rejected(String line, String message) {
-        assertNotEquals(0, cluster.run(line).says(message).status());
+        assertNotEquals(0, cluster.run(line).prints(message).status());
     }
 
     private static void assertShows(CommandResult result, String text) {
@@ -57,7 +57,7 @@ class PrefixListCommandsTest {
     void listenerIsNeverOpenedOrClosedSilently() {
         String create = "listener create private 10.99.0.77:81 --pool web --allow-list ";
         rejected(create + "ofice", "did you mean 'office'");
-        ok(create + "office").says("allows no client: its allow list office has no IPv4 prefix");
+        ok(create + "office").prints("allows no client: its allow list office has no IPv4 prefix");
         assertShows(
                 traceUntil("192.0.2.9", "the client is not in the allow list"), "allow list office: no prefix matches");
 
@@ -74,8 +74,8 @@ class PrefixListCommandsTest {
         rejected("prefix-list remove office 192.0.2.9", "overlaps the entry 192.0.2.0/24");
         rejected("prefix-list delete office", "is used by listener 'private'");
         rejected("listener set private --allow-list=", "--no-allow-list");
-        ok("prefix-list remove office 192.0.2.0/24").says("allows no client");
-        ok("listener set private --no-allow-list").says("no longer restricted to prefix list office");
+        ok("prefix-list remove office 192.0.2.0/24").prints("allows no client");
+        ok("listener set private --no-allow-list").prints("no longer restricted to prefix list office");
         ok("prefix-list delete office");
     }
 

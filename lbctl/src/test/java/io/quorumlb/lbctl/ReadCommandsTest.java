@@ -44,7 +44,7 @@ class ReadCommandsTest {
 
     static Stream<Arguments> tables() {
         return Stream.of(
-                Arguments.of("status", "ListServices", ServiceSamples.well(), ExitCode.SUCCESS, "services.txt"),
+                Arguments.of("status", "ListServices", ServiceSamples.healthy(), ExitCode.SUCCESS, "services.txt"),
                 Arguments.of(
                         "status", "ListServices", ServiceSamples.troubled(), ExitCode.FAILURE, "services-troubled.txt"),
                 Arguments.of(
@@ -110,7 +110,9 @@ class ReadCommandsTest {
         }
         var refused = Status.INVALID_ARGUMENT.withDescription("pool 'a\u001b[2Kb' does not exist");
         try (var node = new FakeNode().fails("ListMembers", refused)) {
-            CommandResult.at(node, "member list").endsWith(ExitCode.FAILURE).says("pool 'a\\u001b[2Kb' does not exist");
+            CommandResult.at(node, "member list")
+                    .endsWith(ExitCode.FAILURE)
+                    .prints("pool 'a\\u001b[2Kb' does not exist");
         }
     }
 

@@ -36,7 +36,7 @@ class RepeatedViewTest {
                 .fails("ListPools", REFUSED);
         CommandResult ran = onTerminal("pool list --watch --every 1ms")
                 .endsWith(ExitCode.FAILURE)
-                .says("there is nothing");
+                .prints("there is nothing");
         List<String> screens = List.of(ran.out().split("\u001b\\[H", -1));
         assertEquals(3, screens.size(), ran::out);
         assertEquals("\u001b[2J", screens.get(0));
@@ -52,7 +52,7 @@ class RepeatedViewTest {
                 .fails("ListPools", REFUSED);
         CommandResult ran = onTerminal("pool list --watch --every 1ms")
                 .endsWith(ExitCode.FAILURE)
-                .says("no leader");
+                .prints("no leader");
         assertEquals(2, ran.out().split("\u001b\\[H", -1).length, ran::out);
     }
 
@@ -60,25 +60,25 @@ class RepeatedViewTest {
     void outputThatIsNoTerminalIsRefused() {
         CommandResult.at(node, "pool list --watch")
                 .endsWith(ExitCode.USAGE)
-                .says("--watch requires a terminal")
+                .prints("--watch requires a terminal")
                 .writes("");
         assertEquals(List.of(), node.requests());
     }
 
     @Test
     void onlyTablesAreRedrawn() {
-        onTerminal("pool list --watch -o json").endsWith(ExitCode.USAGE).says("supports only table output");
+        onTerminal("pool list --watch -o json").endsWith(ExitCode.USAGE).prints("supports only table output");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"member drain web/be1 --watch", "events --watch", "watch --watch"})
     void writeCommandsRejectRepetition(String line) {
-        onTerminal(line).endsWith(ExitCode.USAGE).says("--watch applies only to read-only commands");
+        onTerminal(line).endsWith(ExitCode.USAGE).prints("--watch applies only to read-only commands");
         assertEquals(List.of(), node.requests());
     }
 
     @Test
     void anIntervalIsADuration() {
-        onTerminal("pool list --watch --every soon").endsWith(ExitCode.USAGE).says("'soon' is not a duration");
+        onTerminal("pool list --watch --every soon").endsWith(ExitCode.USAGE).prints("'soon' is not a duration");
     }
 }

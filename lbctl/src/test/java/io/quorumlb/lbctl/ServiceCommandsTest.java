@@ -59,9 +59,9 @@ class ServiceCommandsTest {
     @Test
     void createServesWithSourceNatAndOneUndoRemovesEverything() {
         CommandResult created = ok("service create shop 198.51.100.50:80 198.51.100.21:8080 far=203.0.113.7")
-                .says("see a node's address instead of the client's")
-                .says("--forwarding direct")
-                .says("service shop is serving: 2 of 2 members, VIP on n");
+                .prints("see a node's address instead of the client's")
+                .prints("--forwarding direct")
+                .prints("service shop is serving: 2 of 2 members, VIP on n");
 
         assertShows(created, "tcp 198.51.100.50:80 to 2 members, forwarding source-nat, tcp health check");
         assertShows(
@@ -81,7 +81,7 @@ class ServiceCommandsTest {
         assertShows(ok("pool member-setup shop"), "need no change", "198.51.100.252 \\(node n2");
 
         ok("undo " + find(created, "created, revision (\\d+)"));
-        cluster.run("service show shop").endsWith(ExitCode.FAILURE).says("service 'shop' does not exist");
+        cluster.run("service show shop").endsWith(ExitCode.FAILURE).prints("service 'shop' does not exist");
         cluster.run("pool show shop").endsWith(ExitCode.FAILURE);
     }
 
@@ -92,23 +92,23 @@ class ServiceCommandsTest {
         String before = ok("export").out();
 
         assertShows(ok(create + " 198.51.100.23"), "service again exists already");
-        cluster.run(create).endsWith(ExitCode.FAILURE).says("the pool also has 198.51.100.23");
+        cluster.run(create).endsWith(ExitCode.FAILURE).prints("the pool also has 198.51.100.23");
         cluster.run(create + " 198.51.100.23 198.51.100.24")
                 .endsWith(ExitCode.FAILURE)
-                .says("member again/198.51.100.24 does not exist");
+                .prints("member again/198.51.100.24 does not exist");
         cluster.run(create + " 198.51.100.23 --fall 5")
                 .endsWith(ExitCode.FAILURE)
-                .says("service 'again' exists already with other settings");
+                .prints("service 'again' exists already with other settings");
         cluster.run(create + ":8080 198.51.100.23")
                 .endsWith(ExitCode.FAILURE)
-                .says("it forwards tcp 198.51.100.51:80 to 198.51.100.22:80, 198.51.100.23:80, with source-nat");
+                .prints("it forwards tcp 198.51.100.51:80 to 198.51.100.22:80, 198.51.100.23:80, with source-nat");
         // The example configuration has a pool 'web' and a listener 'smtp'.
         cluster.run("service create web 198.51.100.52:80 198.51.100.22")
                 .endsWith(ExitCode.FAILURE)
-                .says("pool 'web' exists already");
+                .prints("pool 'web' exists already");
         cluster.run("service create smtp 198.51.100.52:25 198.51.100.22")
                 .endsWith(ExitCode.FAILURE)
-                .says("listener 'smtp' exists already");
+                .prints("listener 'smtp' exists already");
         assertShows(ok("service create other 198.51.100.52:80 198.51.100.22 --dry-run"), "3 changes would be");
 
         assertEquals(before, ok("export").out());
@@ -125,9 +125,9 @@ class ServiceCommandsTest {
         // The default timeout, with which the command gives up on a member that all nodes see down.
         cluster.runWithDefaultTimeout(create)
                 .endsWith(ExitCode.FAILURE)
-                .says("ill: b: ")
-                .says("service ill is degraded: 1 of 2 members")
-                .says("already serves clients");
+                .prints("ill: b: ")
+                .prints("service ill is degraded: 1 of 2 members")
+                .prints("already serves clients");
         ok("dev heal ill/b");
         ok("service delete ill");
     }
@@ -137,7 +137,7 @@ class ServiceCommandsTest {
         String hint = "'lbctl pool member-setup dns' prints the commands";
         CommandResult created = ok("service create dns [2001:db8:5::53]:53 2001:db8:5::21 --protocol udp --payload ping"
                         + " --forwarding direct --connection-rate 500")
-                .says(hint);
+                .prints(hint);
 
         assertShows(created, "forwarding direct, udp health check");
         assertShows(ok("service show dns"), "2001-db8-5--21", "limit: 500 new connections");
@@ -145,7 +145,7 @@ class ServiceCommandsTest {
         assertShows(ok("pool member-setup dns"), "ip address replace 2001:db8:5::53/128 dev lo");
         assertShows(
                 cluster.runUntil("listener stats dns", shown -> shown.out().contains("dns")), "replies of dns bypass");
-        ok("member create second [2001:db8:5::22]:53 --pool dns").says(hint);
+        ok("member create second [2001:db8:5::22]:53 --pool dns").prints(hint);
         assertShows(ok("monitor set dns --probe-address member"), "updated");
         assertShows(ok("monitor show dns"), "monitor.address +member");
         ok("service delete dns");
@@ -157,14 +157,14 @@ class ServiceCommandsTest {
         ok("listener create twice-alt 198.51.100.54:81 --pool twice");
 
         ok("service delete twice --dry-run");
-        ok("service delete twice").says("pool twice and its members stay, in use by listener twice-alt");
+        ok("service delete twice").prints("pool twice and its members stay, in use by listener twice-alt");
         assertShows(ok("service delete twice-alt --dry-run"), "delete pool twice\n", "would be deleted");
         assertShows(
                 ok("service delete twice-alt"),
                 "delete listener twice-alt",
                 "delete member twice/198.51.100.27_8081",
                 "service twice-alt deleted, revision");
-        cluster.run("service delete twice").endsWith(ExitCode.FAILURE).says("does not exist");
+        cluster.run("service delete twice").endsWith(ExitCode.FAILURE).prints("does not exist");
     }
 
     @Test
@@ -180,10 +180,10 @@ class ServiceCommandsTest {
         ok("segment set office --remove-source n1=198.51.100.241");
         cluster.run("segment set office --remove-source 198.51.100.241")
                 .endsWith(ExitCode.FAILURE)
-                .says("which has 198.51.100.242");
+                .prints("which has 198.51.100.242");
         assertShows(ok("segment list -o wide"), "198.51.100.1, fe80::1 +n2=198.51.100.242 ");
 
-        ok("pool create modes --forwarding direct").says("member-setup modes");
+        ok("pool create modes --forwarding direct").prints("member-setup modes");
         assertShows(ok("pool list"), "modes .* direct\\n");
         assertShows(ok("pool set modes --forwarding nat"), "forwarding direct -> ");
         assertShows(ok("pool set modes --forwarding nat"), "no changes");
@@ -200,7 +200,7 @@ class ServiceCommandsTest {
         }
         for (int i = 0; i < 3; i++) {
             String vip = "198.51.100.6" + i;
-            eventually("vip move %s n3".formatted(vip)).says("n3 answers for " + vip);
+            eventually("vip move %s n3".formatted(vip)).prints("n3 answers for " + vip);
         }
         assertShows(ok("vip list"), "198.51.100.60 +office +n3 +answered +spread0");
 
@@ -212,7 +212,7 @@ class ServiceCommandsTest {
         String moved = find(ok("vip rebalance"), "(198.51.100.6\\d): n3 -> ");
         assertShows(ok("vip list"), moved + " +office +n[12] +answered");
         cluster.runUntil("vip rebalance", again -> again.out().equals("no move improves the balance\n"));
-        cluster.run("vip move 10.99.0.10 n1").endsWith(ExitCode.FAILURE).says("BGP");
-        cluster.run("vip move 198.51.100.60 n9").endsWith(ExitCode.FAILURE).says("n9");
+        cluster.run("vip move 10.99.0.10 n1").endsWith(ExitCode.FAILURE).prints("BGP");
+        cluster.run("vip move 198.51.100.60 n9").endsWith(ExitCode.FAILURE).prints("n9");
     }
 }

@@ -98,7 +98,7 @@ class ServiceCreateTest {
         try (var node = new FakeNode()) {
             CommandResult.at(node, "service create web " + arguments)
                     .endsWith(ExitCode.USAGE)
-                    .says(message);
+                    .prints(message);
             assertEquals(List.of(), node.requests());
         }
     }
@@ -108,7 +108,7 @@ class ServiceCreateTest {
         try (var node = new FakeNode()) {
             CommandResult.at(node, "service create 192.0.2.50:80 192.0.2.21:80 192.0.2.22:80")
                     .endsWith(ExitCode.USAGE)
-                    .says("the service's name comes before the VIP");
+                    .prints("the service's name comes before the VIP");
         }
     }
 
@@ -213,7 +213,7 @@ class ServiceCreateTest {
                             "with --segment")
                     .forEach((node, message) -> CommandResult.at(node, CREATE + "203.0.113.7")
                             .endsWith(ExitCode.FAILURE)
-                            .says(message));
+                            .prints(message));
         }
     }
 
@@ -258,7 +258,7 @@ class ServiceCreateTest {
         try (var node = node(1, segment("lan", "192.0.2.0/24", ""))) {
             CommandResult.at(node, line)
                     .endsWith(ExitCode.FAILURE)
-                    .says(field + " needs feature level 2, but the cluster is at level 1: upgrade or start n2 first");
+                    .prints(field + " needs feature level 2, but the cluster is at level 1: upgrade or start n2 first");
             assertEquals(List.of(), node.requestIds());
         }
     }
@@ -269,7 +269,7 @@ class ServiceCreateTest {
             node.answers("Apply", created(4));
             CommandResult.at(node, CREATE + "10.1.0.5 --forwarding nat --on-failure reset")
                     .endsWith(ExitCode.SUCCESS)
-                    .says("must route its replies through the nodes");
+                    .prints("must route its replies through the nodes");
         }
     }
 }

@@ -18,7 +18,7 @@ final class ServiceSamples {
 
     private ServiceSamples() {}
 
-    static ListServicesResponse well() {
+    static ListServicesResponse healthy() {
         return ListServicesResponse.newBuilder()
                 .addServices(ServiceStatus.newBuilder()
                         .setListener(WEB)
@@ -34,10 +34,10 @@ final class ServiceSamples {
     }
 
     static ListServicesResponse troubled() {
-        return well().toBuilder()
+        return healthy().toBuilder()
                 .setServices(
                         0,
-                        well().getServices(0).toBuilder()
+                        healthy().getServices(0).toBuilder()
                                 .setState(ServiceState.SERVICE_STATE_DEGRADED)
                                 .setServing(3)
                                 .setPacketsPerSecond(56_700)

@@ -100,7 +100,7 @@ class SimulateTest {
         Files.writeString(file, "10.20.0.2:8080 1 1 1\n");
         CommandResult.line("maglev simulate --file " + file)
                 .endsWith(ExitCode.USAGE)
-                .says("members:1: found 4 fields");
+                .prints("members:1: found 4 fields");
     }
 
     @Test
@@ -140,7 +140,7 @@ class SimulateTest {
     void invalidCommandLinesAreUsageErrors(String line, String part) {
         CommandResult.line(line.strip())
                 .endsWith(ExitCode.USAGE)
-                .says(part.strip())
+                .prints(part.strip())
                 .writes("");
     }
 }

@@ -85,7 +85,7 @@ class TableWidthTest {
                         "GetClusterStatus",
                         Samples.troubled().toBuilder(),
                         "leaderless_millis: 720000"),
-                sample("service list", "ListServices", ServiceSamples.well().toBuilder(), """
+                sample("service list", "ListServices", ServiceSamples.healthy().toBuilder(), """
                         services { listener { name: 'web-http' vip: '10.99.0.11' protocol: PROTOCOL_TCP port: 80 }
                                    state: SERVICE_STATE_DEGRADED forwarding: FORWARDING_SOURCE_NAT
                                    vip_owned: true vip_owner: 'n1' }"""),

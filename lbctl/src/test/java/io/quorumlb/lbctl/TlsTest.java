@@ -108,7 +108,7 @@ class TlsTest {
         run("segment list" + endpoint() + ca() + " --tls-cert " + others.crt("client") + " --tls-key "
                         + others.key("client"))
                 .endsWith(ExitCode.FAILURE)
-                .says(
+                .prints(
                         "the client certificate was not presented: it is issued by CN=another-ca, but the node accepts certificates issued by CN=ca;"
                                 + " if there is an intermediate CA, append its certificate to the file");
     }
@@ -125,7 +125,7 @@ class TlsTest {
         try (var plain = new FakeNode()) {
             run("pool list --endpoints " + plain.endpoint() + " --token-file " + home.resolve("token"))
                     .endsWith(ExitCode.USAGE)
-                    .says("a token requires TLS: use https://" + plain.endpoint());
+                    .prints("a token requires TLS: use https://" + plain.endpoint());
             assertEquals(List.of(), plain.requests());
         }
     }
@@ -135,17 +135,17 @@ class TlsTest {
         Files.writeString(home.resolve("token"), TOKEN + " and more");
         run("pool list" + endpoint() + ca() + " --token-file " + home.resolve("token"))
                 .endsWith(ExitCode.USAGE)
-                .says("printable ASCII characters without spaces");
+                .prints("printable ASCII characters without spaces");
     }
 
     @Test
     void nodeWithAnotherCaOrNameGetsNoRequest() throws Exception {
         run("pool list" + endpoint() + " --tls-ca " + files.crt("client"))
                 .endsWith(ExitCode.UNKNOWN)
-                .says("presented a certificate from an untrusted CA");
+                .prints("presented a certificate from an untrusted CA");
         run("pool list" + endpoint() + ca() + " --tls-server-name n2.example.org")
                 .endsWith(ExitCode.UNKNOWN)
-                .says("presented a certificate for another host name");
+                .prints("presented a certificate for another host name");
         run("pool list" + endpoint() + ca() + " --tls-server-name n1.example.org")
                 .endsWith(ExitCode.SUCCESS);
         assertEquals(1, node.requests().size());
@@ -155,7 +155,8 @@ class TlsTest {
     void plainRequestToATlsPortIsExplained() {
         run("pool list --endpoints " + node.endpoint())
                 .endsWith(ExitCode.UNKNOWN)
-                .says(node.endpoint() + " requires TLS: prefix the endpoint with https://, or set a CA (see --tls-ca)");
+                .prints(node.endpoint()
+                        + " requires TLS: prefix the endpoint with https://, or set a CA (see --tls-ca)");
     }
 
     @Test
@@ -163,7 +164,7 @@ class TlsTest {
         try (var plain = new FakeNode()) {
             run("pool list --endpoints https://" + plain.endpoint() + ca())
                     .endsWith(ExitCode.UNKNOWN)
-                    .says("does not use TLS: prefix the endpoint with http:// if that is intended");
+                    .prints("does not use TLS: prefix the endpoint with http:// if that is intended");
         }
     }
 
@@ -173,7 +174,7 @@ class TlsTest {
             Thread.ofVirtual().start(() -> refuse(plain));
             run("pool list --endpoints https://127.0.0.1:" + plain.getLocalPort() + ca())
                     .endsWith(ExitCode.UNKNOWN)
-                    .says("does not use TLS: prefix the endpoint with http://");
+                    .prints("does not use TLS: prefix the endpoint with http://");
         }
     }
 
@@ -191,10 +192,10 @@ class TlsTest {
     void contextStoresTheTlsSettings() throws IOException {
         run("config set-context site" + endpoint() + ca() + " --token-file " + home.resolve("token"))
                 .endsWith(ExitCode.SUCCESS)
-                .says("context site set in " + home.resolve(".config/lbctl/config.yaml"));
+                .prints("context site set in " + home.resolve(".config/lbctl/config.yaml"));
         run("config set-context other --endpoints 127.0.0.1:1").endsWith(ExitCode.SUCCESS);
         run("pool list").endsWith(ExitCode.SUCCESS);
-        run("pool list --context other").endsWith(ExitCode.UNKNOWN).says("127.0.0.1:1 connection refused");
+        run("pool list --context other").endsWith(ExitCode.UNKNOWN).prints("127.0.0.1:1 connection refused");
         run("config use-context other").endsWith(ExitCode.SUCCESS);
         run("pool list").endsWith(ExitCode.UNKNOWN);
         run("pool list --context site").endsWith(ExitCode.SUCCESS);
@@ -205,7 +206,7 @@ class TlsTest {
                 .out();
         assertTrue(shown.contains("\"endpoints\": \"https://" + node.endpoint() + "\""), shown);
         run("config delete-context other").endsWith(ExitCode.SUCCESS);
-        run("config show").endsWith(ExitCode.USAGE).says("no current context");
+        run("config show").endsWith(ExitCode.USAGE).prints("no current context");
         Path file = home.resolve(".config/lbctl/config.yaml");
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
         try (var beside = Files.list(home.resolve(".config/lbctl"))) {
@@ -226,7 +227,7 @@ class TlsTest {
                 Files.createFile(Files.createDirectory(home.resolve(".config")).resolve("lbctl"));
         run("config set-context site --endpoints n1:7403")
                 .endsWith(ExitCode.USAGE)
-                .says("%s is not a directory".formatted(taken));
+                .prints("%s is not a directory".formatted(taken));
     }
 
     @Test
@@ -234,6 +235,6 @@ class TlsTest {
         Path file = home.resolve(".config/lbctl/config.yaml");
         Files.createDirectories(home.resolve(".config/lbctl"));
         Files.writeString(file, "current: a\ncontexts:\n  a:\n    tls: yes\n");
-        run("pool list").endsWith(ExitCode.USAGE).says(file + ": line 4: 'tls' is not one of endpoints, tls-ca");
+        run("pool list").endsWith(ExitCode.USAGE).prints(file + ": line 4: 'tls' is not one of endpoints, tls-ca");
     }
 }

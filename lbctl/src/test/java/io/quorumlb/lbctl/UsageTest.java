@@ -105,8 +105,8 @@ class UsageTest {
             })
     void invalidCommandLinesAreUsageErrorsAndSendNoRequest(String line, String part) {
         CommandResult ran =
-                CommandResult.line(line).endsWith(ExitCode.USAGE).says(part).writes("");
-        assertTrue(ran.err().lines().allMatch(said -> said.startsWith("lbctl: ")), ran.err());
+                CommandResult.line(line).endsWith(ExitCode.USAGE).prints(part).writes("");
+        assertTrue(ran.err().lines().allMatch(output -> output.startsWith("lbctl: ")), ran.err());
     }
 
     @ParameterizedTest
@@ -132,7 +132,7 @@ class UsageTest {
     void wrongVariableIsNamed() {
         CommandResult.with(Map.of(GlobalOptions.ENDPOINTS_VARIABLE, "n1;n2"), Console.Colour.OFF, "cluster status")
                 .endsWith(ExitCode.USAGE)
-                .says("LBCTL_ENDPOINTS: 'n1;n2' is not HOST:PORT");
+                .prints("LBCTL_ENDPOINTS: 'n1;n2' is not HOST:PORT");
     }
 
     @ParameterizedTest

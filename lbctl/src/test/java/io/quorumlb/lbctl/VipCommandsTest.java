@@ -24,7 +24,7 @@ class VipCommandsTest {
             quoteCharacter = '"')
     void invalidArgumentsFailBeforeAnyRequest(String arguments, String message) {
         try (var node = new FakeNode()) {
-            CommandResult.at(node, "vip " + arguments).endsWith(ExitCode.USAGE).says(message);
+            CommandResult.at(node, "vip " + arguments).endsWith(ExitCode.USAGE).prints(message);
             assertEquals(List.of(), node.requests());
         }
     }

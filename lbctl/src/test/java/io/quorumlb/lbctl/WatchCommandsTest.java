@@ -217,7 +217,7 @@ class WatchCommandsTest {
                 .answers(LIST, page(9))
                 .fails(LIST, GONE);
         CommandResult ran =
-                CommandResult.at(first, "watch").endsWith(ExitCode.FAILURE).says("no longer kept");
+                CommandResult.at(first, "watch").endsWith(ExitCode.FAILURE).prints("no longer kept");
         assertEquals(
                 List.of(
                         "2030-01-02T03:04:05.684Z 6 service n1 out of service: blind",
@@ -242,7 +242,7 @@ class WatchCommandsTest {
         CommandResult ran = CommandResult.line(
                         "--endpoints %s,%s watch --since 6".formatted(first.endpoint(), second.endpoint()))
                 .endsWith(ExitCode.FAILURE)
-                .says("trying the next node");
+                .prints("trying the next node");
         assertEquals(2, ran.out().lines().count());
         assertEquals(List.<Message>of(waiting(7), waiting(8)), second.requests());
     }
@@ -252,12 +252,12 @@ class WatchCommandsTest {
         first.answers(LIST, page(7, change(7, service("n1")))).breaksOff(LIST);
         CommandResult.at(first, "watch --since 6 --timeout 700ms")
                 .endsWith(ExitCode.UNKNOWN)
-                .says("retrying from index 7")
-                .says("no node is available");
+                .prints("retrying from index 7")
+                .prints("no node is available");
     }
 
     @Test
     void anIndexIsANumber() {
-        CommandResult.line("watch --since now").endsWith(ExitCode.USAGE).says("'now' is not an integer");
+        CommandResult.line("watch --since now").endsWith(ExitCode.USAGE).prints("'now' is not an integer");
     }
 }

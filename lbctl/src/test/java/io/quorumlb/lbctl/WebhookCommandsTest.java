@@ -36,7 +36,9 @@ class WebhookCommandsTest {
             String origin = "http://127.0.0.1:" + receiver.getAddress().getPort();
             String create = "webhook create ops --url %s/hunter2 --secret-file %s"
                     .formatted(origin, directory.resolve("secret"));
-            cluster.run(create + " --events membre").says("wrote a new secret").says("'membre': expected one of");
+            cluster.run(create + " --events membre")
+                    .prints("wrote a new secret")
+                    .prints("'membre': expected one of");
             cluster.runUntil(
                     create, result -> result.status() == 0 || result.err().contains("already exists"));
             cluster.runUntil(
@@ -48,7 +50,7 @@ class WebhookCommandsTest {
                     .writes("test event delivered to " + origin + "/***\n");
 
             Path backup = directory.resolve("backup");
-            cluster.runUntil("backup " + backup, result -> result.status() == 0).says("secrets were omitted");
+            cluster.runUntil("backup " + backup, result -> result.status() == 0).prints("secrets were omitted");
             assertFalse(ClusterSnapshot.parseFrom(BackupFile.read(Files.readAllBytes(backup), Optional.empty())
                             .state())
                     .toString()

@@ -273,7 +273,7 @@ class WriteCommandsTest {
                 "pool create p --monitor udp --payload a --payload-hex 61 | --payload and --payload-hex are mutually exclusive"
             })
     void malformedArgumentsSendNoRequest(String line, String words) {
-        CommandResult.at(node, line).endsWith(ExitCode.USAGE).says(words).writes("");
+        CommandResult.at(node, line).endsWith(ExitCode.USAGE).prints(words).writes("");
         assertEquals(0, node.requests().size());
     }
 
@@ -345,7 +345,7 @@ class WriteCommandsTest {
                 code.toStatus().withDescription("weight 200 is outside 0..100\n\tat io.quorumlb.Somewhere"));
         CommandResult ran = CommandResult.at(node, "member weight web/be1 200")
                 .endsWith(exit)
-                .says(part)
+                .prints(part)
                 .writes("");
         assertEquals(1, ran.err().lines().count(), ran.err());
         assertEquals(1, node.requests().size());

@@ -240,14 +240,14 @@ class GuaranteesTest {
                 > 40);
     }
 
-    private static int poolsWithCollateral(Function<List<TableMember>, SlotTable> recipe) {
+    private static int poolsWithCollateral(Function<List<TableMember>, SlotTable> algorithm) {
         int pools = 0;
         for (long seed = 0; seed < 60; seed++) {
             List<TableMember> members = RandomDefinitions.members(new Random(seed), 10).stream()
                     .map(member -> TableMember.full(member.id(), member.key(), 1))
                     .toList();
             Movement movement =
-                    Movement.between(recipe.apply(members), recipe.apply(RandomDefinitions.with(members, 3, 0)));
+                    Movement.between(algorithm.apply(members), algorithm.apply(RandomDefinitions.with(members, 3, 0)));
             pools += movement.collateral() > 0 ? 1 : 0;
         }
         return pools;

@@ -151,14 +151,13 @@ class MovementTest {
         assertEquals(
                 built.digest(), SlotTable.readBack(built.definition(), owners).digest());
         owners.put(5, 99);
-        Digest stranger = SlotTable.readBack(built.definition(), owners).digest();
+        Digest foreign = SlotTable.readBack(built.definition(), owners).digest();
         owners.remove(5);
         Digest missing = SlotTable.readBack(built.definition(), owners).digest();
         owners.clear();
         Digest empty = SlotTable.readBack(built.definition(), owners).digest();
         assertEquals(
-                4,
-                Stream.of(built.digest(), stranger, missing, empty).distinct().count());
+                4, Stream.of(built.digest(), foreign, missing, empty).distinct().count());
         assertEquals(table(HashAlgoVersion.V2, 0, 0).digest(), empty);
     }
 }

@@ -38,19 +38,19 @@ public final class Deploy {
     static void deploy(Channel channel, Path site) throws IOException {
         var apply = ApplyRequest.newBuilder();
         JsonFormat.parser().merge(Files.readString(site), apply);
-        awaitProof(channel, node(channel).apply(apply.build()).getRevision());
+        awaitVerification(channel, node(channel).apply(apply.build()).getRevision());
 
         var drain = DrainMemberRequest.newBuilder().setPool("shop").setMember("be1");
         drain.getOptionsBuilder().setRequestId("deploy-10-drain");
-        awaitProof(channel, node(channel).drainMember(drain.build()).getRevision());
+        awaitVerification(channel, node(channel).drainMember(drain.build()).getRevision());
 
         // be1 takes no traffic: deploy.
         var enable = EnableMemberRequest.newBuilder().setPool("shop").setMember("be1");
         enable.getOptionsBuilder().setRequestId("deploy-10-enable");
-        awaitProof(channel, node(channel).enableMember(enable.build()).getRevision());
+        awaitVerification(channel, node(channel).enableMember(enable.build()).getRevision());
     }
 
-    private static void awaitProof(Channel channel, long revision) {
+    private static void awaitVerification(Channel channel, long revision) {
         var wait = WaitForGenerationRequest.newBuilder().setPool("shop").setRevision(revision);
         var verification = node(channel).waitForGeneration(wait.build());
         if (!verification.getProven()) {

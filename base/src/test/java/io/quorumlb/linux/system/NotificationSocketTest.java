@@ -31,8 +31,9 @@ class NotificationSocketTest {
     }
 
     @Test
-    void notificationArrivesAtAPathSocket(@TempDir Path folder) throws LinuxException {
-        assertEquals("READY=1\nSTATUS=Grüße", heardAt(folder.resolve("notify").toString()));
+    void notificationArrivesAtAPathSocket(@TempDir Path directory) throws LinuxException {
+        assertEquals(
+                "READY=1\nSTATUS=Grüße", heardAt(directory.resolve("notify").toString()));
     }
 
     @Test

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param revision counts the changes that handovers have absorbed
  * @param lastEpoch the epoch of the latest handover of any pool; 0 before the first
  * @param pools the running handovers, by pool ID
- * @param listeners the listeners whose way has changed in a running handover, by ID
+ * @param listeners the listeners whose mapping has changed in a running handover, by ID
  * @param listenerOrders by pool ID, the listeners that reach the pool in the order in which they began to; absent if
  *     these are the configured listeners in ID order
  * @param unconfirmed the nodes that missed step 1 of a planned change, each with the revision that last recorded it;
@@ -35,7 +35,7 @@ public record Handovers(
         long revision,
         int lastEpoch,
         IdMap<PoolHandover> pools,
-        IdMap<ListenerWayChange> listeners,
+        IdMap<SlotMappingChange> listeners,
         IdMap<List<Integer>> listenerOrders,
         SortedMap<NodeId, Long> unconfirmed,
         SortedSet<Integer> cut,
@@ -92,7 +92,7 @@ public record Handovers(
     public OptionalLong oldestLearning() {
         return Stream.concat(
                         pools.values().stream().flatMap(pool -> pool.learning().keySet().stream()),
-                        listeners.values().stream().map(ListenerWayChange::learningRevision))
+                        listeners.values().stream().map(SlotMappingChange::learningRevision))
                 .mapToLong(Long::longValue)
                 .filter(since -> since > 0)
                 .min();

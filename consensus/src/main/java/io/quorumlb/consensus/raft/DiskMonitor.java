@@ -37,7 +37,7 @@ final class DiskMonitor implements AutoCloseable {
     private OptionalLong flushPendingSince = OptionalLong.empty();
 
     private long previousStored;
-    private DiskLatency pace = DiskLatency.WELL;
+    private DiskLatency latency = DiskLatency.NORMAL;
     private long slowAt;
 
     /**
@@ -103,14 +103,14 @@ final class DiskMonitor implements AutoCloseable {
             flushPendingSince = OptionalLong.of(nanos);
         }
         previousStored = stored;
-        DiskLatency found = pace(Math.max(waited(flushPendingSince, nanos), waited(writingSince, nanos)));
-        if (found != DiskLatency.WELL) {
+        DiskLatency found = latency(Math.max(waited(flushPendingSince, nanos), waited(writingSince, nanos)));
+        if (found != DiskLatency.NORMAL) {
             slowAt = nanos;
         }
-        boolean recentlySlow = pace != DiskLatency.WELL && nanos - slowAt < RECOVERY_PERIOD.toNanos();
-        DiskLatency next = found == DiskLatency.WELL && recentlySlow ? DiskLatency.SLOW : found;
-        if (next != pace) {
-            pace = next;
+        boolean recentlySlow = latency != DiskLatency.NORMAL && nanos - slowAt < RECOVERY_PERIOD.toNanos();
+        DiskLatency next = found == DiskLatency.NORMAL && recentlySlow ? DiskLatency.SLOW : found;
+        if (next != latency) {
+            latency = next;
             events.publish(new LogEvent.DiskLatencyChanged(next));
         }
     }
@@ -119,10 +119,10 @@ final class DiskMonitor implements AutoCloseable {
         return since.isEmpty() ? 0 : nanos - since.getAsLong();
     }
 
-    private static DiskLatency pace(long waitedNanos) {
+    private static DiskLatency latency(long waitedNanos) {
         return waitedNanos >= STUCK.toNanos()
                 ? DiskLatency.STUCK
-                : waitedNanos >= SLOW.toNanos() ? DiskLatency.SLOW : DiskLatency.WELL;
+                : waitedNanos >= SLOW.toNanos() ? DiskLatency.SLOW : DiskLatency.NORMAL;
     }
 
     @Override

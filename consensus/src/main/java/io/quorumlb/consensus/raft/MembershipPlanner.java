@@ -66,13 +66,13 @@ record MembershipPlanner(String self, PeerRoles actual, PeerRoles desired, Set<S
 
     private Stream<Step> demotions() {
         return actual.voters().stream()
-                .filter(peer -> desired.listeners().contains(peer) && canSpare(peer))
+                .filter(peer -> desired.listeners().contains(peer) && canRemove(peer))
                 .map(peer -> new ChangeRole(peer, actual.withListener(peer)));
     }
 
     private Stream<Step> removals() {
         return actual.all().stream()
-                .filter(peer -> !desired.contains(peer) && canSpare(peer))
+                .filter(peer -> !desired.contains(peer) && canRemove(peer))
                 .map(peer -> new Remove(peer, actual.without(peer)));
     }
 
@@ -82,7 +82,7 @@ record MembershipPlanner(String self, PeerRoles actual, PeerRoles desired, Set<S
                 .map(peer -> new Add(peer, actual.withListener(peer)));
     }
 
-    private boolean canSpare(String peer) {
+    private boolean canRemove(String peer) {
         Set<String> remaining = actual.without(peer).voters();
         return !peer.equals(self)
                 && remaining.stream().filter(responsive::contains).count() * 2 > remaining.size();

@@ -4,9 +4,9 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.pool.Handovers;
-import io.quorumlb.consensus.pool.ListenerWay;
-import io.quorumlb.consensus.pool.ListenerWayChange;
 import io.quorumlb.consensus.pool.PoolHandover;
+import io.quorumlb.consensus.pool.SlotMapping;
+import io.quorumlb.consensus.pool.SlotMappingChange;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.proto.v1.ClusterSnapshot;
@@ -92,7 +92,7 @@ final class HandoverCodec {
         SortedMap<Integer, PoolHandover> pools = new TreeMap<>();
         message.getPoolHandoversList()
                 .forEach(one -> SnapshotCodec.put(pools, "pool_handovers", one.getPoolId(), fromWire(one)));
-        SortedMap<Integer, ListenerWayChange> listeners = new TreeMap<>();
+        SortedMap<Integer, SlotMappingChange> listeners = new TreeMap<>();
         message.getListenerHandoversList()
                 .forEach(one -> SnapshotCodec.put(listeners, "listener_handovers", one.getListenerId(), fromWire(one)));
         SortedMap<Integer, List<Integer>> orders = new TreeMap<>();
@@ -153,7 +153,7 @@ final class HandoverCodec {
                 new TreeSet<>(message.getFormerOwnersList()));
     }
 
-    private static SnapshotListenerHandover toWire(int listenerId, ListenerWayChange change) {
+    private static SnapshotListenerHandover toWire(int listenerId, SlotMappingChange change) {
         var message = SnapshotListenerHandover.newBuilder()
                 .setListenerId(listenerId)
                 .setPreviousPoolId(change.previous().pool())
@@ -171,9 +171,9 @@ final class HandoverCodec {
         return message.build();
     }
 
-    private static ListenerWayChange fromWire(SnapshotListenerHandover message) {
-        return new ListenerWayChange(
-                new ListenerWay(
+    private static SlotMappingChange fromWire(SnapshotListenerHandover message) {
+        return new SlotMappingChange(
+                new SlotMapping(
                         message.getPreviousPoolId(),
                         message.getPreviousFailOpen(),
                         WireEnums.HASH_FIELDS.fromWire(
@@ -184,7 +184,7 @@ final class HandoverCodec {
                 message.getLearningRevision(),
                 message.getHeldPoolId() == 0
                         ? Optional.empty()
-                        : Optional.of(new ListenerWayChange.Held(
+                        : Optional.of(new SlotMappingChange.Held(
                                 message.getHeldPoolId(),
                                 WireEnums.HASH_FIELDS.fromWire(
                                         "snapshot.listener_handovers.held_hash", message.getHeldHash()),

@@ -63,7 +63,7 @@ class InvariantsTest {
             }
             for (int pool : applied.state().history().keySet()) {
                 long grown = applied.state().generationNumber(pool) - state.generationNumber(pool);
-                assertTrue(grown == 0 || (grown == 1 && asked(command) instanceof Command.CommitGeneration));
+                assertTrue(grown == 0 || (grown == 1 && requested(command) instanceof Command.CommitGeneration));
             }
             assertTrue(applied.state().featureLevel() >= state.featureLevel());
             state = applied.state();
@@ -73,8 +73,8 @@ class InvariantsTest {
         assertEquals(state, SnapshotCodec.fromWire(SnapshotCodec.toWire(state)));
     }
 
-    private static Command asked(Command command) {
-        return command instanceof Command.Requested(var _, Command asked) ? asked : command;
+    private static Command requested(Command command) {
+        return command instanceof Command.Requested(var _, Command requested) ? requested : command;
     }
 
     private static void check(ClusterState state) {
@@ -180,8 +180,8 @@ class InvariantsTest {
         Pool followed = state.model().pool(follow.name()).orElseThrow();
         assertEquals(Optional.empty(), followed.follow(), "a chain");
         assertEquals(
-                asked(state.model(), followed, follow::key),
-                asked(state.model(), pool, Member::key),
+                requested(state.model(), followed, follow::key),
+                requested(state.model(), pool, Member::key),
                 () -> "%s follows %s".formatted(pool.name(), followed.name()));
         state.model().presentMembersOf(pool.id()).forEach(member -> {
             MemberTimers timers = state.timers().of(member.id());
@@ -190,7 +190,7 @@ class InvariantsTest {
     }
 
     /** Returns all that is asked of the members of a pool, by name. */
-    private static SortedMap<String, Member> asked(Model model, Pool pool, Function<Member, MemberKey> key) {
+    private static SortedMap<String, Member> requested(Model model, Pool pool, Function<Member, MemberKey> key) {
         SortedMap<String, Member> members = new TreeMap<>();
         model.presentMembersOf(pool.id())
                 .forEach(member -> members.put(

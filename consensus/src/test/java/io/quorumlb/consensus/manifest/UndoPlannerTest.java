@@ -46,35 +46,35 @@ class UndoPlannerTest {
     private ClusterState state = ClusterState.empty();
 
     /** What operators have asked of objects, without ids and revisions; a site has no ceilings. */
-    private record Asked(Manifest site, SortedMap<String, Integer> ceilings) {
-        static Asked of(Model model) {
+    private record Requested(Manifest site, SortedMap<String, Integer> ceilings) {
+        static Requested of(Model model) {
             SortedMap<String, Integer> ceilings = new TreeMap<>();
             model.members().values().stream()
                     .filter(member -> !member.retired())
                     .forEach(member -> ceilings.put(member.poolId() + "/" + member.name(), member.ceiling()));
-            return new Asked(Manifest.of(model), ceilings);
+            return new Requested(Manifest.of(model), ceilings);
         }
 
         /** Pools that come back have other ids. */
-        Asked byName(Model model) {
+        Requested byName(Model model) {
             SortedMap<String, Integer> named = new TreeMap<>();
             ceilings.forEach((name, ceiling) -> {
                 String[] path = name.split("/", 2);
                 Pool pool = model.pools().find(Integer.valueOf(path[0])).orElseThrow();
                 named.put(pool.name() + "/" + path[1], ceiling);
             });
-            return new Asked(site, named);
+            return new Requested(site, named);
         }
     }
 
-    private static Asked asked(Model model) {
-        return Asked.of(model).byName(model);
+    private static Requested requested(Model model) {
+        return Requested.of(model).byName(model);
     }
 
     /** How many undone revisions a run has seen, and how many changes were made. */
-    private record Tally(int undone, int made) {}
+    private record Counters(int undone, int made) {}
 
-    private static Tally undoEach(long seed) {
+    private static Counters undoEach(long seed) {
         var source = new RandomCommands(seed);
         ClusterState before = StateMachine.apply(ClusterState.empty(), new Command.SetFeatureLevel(1))
                 .state();
@@ -88,7 +88,7 @@ class UndoPlannerTest {
             }
             before = after;
         }
-        return new Tally(undone, made);
+        return new Counters(undone, made);
     }
 
     private static boolean undone(ClusterState before, ClusterState after) {
@@ -100,7 +100,7 @@ class UndoPlannerTest {
                     assertEquals(Outcome.Cause.LIMIT, refused.cause(), refused::message);
                     yield false;
                 }
-                assertEquals(asked(before.model()), asked(back.state().model()));
+                assertEquals(requested(before.model()), requested(back.state().model()));
                 yield true;
             }
             case UndoPlan.Blocked(var obstacles) -> {
@@ -108,7 +108,7 @@ class UndoPlannerTest {
                     assertEquals(0, obstacle.revision(), "nothing was changed since: " + obstacle);
                     assertTrue(
                             obstacle.reason().contains("cannot change")
-                                    || asked(before.model()).equals(asked(after.model())),
+                                    || requested(before.model()).equals(requested(after.model())),
                             obstacle::reason);
                 });
                 yield false;
@@ -119,8 +119,10 @@ class UndoPlannerTest {
 
     @SeededTest(50)
     void theLastChangeUndoneGivesTheConfigurationBefore(long seed) {
-        Tally tally = undoEach(seed);
-        assertTrue(tally.undone() > tally.made() / 2, () -> "the law would hold if nothing were undone: " + tally);
+        Counters counters = undoEach(seed);
+        assertTrue(
+                counters.undone() > counters.made() / 2,
+                () -> "the law would hold if nothing were undone: " + counters);
     }
 
     @SeededTest(50)
@@ -198,7 +200,7 @@ class UndoPlannerTest {
     @Test
     void aDeletedMemberComesBackWithAllItsFields() {
         done(Command.setMemberCeiling("web", "be1", 40));
-        Asked before = asked(state.model());
+        Requested before = requested(state.model());
         long slip = done(new Command.DeleteMember("web", "be1"));
         done(Command.setMemberWeight("web", "be2", 50));
         undo(slip);
@@ -206,23 +208,23 @@ class UndoPlannerTest {
         assertEquals("rack=be1", member("be1").meta().labels().toString());
         assertEquals(50, member("be2").weight(), "what was changed since stays");
         undo(slip + 1);
-        assertEquals(before, asked(state.model()));
+        assertEquals(before, requested(state.model()));
     }
 
     @Test
     void multiEditRevisionIsUndoneAndRedoneAsAWhole() {
-        Asked before = asked(state.model());
+        Requested before = requested(state.model());
         long slip = done(new Command.Batch(List.of(
                 new Command.DeleteListener("www"),
                 new Command.DeleteMember("web", "be1"),
                 new Command.DeleteMember("web", "be2"),
                 new Command.DeletePool("web"),
                 new Command.DeleteSegment("p2"))));
-        Asked nothing = asked(state.model());
+        Requested nothing = requested(state.model());
         undo(slip);
-        assertEquals(before, asked(state.model()));
+        assertEquals(before, requested(state.model()));
         undo(state.revision());
-        assertEquals(nothing, asked(state.model()));
+        assertEquals(nothing, requested(state.model()));
     }
 
     @Test

@@ -35,7 +35,7 @@ class GuardPropertiesTest {
         }
         for (int round = 0; round < 60; round++) {
             configure(pool, random);
-            look(pool, random);
+            poll(pool, random);
             // Who rises or falls changes what the others weigh, so one view may give several generations, but not many.
             int left = STEPS_MAX;
             while (pool.plan() instanceof Plan.Commit commit) {
@@ -63,7 +63,7 @@ class GuardPropertiesTest {
         }
     }
 
-    private static void look(PoolFixture pool, SplittableRandom random) {
+    private static void poll(PoolFixture pool, SplittableRandom random) {
         pool.disputed.clear();
         pool.young.clear();
         pool.flapping.clear();

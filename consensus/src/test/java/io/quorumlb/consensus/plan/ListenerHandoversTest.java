@@ -20,8 +20,8 @@ import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
-import io.quorumlb.consensus.pool.ListenerWay;
-import io.quorumlb.consensus.pool.ListenerWayChange;
+import io.quorumlb.consensus.pool.SlotMapping;
+import io.quorumlb.consensus.pool.SlotMappingChange;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.HashFields;
@@ -46,8 +46,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class ListenerHandoversTest {
-    private static final ListenerWay ORIGINAL =
-            new ListenerWay(WEB, false, HashFields.FIVE_TUPLE, SlotFunction.MULTIPATH);
+    private static final SlotMapping ORIGINAL =
+            new SlotMapping(WEB, false, HashFields.FIVE_TUPLE, SlotFunction.MULTIPATH);
 
     private final TrackedPools cluster = new TrackedPools(2);
     private final PoolFixture web = cluster.web;
@@ -63,10 +63,10 @@ class ListenerHandoversTest {
     }
 
     private Optional<Integer> heldPool() {
-        return web.state.heldWay(WWW).map(ListenerWayChange.Held::pool);
+        return web.state.heldMapping(WWW).map(SlotMappingChange.Held::pool);
     }
 
-    private ListenerWayChange change() {
+    private SlotMappingChange change() {
         return web.state.handovers().listeners().find(WWW).orElseThrow();
     }
 
@@ -92,12 +92,12 @@ class ListenerHandoversTest {
     }
 
     @Test
-    void movesKeepTheFirstWayAndAllPools() {
+    void movesKeepTheFirstMappingAndAllPools() {
         int blue = cluster.pool("blue", HashAlgoVersion.V2, 21);
         move("green");
         move("blue");
         assertEquals(
-                new ListenerWayChange(ORIGINAL, new TreeSet<>(List.of(WEB, green, blue)), 0, Optional.empty()),
+                new SlotMappingChange(ORIGINAL, new TreeSet<>(List.of(WEB, green, blue)), 0, Optional.empty()),
                 change());
         assertEquals(Set.of(WEB, green, blue), poolsInHandover());
         assertEquals(List.of(WWW), web.state.listenerOrder(green));
@@ -132,7 +132,7 @@ class ListenerHandoversTest {
         web.drain(1, 2);
         var planned = assertInstanceOf(Plan.Commit.class, web.plan()).command();
         web.apply(new Command.TrackSlots(planned));
-        var prepared = new ListenerWayChange(ORIGINAL, new TreeSet<>(List.of(WEB, green)), 0, Optional.empty());
+        var prepared = new SlotMappingChange(ORIGINAL, new TreeSet<>(List.of(WEB, green)), 0, Optional.empty());
         assertEquals(prepared, change());
         assertEquals(
                 web.state,
@@ -243,15 +243,17 @@ class ListenerHandoversTest {
         cluster.listen("dns", "green", Protocol.UDP, 53);
         web.apply(new Command.SetSlotFunction(SlotFunction.PACKET_MARK));
         assertEquals(Set.of(WEB, green), poolsInHandover());
-        assertEquals(Optional.of(SlotFunction.MULTIPATH), web.state.heldWay(WWW).map(ListenerWayChange.Held::function));
+        assertEquals(
+                Optional.of(SlotFunction.MULTIPATH), web.state.heldMapping(WWW).map(SlotMappingChange.Held::function));
         web.apply(new Command.MoveListeners(web.state.handovers().revision()));
-        assertEquals(Optional.empty(), web.state.heldWay(WWW));
+        assertEquals(Optional.empty(), web.state.heldMapping(WWW));
 
         web.apply(new Command.EndHandovers(
                 new TreeSet<>(poolsInHandover()), web.state.handovers().revision()));
         web.apply(new Command.SetSlotFunction(SlotFunction.MULTIPATH));
         assertEquals(
-                Optional.of(SlotFunction.PACKET_MARK), web.state.heldWay(WWW).map(ListenerWayChange.Held::function));
+                Optional.of(SlotFunction.PACKET_MARK),
+                web.state.heldMapping(WWW).map(SlotMappingChange.Held::function));
         assertEquals(
                 web.state.handovers(),
                 SnapshotCodec.fromWire(SnapshotCodec.toWire(web.state)).handovers());

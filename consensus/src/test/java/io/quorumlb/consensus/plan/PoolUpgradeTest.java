@@ -45,7 +45,7 @@ class PoolUpgradeTest {
         return applied.outcome();
     }
 
-    private Outcome asked(HashAlgoVersion algorithm, int slots) {
+    private Outcome requested(HashAlgoVersion algorithm, int slots) {
         return apply(new Command.PreparePoolUpgrade("web", algorithm, slots));
     }
 
@@ -53,7 +53,7 @@ class PoolUpgradeTest {
     void pendingUpgradeChangesNothing() {
         PoolGeneration before = last();
         long revision = state().revision();
-        assertInstanceOf(Outcome.Done.class, asked(HashAlgoVersion.V2, 4096));
+        assertInstanceOf(Outcome.Done.class, requested(HashAlgoVersion.V2, 4096));
         assertEquals(before, last());
         assertEquals(1024, pool().slots());
         assertEquals(4096, pool().upgrade().orElseThrow().slots());
@@ -63,7 +63,7 @@ class PoolUpgradeTest {
 
     @Test
     void activationChangesThePoolAndItsTableInOneEntry() {
-        asked(HashAlgoVersion.V1, 4096);
+        requested(HashAlgoVersion.V1, 4096);
         assertInstanceOf(
                 Outcome.Done.class,
                 apply(UpgradePlan.of(state(), last(), HashAlgoVersion.V1, 4096).command()));
@@ -75,7 +75,7 @@ class PoolUpgradeTest {
 
     @Test
     void aChangeInBetweenIsNotHeldUpAndAnOutdatedUpgradeIsRefused() {
-        asked(HashAlgoVersion.V1, 2048);
+        requested(HashAlgoVersion.V1, 2048);
         Command early =
                 UpgradePlan.of(state(), last(), HashAlgoVersion.V1, 2048).command();
         web.drain(1);
@@ -89,7 +89,7 @@ class PoolUpgradeTest {
 
     @Test
     void cancelledUpgradeCannotBeActivated() {
-        asked(HashAlgoVersion.V1, 2048);
+        requested(HashAlgoVersion.V1, 2048);
         Command.CommitGeneration late =
                 UpgradePlan.of(state(), last(), HashAlgoVersion.V1, 2048).command();
         assertInstanceOf(Outcome.Done.class, apply(new Command.CancelPoolUpgrade("web")));
@@ -105,7 +105,7 @@ class PoolUpgradeTest {
     @Test
     void pendingUpgradeExpiresAfterTenMinutes() {
         web.apply(new Command.AdvanceClock(1_000));
-        asked(HashAlgoVersion.V1, 2048);
+        requested(HashAlgoVersion.V1, 2048);
         web.apply(new Command.AdvanceClock(1_000 + 10 * MINUTES - 1));
         assertTrue(pool().upgrade().isPresent());
         web.apply(new Command.AdvanceClock(1_000 + 10 * MINUTES));
@@ -117,16 +117,16 @@ class PoolUpgradeTest {
     void unbuildableTableIsRejectedAtOnce() {
         assertEquals(
                 "slots 1000: expected a power of two in 256..65536",
-                assertInstanceOf(Outcome.Rejected.class, asked(HashAlgoVersion.V2, 1000))
+                assertInstanceOf(Outcome.Rejected.class, requested(HashAlgoVersion.V2, 1000))
                         .message());
         web.apply(Command.setMemberWeight("web", "be1", 300));
-        var starved = assertInstanceOf(Outcome.Rejected.class, asked(HashAlgoVersion.V2, 256));
+        var starved = assertInstanceOf(Outcome.Rejected.class, requested(HashAlgoVersion.V2, 256));
         assertEquals("member.weight", starved.field());
     }
 
     @Test
     void undoOfAnUpgradeRequestsTheFormerTable() {
-        asked(HashAlgoVersion.V1, 2048);
+        requested(HashAlgoVersion.V1, 2048);
         long revision = state().revision();
         web.apply(UpgradePlan.of(state(), last(), HashAlgoVersion.V1, 2048).command());
         var undone = assertInstanceOf(UndoPlan.Possible.class, UndoPlanner.of(state(), revision));
@@ -141,7 +141,7 @@ class PoolUpgradeTest {
 
     @Test
     void undoCancelsAPendingUpgrade() {
-        asked(HashAlgoVersion.V1, 2048);
+        requested(HashAlgoVersion.V1, 2048);
         var undone = assertInstanceOf(UndoPlan.Possible.class, UndoPlanner.of(state(), state().revision()));
         assertEquals(
                 Optional.empty(),

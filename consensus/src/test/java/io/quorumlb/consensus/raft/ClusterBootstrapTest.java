@@ -60,13 +60,13 @@ class ClusterBootstrapTest {
                 SnapshotCodec.toWire(state).toByteArray());
     }
 
-    private static RaftSettings of(RaftSettings before, ClusterBootstrap founding, SortedMap<NodeId, String> peers) {
+    private static RaftSettings of(RaftSettings before, ClusterBootstrap bootstrap, SortedMap<NodeId, String> peers) {
         return new RaftSettings(
                 before.self(),
                 peers,
                 before.clusterId(),
                 before.directory(),
-                founding.identity(),
+                bootstrap.identity(),
                 before.electionMin(),
                 before.electionMax(),
                 LogStart.FOUND);
@@ -218,21 +218,21 @@ class ClusterBootstrapTest {
                     backup(last.last(), last.index()),
                     new ClusterNode(old.self(), IpAddress.parse("127.0.0.1"), VotingRole.VOTER, ""),
                     old.groupId());
-            ClusterBootstrap founding = ClusterBootstrap.read(old.directory());
-            assertEquals(List.of(old.self()), List.copyOf(founding.nodes()));
+            ClusterBootstrap bootstrap = ClusterBootstrap.read(old.directory());
+            assertEquals(List.of(old.self()), List.copyOf(bootstrap.nodes()));
             SortedMap<NodeId, String> alone = new TreeMap<>(old.peers());
             alone.keySet().removeIf(node -> !node.equals(old.self()));
-            RaftSettings settings = of(old, founding, alone);
+            RaftSettings settings = of(old, bootstrap, alone);
             assertNotEquals(old.groupId(), settings.groupId());
             try (Stream<Path> beside = Files.list(directory)) {
                 assertTrue(
-                        beside.anyMatch(folder -> Files.isDirectory(
-                                folder.resolve(old.groupId().toString()).resolve("current"))),
+                        beside.anyMatch(dir -> Files.isDirectory(
+                                dir.resolve(old.groupId().toString()).resolve("current"))),
                         "the old log is kept beside the folder");
             }
 
-            BlockingQueue<RejectedPeer> strangers = new LinkedBlockingQueue<>();
-            var recovered = new TestNode(settings, TestCluster.SMALL, new ConditionSignal(), strangers::add);
+            BlockingQueue<RejectedPeer> rejectedPeers = new LinkedBlockingQueue<>();
+            var recovered = new TestNode(settings, TestCluster.SMALL, new ConditionSignal(), rejectedPeers::add);
             try {
                 recovered.open();
                 recovered.await("leads", TestNode::leads);
@@ -248,7 +248,7 @@ class ClusterBootstrapTest {
 
                 // One that was lost comes back with its old folder.
                 lost.open();
-                RejectedPeer refused = strangers.poll(Await.HANG.toSeconds(), TimeUnit.SECONDS);
+                RejectedPeer refused = rejectedPeers.poll(Await.HANG.toSeconds(), TimeUnit.SECONDS);
                 assertTrue(refused != null && refused.message().contains("'lbnode reset'"), () -> "told " + refused);
                 assertTrue(recovered.confirmed());
                 assertEquals(before, lost.state());

@@ -16,7 +16,7 @@ class DiskWatchTest {
             new DiskMonitor(Path.of("nowhere"), Path.of("nowhere"), new EventStream(heard::add));
     private long nanos = -7;
 
-    private void look(Duration later, long stored, long last) {
+    private void poll(Duration later, long stored, long last) {
         nanos += later.toNanos();
         watch.check(nanos, stored, last);
     }
@@ -30,7 +30,7 @@ class DiskWatchTest {
     @Test
     void diskThatCompletesEveryWriteIsHealthy() {
         for (int entry = 1; entry <= 100; entry++) {
-            look(Duration.ofMillis(900), entry, entry + 3);
+            poll(Duration.ofMillis(900), entry, entry + 3);
         }
         assertHeard();
     }
@@ -38,27 +38,27 @@ class DiskWatchTest {
     @Test
     void slowWritesAreReportedOnceUntilAQuietMinute() {
         for (int entry = 1; entry <= 20; entry++) {
-            look(Duration.ofSeconds(10), entry - 1, entry);
-            look(Duration.ofMillis(1500), entry - 1, entry);
-            look(Duration.ofMillis(100), entry, entry);
+            poll(Duration.ofSeconds(10), entry - 1, entry);
+            poll(Duration.ofMillis(1500), entry - 1, entry);
+            poll(Duration.ofMillis(100), entry, entry);
         }
         assertHeard(DiskLatency.SLOW);
-        look(Duration.ofSeconds(59), 20, 20);
+        poll(Duration.ofSeconds(59), 20, 20);
         assertHeard();
-        look(Duration.ofSeconds(1), 20, 20);
-        assertHeard(DiskLatency.WELL);
+        poll(Duration.ofSeconds(1), 20, 20);
+        assertHeard(DiskLatency.NORMAL);
     }
 
     @Test
     void diskThatCompletesNoWriteIsStuck() {
-        look(Duration.ZERO, 4, 5);
-        look(DiskMonitor.SLOW, 4, 6);
+        poll(Duration.ZERO, 4, 5);
+        poll(DiskMonitor.SLOW, 4, 6);
         assertHeard(DiskLatency.SLOW);
-        look(DiskMonitor.STUCK.minus(DiskMonitor.SLOW), 4, 7);
+        poll(DiskMonitor.STUCK.minus(DiskMonitor.SLOW), 4, 7);
         assertHeard(DiskLatency.STUCK);
-        look(Duration.ofMillis(100), 7, 7);
+        poll(Duration.ofMillis(100), 7, 7);
         assertHeard(DiskLatency.SLOW);
-        look(DiskMonitor.RECOVERY_PERIOD, 7, 7);
-        assertHeard(DiskLatency.WELL);
+        poll(DiskMonitor.RECOVERY_PERIOD, 7, 7);
+        assertHeard(DiskLatency.NORMAL);
     }
 }

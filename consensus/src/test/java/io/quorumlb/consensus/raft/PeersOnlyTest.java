@@ -52,7 +52,7 @@ class PeersOnlyTest {
     }
 
     private static void refused(Executable call) {
-        String said = String.valueOf(assertThrows(Exception.class, call));
-        assertTrue(said.contains("this port serves only Raft peers"), said);
+        String output = String.valueOf(assertThrows(Exception.class, call));
+        assertTrue(output.contains("this port serves only Raft peers"), output);
     }
 }

@@ -36,7 +36,7 @@ class PoisonTest {
             leader.await(
                     "told of the failure, one more as well",
                     _ -> cluster.nodes().stream()
-                                    .filter(PoisonTest::toldOfTheFailure)
+                                    .filter(PoisonTest::notifiedOfTheFailure)
                                     .count()
                             >= 2);
             for (TestNode node : cluster.nodes()) {
@@ -48,11 +48,11 @@ class PoisonTest {
         }
     }
 
-    private static boolean toldOfTheFailure(TestNode node) {
-        return toldOf(node, "cannot apply Raft log entry");
+    private static boolean notifiedOfTheFailure(TestNode node) {
+        return wasNotified(node, "cannot apply Raft log entry");
     }
 
-    private static boolean toldOf(TestNode node, String part) {
+    private static boolean wasNotified(TestNode node, String part) {
         return node.events().stream()
                 .anyMatch(event -> event instanceof LogEvent.Failed(var _, String reason) && reason.contains(part));
     }
@@ -67,7 +67,7 @@ class PoisonTest {
             var _ = leader.log().submit(100, raise, RaftClientRequest.writeRequestType());
             leader.await(
                     "told of the level",
-                    node -> toldOf(
+                    node -> wasNotified(
                             node,
                             "the cluster is at feature level %d, but this version supports only %d; start a version that supports it"
                                     .formatted(next, FeatureLevel.known())));

@@ -57,10 +57,10 @@ class RatisLogTest {
             var monitor =
                     TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
             cluster.commit(new Command.CreatePool(TestObjects.pool(0, "web", HashAlgoVersion.V2, 256, monitor)));
-            Digest nobody = SlotTable.build(PoolDefinition.of(HashAlgoVersion.V2, 1, 256, List.of()))
+            Digest emptyTable = SlotTable.build(PoolDefinition.of(HashAlgoVersion.V2, 1, 256, List.of()))
                     .digest();
             long before = System.currentTimeMillis();
-            cluster.commit(TestObjects.generation(1, 1, 1, new TreeMap<>(), nobody, "test"));
+            cluster.commit(TestObjects.generation(1, 1, 1, new TreeMap<>(), emptyTable, "test"));
             long committed =
                     cluster.leader().state().generation(1).orElseThrow().committedMillis();
             assertTrue(

@@ -42,7 +42,7 @@ class ReleasedStateTest {
         return ReleasedState.all();
     }
 
-    private static void assertSays(Message recorded, ClusterState now) {
+    private static void assertContains(Message recorded, ClusterState now) {
         assertEquals(List.of(), ReleasedState.missing(recorded, SnapshotCodec.toWire(now)));
     }
 
@@ -58,7 +58,7 @@ class ReleasedStateTest {
             }
             TestNode leader = cluster.leader();
             assertTrue(leader.confirmed());
-            assertSays(last, leader.state());
+            assertContains(last, leader.state());
             for (TestNode node : cluster.nodes()) {
                 node.awaitState(leader.state());
             }
@@ -93,7 +93,7 @@ class ReleasedStateTest {
             }
         }
         assertTrue(entries.lastKey() > at, "entries after the snapshot");
-        assertSays(released.state(), state);
+        assertContains(released.state(), state);
     }
 
     private static SnapshotStore.Snapshot snapshot(Path node) throws IOException {

@@ -98,10 +98,11 @@ final class TestCluster implements AutoCloseable {
     }
 
     private Optional<TestNode> agreed() {
-        List<TestNode> well = running().stream().filter(node -> !node.failed()).toList();
-        return well.stream()
+        List<TestNode> healthy =
+                running().stream().filter(node -> !node.failed()).toList();
+        return healthy.stream()
                 .filter(candidate -> candidate.leadership() instanceof Leadership.Leading(long term)
-                        && well.stream().allMatch(node -> node == candidate || follows(node, candidate, term)))
+                        && healthy.stream().allMatch(node -> node == candidate || follows(node, candidate, term)))
                 .findFirst();
     }
 
@@ -115,8 +116,8 @@ final class TestCluster implements AutoCloseable {
      */
     Outcome commit(Command command) throws Exception {
         writes++;
-        boolean told = command instanceof Command.Edit || command instanceof Command.Batch;
-        Command write = told ? new Command.Requested(origin(writes), command) : command;
+        boolean reported = command instanceof Command.Edit || command instanceof Command.Batch;
+        Command write = reported ? new Command.Requested(origin(writes), command) : command;
         while (true) {
             switch (leader().propose(write)) {
                 case ProposeOutcome.Committed(var outcome) -> {

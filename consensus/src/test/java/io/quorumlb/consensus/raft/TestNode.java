@@ -28,7 +28,7 @@ final class TestNode {
     private final RaftSettings settings;
     private final RaftTuning tuning;
     private final ConditionSignal bell;
-    private final Consumer<RejectedPeer> strangers;
+    private final Consumer<RejectedPeer> rejectedPeers;
     private final List<LogEvent> events = new ArrayList<>();
     private Leadership leadership = new Leadership.Searching(0);
     private ClusterState state = ClusterState.empty();
@@ -38,8 +38,8 @@ final class TestNode {
         this(settings, tuning, bell, _ -> {});
     }
 
-    TestNode(RaftSettings settings, RaftTuning tuning, ConditionSignal bell, Consumer<RejectedPeer> strangers) {
-        this.strangers = strangers;
+    TestNode(RaftSettings settings, RaftTuning tuning, ConditionSignal bell, Consumer<RejectedPeer> rejectedPeers) {
+        this.rejectedPeers = rejectedPeers;
         this.settings = settings;
         this.tuning = tuning;
         this.bell = bell;
@@ -59,20 +59,20 @@ final class TestNode {
             leadership = new Leadership.Searching(0);
             state = ClusterState.empty();
         }
-        log = RatisLog.open(settings, tuning, Optional.empty(), strangers, this::record);
+        log = RatisLog.open(settings, tuning, Optional.empty(), rejectedPeers, this::record);
     }
 
     /** Opens it again after its log has failed, as its supervisor would: that log closes by itself, and lets go of the folder last. */
     void restart() throws RaftStartException {
         close();
         long end = System.nanoTime() + DEADLINE.toNanos();
-        while (holdsFolder() && System.nanoTime() < end) {
+        while (holdsDirectory() && System.nanoTime() < end) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
         }
         open();
     }
 
-    private boolean holdsFolder() {
+    private boolean holdsDirectory() {
         try {
             StoppedLog.requireStopped(settings.directory());
             return false;

@@ -75,27 +75,27 @@ class FeatureLevelsTest {
     @Test
     void onlyTheLeadersOwnEntryRaisesTheLevel() {
         var raise = new Command.SetFeatureLevel(1);
-        var asked = new Command.Requested(
+        var requested = new Command.Requested(
                 new Origin(new RequestId("r1"), "", 0, OptionalLong.empty(), OptionalLong.empty(), Optional.empty()),
                 raise);
         assertEquals(OptionalInt.empty(), FeatureLevels.unmetLevel(raise, 0));
-        assertEquals(OptionalInt.of(1), FeatureLevels.unmetLevel(asked, 0));
-        assertEquals(OptionalInt.empty(), FeatureLevels.unmetLevel(asked, 1));
+        assertEquals(OptionalInt.of(1), FeatureLevels.unmetLevel(requested, 0));
+        assertEquals(OptionalInt.empty(), FeatureLevels.unmetLevel(requested, 1));
     }
 
     @Test
     void aLevelThatThisVersionDoesNotKnowIsNotRead() {
         int next = FeatureLevel.known() + 1;
-        String sentence = "the cluster is at feature level %d, but this version supports only %d"
+        String message = "the cluster is at feature level %d, but this version supports only %d"
                 .formatted(next, FeatureLevel.known());
         var entry = LogEntry.newBuilder().setSetFeatureLevel(next).build();
         assertEquals(
-                sentence,
+                message,
                 assertThrows(UnreadableEntryException.class, () -> EntryCodec.fromWire(entry))
                         .getMessage());
         var snapshot = ClusterSnapshot.newBuilder().setFeatureLevel(next).build();
         assertEquals(
-                sentence,
+                message,
                 assertThrows(IllegalArgumentException.class, () -> SnapshotCodec.fromWire(snapshot))
                         .getMessage());
     }

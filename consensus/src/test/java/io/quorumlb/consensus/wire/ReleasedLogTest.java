@@ -85,7 +85,7 @@ class ReleasedLogTest {
                 String file = field.getFile().getName();
                 // Key and value of a map come with its field.
                 if (!message.getOptions().getMapEntry()) {
-                    sentence(known, field.getFullName(), since, level, "since", file)
+                    text(known, field.getFullName(), since, level, "since", file)
                             .ifPresent(wrong::add);
                 }
                 switch (field.getJavaType()) {
@@ -102,7 +102,7 @@ class ReleasedLogTest {
 
     private static List<String> wrong(SortedSet<String> known, EnumDescriptor type, int level) {
         return type.getValues().stream()
-                .flatMap(value -> sentence(
+                .flatMap(value -> text(
                         known,
                         value.getFullName(),
                         value.getOptions().getExtension(LevelProto.valueSince),
@@ -113,7 +113,7 @@ class ReleasedLogTest {
                 .toList();
     }
 
-    private static Optional<String> sentence(
+    private static Optional<String> text(
             SortedSet<String> known, String name, int since, int level, String option, String file) {
         if (since > FeatureLevel.known()) {
             return Optional.of("%s needs feature level %d: FeatureLevel.KNOWN must be that".formatted(name, since));

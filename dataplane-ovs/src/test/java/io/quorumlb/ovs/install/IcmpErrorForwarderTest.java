@@ -40,8 +40,8 @@ class IcmpErrorForwarderTest {
                     .owner(earlier.slot().orElseThrow());
             boolean moves = owner != earlier.member().orElseThrow();
             moved += moves ? 1 : 0;
-            assertEquals(1, told(before, flow));
-            assertEquals(moves ? 2 : 1, told(during, flow));
+            assertEquals(1, reported(before, flow));
+            assertEquals(moves ? 2 : 1, reported(during, flow));
         }
         assertTrue(moved > 0 && moved < FLOWS, "too one-sided: " + moved + " slots have changed hands");
     }
@@ -54,12 +54,12 @@ class IcmpErrorForwarderTest {
                 .filter(tested -> expected.containsKey(tested.name()))
                 .collect(Collectors.toMap(
                         TrackingTraceTest.Case::name,
-                        tested -> told(tested.intent(), tested.packets().getLast())));
+                        tested -> reported(tested.intent(), tested.packets().getLast())));
         assertEquals(expected, notified);
     }
 
     /** The client has closed its port before the answer comes. */
-    private static int told(SwitchIntent intent, Tuple flow) {
+    private static int reported(SwitchIntent intent, Tuple flow) {
         MacAddress router = intent.nextHop(IpFamily.IPV4).orElseThrow();
         var answer = new TransportFrame(
                 router,

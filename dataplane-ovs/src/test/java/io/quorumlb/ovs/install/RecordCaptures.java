@@ -97,17 +97,17 @@ class RecordCaptures {
     }
 
     private void watch(PrivateSwitch ovs) throws Exception {
-        var said = new LinkedBlockingQueue<SwitchDatabase>();
+        var updates = new LinkedBlockingQueue<SwitchDatabase>();
         try (var _ = DatabaseClient.open(
                 tapped.resolve("db.sock"),
                 PrivateSwitch.BRIDGE,
                 Duration.ofSeconds(2),
-                new DatabaseWatcher(said::add, _ -> {}))) {
-            assertTrue(said.poll(10, TimeUnit.SECONDS) != null);
+                new DatabaseWatcher(updates::add, _ -> {}))) {
+            assertTrue(updates.poll(10, TimeUnit.SECONDS) != null);
             ovs.vsctl("add-port", PrivateSwitch.BRIDGE, "p3", "--", "set", "interface", "p3", "type=dummy");
             ovs.vsctl("del-port", PrivateSwitch.BRIDGE, "p3");
             ovs.vsctl("set", "open_vswitch", ".", "other_config:a=b");
-            while (!said.take().settings().containsKey("a")) {
+            while (!updates.take().settings().containsKey("a")) {
                 // Until the last change has come.
             }
         }

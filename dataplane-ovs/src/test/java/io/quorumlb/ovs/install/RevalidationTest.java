@@ -41,7 +41,7 @@ class RevalidationTest {
     private Path directory;
 
     @Test
-    void aSwitchWithDatapathsOfTwoTypesIsWaitedForAsWell() throws DatapathException, UnixControlException {
+    void installWaitsForDatapathsOfBothTypes() throws DatapathException, UnixControlException {
         try (var ovs = new PrivateSwitch(directory);
                 var control = UnixControl.open(ControlSocket.of(directory, "ovs-vswitchd"), Await.HANG)) {
             ovs.vsctl("add-br", "br1", "--", "set", "bridge", "br1", "datapath_type=netdev");
@@ -90,7 +90,7 @@ class RevalidationTest {
     @Test
     void changeIsUnconfirmedWithoutFreeFileDescriptors() throws DatapathException {
         try (var _ = new PrivateSwitch(directory)) {
-            String told = OvsTools.run(List.of(
+            String reported = OvsTools.run(List.of(
                     "prlimit",
                     "--nofile=256:256",
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -100,11 +100,11 @@ class RevalidationTest {
                     AtTheFileLimit.class.getName(),
                     directory.toString()));
             List<String> outcomes =
-                    told.lines().filter(line -> line.contains("holds")).toList();
-            assertEquals("UNCONFIRMED, holds 4", outcomes.getFirst(), told);
+                    reported.lines().filter(line -> line.contains("holds")).toList();
+            assertEquals("UNCONFIRMED, holds 4", outcomes.getFirst(), reported);
             // What an earlier connection gives back late may be enough for the next.
-            assertTrue(outcomes.get(1).matches("(MADE|UNCONFIRMED), holds 5"), told);
-            assertTrue(outcomes.get(2).matches("(MADE|UNCONFIRMED), holds 6"), told);
+            assertTrue(outcomes.get(1).matches("(MADE|UNCONFIRMED), holds 5"), reported);
+            assertTrue(outcomes.get(2).matches("(MADE|UNCONFIRMED), holds 6"), reported);
         }
     }
 

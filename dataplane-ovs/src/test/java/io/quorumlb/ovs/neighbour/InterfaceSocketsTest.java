@@ -38,8 +38,8 @@ class InterfaceSocketsTest {
         public static void main(String[] arguments) throws IOException {
             // Classes are files here, not parts of one that is open: they are loaded before the files run out.
             var _ = new InterfaceSockets("absent").open();
-            var ear = new InterfaceSockets("lo");
-            var before = ear.open();
+            var receiver = new InterfaceSockets("lo");
+            var before = receiver.open();
             var files = new ArrayList<FileInputStream>();
             try {
                 while (before.isEmpty()) {
@@ -48,12 +48,12 @@ class InterfaceSocketsTest {
             } catch (IOException _) {
                 // No more: that was wanted.
             }
-            var inTheWay = ear.open();
-            int sockets = ear.channels().size();
+            var obstacle = receiver.open();
+            int sockets = receiver.channels().size();
             for (FileInputStream file : files) {
                 file.close();
             }
-            System.out.println(sockets + " sockets, in the way: " + inTheWay);
+            System.out.println(sockets + " sockets, in the way: " + obstacle);
         }
     }
 }

@@ -28,18 +28,18 @@ class DatabaseClientTest {
     @SuppressWarnings("NullAway.Init") // JUnit sets it
     private Path directory;
 
-    private final LinkedBlockingQueue<SwitchDatabase> said = new LinkedBlockingQueue<>();
+    private final LinkedBlockingQueue<SwitchDatabase> updates = new LinkedBlockingQueue<>();
     private final LinkedBlockingQueue<String> failed = new LinkedBlockingQueue<>();
 
     private DatabaseClient open(String bridge) {
         return DatabaseClient.open(
-                directory.resolve("db.sock"), bridge, SILENCE, new DatabaseWatcher(said::add, failed::add));
+                directory.resolve("db.sock"), bridge, SILENCE, new DatabaseWatcher(updates::add, failed::add));
     }
 
     private SwitchDatabase await(String what, Predicate<SwitchDatabase> wanted) throws InterruptedException {
         Optional<SwitchDatabase> last = Optional.empty();
         for (int i = 0; i < 50; i++) {
-            SwitchDatabase next = said.poll(Await.HANG.toSeconds(), TimeUnit.SECONDS);
+            SwitchDatabase next = updates.poll(Await.HANG.toSeconds(), TimeUnit.SECONDS);
             if (next == null) {
                 break;
             }

@@ -34,7 +34,7 @@ class GarbageDatabaseTest {
     @SuppressWarnings("NullAway.Init") // JUnit sets it
     private Path directory;
 
-    private final LinkedBlockingQueue<SwitchDatabase> said = new LinkedBlockingQueue<>();
+    private final LinkedBlockingQueue<SwitchDatabase> updates = new LinkedBlockingQueue<>();
     private final LinkedBlockingQueue<String> failed = new LinkedBlockingQueue<>();
 
     @ParameterizedTest(name = "{0}")
@@ -63,7 +63,7 @@ class GarbageDatabaseTest {
             Thread serving = Thread.ofVirtual().start(() -> serve(server, sent));
             String reason = failed.poll(Await.HANG.toSeconds(), TimeUnit.SECONDS);
             assertTrue(reason != null && reason.contains(expected.strip()), () -> name + ": " + reason);
-            assertEquals(List.of(), List.copyOf(said), name);
+            assertEquals(List.of(), List.copyOf(updates), name);
             serving.interrupt();
         }
     }
@@ -73,7 +73,7 @@ class GarbageDatabaseTest {
         try (var server = server();
                 var _ = open()) {
             Thread serving = Thread.ofVirtual().start(() -> serve(server, EMPTY));
-            SwitchDatabase database = said.poll(Await.HANG.toSeconds(), TimeUnit.SECONDS);
+            SwitchDatabase database = updates.poll(Await.HANG.toSeconds(), TimeUnit.SECONDS);
             assertTrue(database != null && database.bridge().isEmpty(), () -> "" + database);
             serving.interrupt();
         }
@@ -84,7 +84,7 @@ class GarbageDatabaseTest {
                 directory.resolve("db.sock"),
                 "br0",
                 Duration.ofSeconds(2),
-                new DatabaseWatcher(said::add, failed::add));
+                new DatabaseWatcher(updates::add, failed::add));
     }
 
     private ServerSocketChannel server() throws IOException {

@@ -110,7 +110,7 @@ class IcmpErrorTest {
                 .toList();
     }
 
-    private static Optional<byte[]> told(Network network, byte[] frame) {
+    private static Optional<byte[]> reported(Network network, byte[] frame) {
         return IcmpError.parse(frame).flatMap(error -> error.toSender(NODE, MEMBER, network.memberAddress(), 8080));
     }
 
@@ -124,14 +124,14 @@ class IcmpErrorTest {
         assertEquals(IpAddress.ofBytes(bytes(network.vip())), error.sender());
         assertEquals(IpAddress.ofBytes(bytes(network.client())), error.receiver());
 
-        byte[] told = told(network, frame).orElseThrow();
-        assertChecksums(told);
-        assertEquals("020000001402" + "020000001401", hex(told, 0, 12));
+        byte[] reported = reported(network, frame).orElseThrow();
+        assertChecksums(reported);
+        assertEquals("020000001402" + "020000001401", hex(reported, 0, 12));
         byte[] expected =
                 bytes(network.frame(network.error(network.member(), network.sent(network.member(), protocol, 8080))));
         int payload = family == IpFamily.IPV4 ? 34 : 54;
-        assertEquals(hex(expected, payload, expected.length), hex(told, payload, told.length));
-        assertEquals(63, told[family == IpFamily.IPV4 ? 22 : 21]);
+        assertEquals(hex(expected, payload, expected.length), hex(reported, payload, reported.length));
+        assertEquals(63, reported[family == IpFamily.IPV4 ? 22 : 21]);
     }
 
     /** A member's error reaches the client from the VIP, and quotes the packet as the client sent it. */
@@ -145,23 +145,23 @@ class IcmpErrorTest {
                 network.frame(translated.error(network.router(), translated.sent(network.router(), protocol, 80))));
         IcmpError error = IcmpError.parse(frame).orElseThrow();
         assertEquals(network.memberAddress(), error.receiver());
-        byte[] told = error.onBehalfOf(NODE, MEMBER, IpAddress.ofBytes(bytes(network.vip())), CLIENT_PORT)
+        byte[] reported = error.onBehalfOf(NODE, MEMBER, IpAddress.ofBytes(bytes(network.vip())), CLIENT_PORT)
                 .orElseThrow();
-        assertChecksums(told);
+        assertChecksums(reported);
         byte[] expected =
                 bytes(network.frame(wanted.error(network.router(), wanted.sent(network.router(), protocol, 80))));
         int header = family == IpFamily.IPV4 ? 26 : 22;
-        assertEquals(hex(expected, header, expected.length), hex(told, header, told.length));
+        assertEquals(hex(expected, header, expected.length), hex(reported, header, reported.length));
     }
 
     @Test
     void eightBytesOfThePacketAreEnough() {
         Network network = Network.of(IpFamily.IPV4);
         String quoted = network.sent(network.vip(), TCP, 80).substring(0, 2 * 28);
-        byte[] told = told(network, bytes(network.frame(network.error(network.vip(), quoted))))
+        byte[] reported = reported(network, bytes(network.frame(network.error(network.vip(), quoted))))
                 .orElseThrow();
-        assertChecksums(told);
-        assertEquals("1f90c35000000064", hex(told, 62, told.length));
+        assertChecksums(reported);
+        assertEquals("1f90c35000000064", hex(reported, 62, reported.length));
     }
 
     @Test
@@ -169,9 +169,9 @@ class IcmpErrorTest {
         Network network = Network.of(IpFamily.IPV4);
         byte[] frame = errors().getFirst();
         assertEquals(
-                HexFormat.of().formatHex(told(network, frame).orElseThrow()),
+                HexFormat.of().formatHex(reported(network, frame).orElseThrow()),
                 HexFormat.of()
-                        .formatHex(told(network, Arrays.copyOf(frame, frame.length + 6))
+                        .formatHex(reported(network, Arrays.copyOf(frame, frame.length + 6))
                                 .orElseThrow()));
     }
 
@@ -207,7 +207,7 @@ class IcmpErrorTest {
             frame[24] = (byte) (frame[24] + frame[at] - 1);
         }
         frame[at] = 1;
-        assertTrue(told(network, frame).isEmpty());
+        assertTrue(reported(network, frame).isEmpty());
     }
 
     /** Reading such an address threw an exception, which closed the OpenFlow connection. */

@@ -141,8 +141,8 @@ class PipelineDifferenceTest {
     private static SwitchIntent changed(SwitchIntent intent, Random random) {
         int at = random.nextInt(intent.pools().size());
         ServedPool pool = intent.pools().get(at);
-        int who = random.nextInt(pool.members().size());
-        ServedMember member = pool.members().get(who);
+        int index = random.nextInt(pool.members().size());
+        ServedMember member = pool.members().get(index);
         return switch (random.nextInt(KINDS)) {
             case 0 ->
                 with(
@@ -150,17 +150,17 @@ class PipelineDifferenceTest {
                         at,
                         with(
                                 pool,
-                                who,
+                                index,
                                 mac(
                                         member,
                                         Optional.of(
                                                 MacAddress.parse("02:00:00:00:bb:0%d".formatted(random.nextInt(9)))))));
-            case 1 -> with(intent, at, with(pool, who, mac(member, Optional.empty())));
+            case 1 -> with(intent, at, with(pool, index, mac(member, Optional.empty())));
             case 2, 3 ->
                 with(
                         intent,
                         at,
-                        with(pool, table(pool.table(), who, random.nextInt(2)), pool.failOpen(), pool.status()));
+                        with(pool, table(pool.table(), index, random.nextInt(2)), pool.failOpen(), pool.status()));
             case 4 -> with(intent, at, with(pool, pool.table(), pool.failOpen(), PoolStatus.EMPTY));
             case 5 -> with(intent, at, with(pool, pool.table(), pool.failOpen(), PoolStatus.SERVING));
             case 6 ->
@@ -178,7 +178,7 @@ class PipelineDifferenceTest {
                         at,
                         with(
                                 pool,
-                                who,
+                                index,
                                 new ServedMember(
                                         member.id(),
                                         other(member.address()),
@@ -235,22 +235,22 @@ class PipelineDifferenceTest {
         return new ServedMember(member.id(), member.address(), member.port(), member.segment(), mac);
     }
 
-    private static SlotTable table(SlotTable table, int who, int weight) {
+    private static SlotTable table(SlotTable table, int index, int weight) {
         PoolDefinition all = table.definition();
         List<TableMember> members = new ArrayList<>(all.members());
-        members.set(who % members.size(), members.get(who % members.size()).withEffective(weight));
+        members.set(index % members.size(), members.get(index % members.size()).withEffective(weight));
         return SlotTable.build(new PoolDefinition(all.version(), all.poolId(), all.slots(), members));
     }
 
     private static ServedPool with(
-            ServedPool pool, SlotTable table, Optional<SlotTable> failOpen, PoolStatus standing) {
+            ServedPool pool, SlotTable table, Optional<SlotTable> failOpen, PoolStatus poolStatus) {
         return new ServedPool(
-                pool.id(), pool.generation() + 1, table.digest(), table, pool.members(), failOpen, standing);
+                pool.id(), pool.generation() + 1, table.digest(), table, pool.members(), failOpen, poolStatus);
     }
 
-    private static ServedPool with(ServedPool pool, int who, ServedMember member) {
+    private static ServedPool with(ServedPool pool, int index, ServedMember member) {
         List<ServedMember> members = new ArrayList<>(pool.members());
-        members.set(who, member);
+        members.set(index, member);
         return pool.with(members);
     }
 

@@ -106,8 +106,8 @@ public class RealPacketsTest {
         IpAddress address = DualStackFixture.vip(family, vip);
         int pool = DualStackFixture.pool(family, role);
         Set<Integer> members = new TreeSet<>();
-        for (String line :
-                lab.askPatiently(lab.router(), protocol == TCP ? "tcp" : "udp", client(family), address, port, TRIES)) {
+        for (String line : lab.askWithRetries(
+                lab.router(), protocol == TCP ? "tcp" : "udp", client(family), address, port, TRIES)) {
             int ownPort = line.startsWith("nothing") ? 0 : Integer.parseInt(line.substring(0, line.indexOf(' ')));
             var tuple = new Tuple(client(family), address, protocol, ownPort, port);
             int slot = SlotFormula.slot(function, HashFields.FIVE_TUPLE, tuple, pool, DualStackFixture.SLOTS);
@@ -150,7 +150,7 @@ public class RealPacketsTest {
                                         only(family, Role.EVERYTHING).address(),
                                         DualStackLab.PROTOCOL,
                                         client(family))),
-                lab.askPatiently(
+                lab.askWithRetries(
                         lab.router(), "ip", client(family), DualStackFixture.vip(family, 3), DualStackLab.PROTOCOL, 5));
     }
 
@@ -172,7 +172,7 @@ public class RealPacketsTest {
     private static void echoed(Namespace from, IpAddress source, IpAddress destination, int bytes) {
         assertEquals(
                 Collections.nCopies(3, "0 echoed"),
-                lab.askPatiently(from, "ping", source, destination, bytes, 3),
+                lab.askWithRetries(from, "ping", source, destination, bytes, 3),
                 () -> "%d bytes from %s to %s".formatted(bytes, source, destination));
     }
 
@@ -205,7 +205,7 @@ public class RealPacketsTest {
                 && installed.flow().key().priority() == 990
                 && installed.flow().key().toString().contains(family == IpFamily.IPV4 ? "arp" : "icmp6");
         long before = counted(answers);
-        assertEquals(List.of("80 of 80"), lab.askPatiently(lab.router(), "steady", client(family), vip, 53, 8));
+        assertEquals(List.of("80 of 80"), lab.askWithRetries(lab.router(), "steady", client(family), vip, 53, 8));
         long rounds = counted(answers) - before;
         assertTrue(rounds >= 8, () -> "questions answered in 8 s: " + rounds);
         confirmed(lab.router(), "eth10", vip, DualStackFixture.own(10).toString());

@@ -89,7 +89,7 @@ public class SwitchLifecycleTest {
             assertTrue(missing(node).size() > 0);
             assertEquals(0, answered(lab::ask));
             node.install(missing(node));
-            assertEquals(TRIES, answered(lab::askPatiently));
+            assertEquals(TRIES, answered(lab::askWithRetries));
         }
     }
 
@@ -97,12 +97,12 @@ public class SwitchLifecycleTest {
     void restartedSwitchForwardsOnceItHasItsFlows() throws Exception {
         try (var node = lab.datapath()) {
             node.install(missing(node));
-            assertEquals(TRIES, answered(lab::askPatiently));
+            assertEquals(TRIES, answered(lab::askWithRetries));
             lab.ovs().kill();
             lab.restart();
             assertEquals(0, node.readBack().own().size());
             node.install(missing(node));
-            assertEquals(TRIES, answered(lab::askPatiently));
+            assertEquals(TRIES, answered(lab::askWithRetries));
         }
     }
 }

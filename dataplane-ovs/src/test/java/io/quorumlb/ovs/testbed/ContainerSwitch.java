@@ -100,19 +100,19 @@ public final class ContainerSwitch implements RealSwitch {
                 .withCmd("bash", "-c", script)
                 .exec()
                 .getId();
-        var said = new StringBuilder();
+        var output = new StringBuilder();
         try {
             boolean ended = docker.execStartCmd(id)
                     .exec(new ResultCallback.Adapter<Frame>() {
                         @Override
                         public void onNext(Frame frame) {
-                            said.append(frame);
+                            output.append(frame);
                         }
                     })
                     .awaitCompletion(SECONDS_MAX, TimeUnit.SECONDS);
             Long status = docker.inspectExecCmd(id).exec().getExitCodeLong();
             if (!ended || status == null || status != 0) {
-                throw new AssertionError("status %s in the container: %s%n%s".formatted(status, script, said));
+                throw new AssertionError("status %s in the container: %s%n%s".formatted(status, script, output));
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -213,9 +213,9 @@ public final class DualStackLab implements AutoCloseable {
                             directory.resolve("member" + place.network + ".err").toFile())
                     .start();
             ends.addFirst(server::destroy);
-            var said = server.inputReader().readLine();
-            if (!"ready".equals(said)) {
-                throw new AssertionError("members of network %d said %s".formatted(place.network, said));
+            var output = server.inputReader().readLine();
+            if (!"ready".equals(output)) {
+                throw new AssertionError("members of network %d said %s".formatted(place.network, output));
             }
         } catch (IOException failed) {
             throw new AssertionError("members of network " + place.network + ": " + failed.getMessage(), failed);
@@ -285,7 +285,7 @@ public final class DualStackLab implements AutoCloseable {
     }
 
     /** As {@link #ask}, for requests that must get a response, however late. */
-    public List<String> askPatiently(Namespace from, Object... arguments) {
+    public List<String> askWithRetries(Namespace from, Object... arguments) {
         return runClient(from, List.of("env", "TIMEOUT_SECONDS=" + Await.HANG.toSeconds()), arguments);
     }
 

@@ -48,7 +48,7 @@ public final class EmptyPoolFixture {
         return with(policy, PoolStatus.EMPTY);
     }
 
-    private static SwitchIntent with(Function<IpFamily, EmptyPolicy> policy, PoolStatus standing) {
+    private static SwitchIntent with(Function<IpFamily, EmptyPolicy> policy, PoolStatus status) {
         SwitchIntent whole = DualStackFixture.intent();
         List<ServedListener> listeners = whole.listeners().stream()
                 .map(listener -> follows(listener, policy)
@@ -64,7 +64,7 @@ public final class EmptyPoolFixture {
                         : listener)
                 .toList();
         List<ServedPool> pools = whole.pools().stream()
-                .map(pool -> ofPorts(pool) ? pool(pool, policy, standing) : pool)
+                .map(pool -> ofPorts(pool) ? pool(pool, policy, status) : pool)
                 .toList();
         return TestIntents.intent(
                 whole.uplink(), whole.nextHops(), whole.segments(), listeners, pools, whole.routers());
@@ -81,9 +81,9 @@ public final class EmptyPoolFixture {
                 || pool.id() == DualStackFixture.pool(IpFamily.IPV6, Role.PORTS);
     }
 
-    private static ServedPool pool(ServedPool pool, Function<IpFamily, EmptyPolicy> policy, PoolStatus standing) {
+    private static ServedPool pool(ServedPool pool, Function<IpFamily, EmptyPolicy> policy, PoolStatus status) {
         PoolDefinition full = pool.table().definition();
-        SlotTable table = standing == PoolStatus.SERVING
+        SlotTable table = status == PoolStatus.SERVING
                 ? pool.table()
                 : SlotTable.build(new PoolDefinition(
                         full.version(),
@@ -100,6 +100,6 @@ public final class EmptyPoolFixture {
                 table,
                 pool.members(),
                 opens ? Optional.of(pool.table()) : Optional.empty(),
-                standing);
+                status);
     }
 }

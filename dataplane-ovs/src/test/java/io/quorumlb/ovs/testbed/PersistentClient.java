@@ -35,7 +35,7 @@ public final class PersistentClient implements AutoCloseable {
     }
 
     /** Has it lose its power, and open as many from the same ports: the members know the old ones still. Returns what {@link #open} does. */
-    public String openAnew() throws IOException {
+    public String reopen() throws IOException {
         return order("anew");
     }
 

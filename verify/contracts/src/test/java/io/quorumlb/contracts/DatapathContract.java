@@ -130,11 +130,11 @@ abstract class DatapathContract extends EmptyPoolContract {
             Flow noPrerequisite = new Flow(new FlowKey(12, 5, ports), SwitchHarness.OURS.value(), List.of());
             Flow backwards = new Flow(
                     new FlowKey(12, 5, Match.of()), SwitchHarness.OURS.value(), List.of(new Instruction.GotoTable(3)));
-            Flow writesWhatIsNotThere = new Flow(
+            Flow writesMissingField = new Flow(
                     new FlowKey(12, 5, Match.of()),
                     SwitchHarness.OURS.value(),
                     List.of(Instruction.ApplyActions.of(new Action.SetField(Field.TCP_DST, 80))));
-            for (Flow bad : List.of(noPrerequisite, backwards, writesWhatIsNotThere)) {
+            for (Flow bad : List.of(noPrerequisite, backwards, writesMissingField)) {
                 var desired = new ArrayList<>(slots(16, 2));
                 desired.add(3, bad);
                 String message = refused(

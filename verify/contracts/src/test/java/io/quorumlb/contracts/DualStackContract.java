@@ -261,10 +261,10 @@ abstract class DualStackContract extends ForwardingContract {
     void neighbourSolicitationsForVipsAndGatewaysAreAnswered() throws Exception {
         installAll();
         var from = assertInstanceOf(Ipv6Address.class, IpAddress.parse("fe80::aa"));
-        List<IpAddress> asked = new ArrayList<>(DualStackFixture.gateways(IpFamily.IPV6, 20));
-        asked.add(DualStackFixture.vip(IpFamily.IPV6, 2));
-        for (IpAddress wanted : asked) {
-            boolean vip = wanted.equals(asked.getLast());
+        List<IpAddress> requested = new ArrayList<>(DualStackFixture.gateways(IpFamily.IPV6, 20));
+        requested.add(DualStackFixture.vip(IpFamily.IPV6, 2));
+        for (IpAddress wanted : requested) {
+            boolean vip = wanted.equals(requested.getLast());
             int port = vip ? DualStackFixture.UPLINK : DualStackFixture.P2;
             MacAddress own = DualStackFixture.own(vip ? 10 : 20);
             Packet question = Packet.solicitation(port, DualStackFixture.ROUTER, own, from, ipv6(wanted));

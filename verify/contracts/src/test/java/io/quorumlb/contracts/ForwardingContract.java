@@ -265,19 +265,19 @@ abstract class ForwardingContract {
         try (var datapath = bench().open()) {
             install(datapath, Pipeline.flows(ContractFixture.intent()));
         }
-        MacAddress asker = ContractFixture.ROUTER;
+        MacAddress requester = ContractFixture.ROUTER;
         var from = Ipv4Address.parse("10.0.0.9");
-        Packet vip = Packet.arpRequest(ContractFixture.UPLINK, asker, from, ContractFixture.VIP);
+        Packet vip = Packet.arpRequest(ContractFixture.UPLINK, requester, from, ContractFixture.VIP);
         var answer = assertInstanceOf(Verdict.Sent.class, bench().trace(vip)).first();
         assertEquals(ContractFixture.UPLINK, answer.port());
         assertEquals(ContractFixture.own(10), answer.packet().sourceMac());
-        assertEquals(asker, answer.packet().destinationMac());
+        assertEquals(requester, answer.packet().destinationMac());
         assertEquals(2, answer.packet().get(Field.ARP_OP));
         assertEquals(vip.get(Field.ARP_TPA), answer.packet().get(Field.ARP_SPA));
         assertEquals(ContractFixture.own(10).value(), answer.packet().get(Field.ARP_SHA));
-        assertEquals(asker.value(), answer.packet().get(Field.ARP_THA));
+        assertEquals(requester.value(), answer.packet().get(Field.ARP_THA));
         assertEquals(vip.get(Field.ARP_SPA), answer.packet().get(Field.ARP_TPA));
-        Packet own = Packet.arpRequest(ContractFixture.P2, asker, from, Ipv4Address.parse("10.20.0.11"));
+        Packet own = Packet.arpRequest(ContractFixture.P2, requester, from, Ipv4Address.parse("10.20.0.11"));
         assertEquals(
                 ContractFixture.own(20).value(),
                 assertInstanceOf(Verdict.Sent.class, bench().trace(own))
@@ -286,6 +286,6 @@ abstract class ForwardingContract {
                         .get(Field.ARP_SHA));
         dropped(
                 PipelineTable.INGRESS,
-                Packet.arpRequest(ContractFixture.P2, asker, from, Ipv4Address.parse("10.20.0.252")));
+                Packet.arpRequest(ContractFixture.P2, requester, from, Ipv4Address.parse("10.20.0.252")));
     }
 }

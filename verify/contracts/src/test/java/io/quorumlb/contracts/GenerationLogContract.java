@@ -61,15 +61,15 @@ abstract class GenerationLogContract {
 
     private void noTermHasTwoLeaders() {
         SortedMap<Long, NodeId> leaders = new TreeMap<>();
-        for (LogEventRecorder told : cluster.all()) {
+        for (LogEventRecorder reported : cluster.all()) {
             long last = 0;
-            for (LogEvent event : told.events()) {
+            for (LogEvent event : reported.events()) {
                 if (event instanceof LogEvent.LeadershipChanged(Leadership now)) {
-                    assertTrue(now.term() >= last, () -> told.node() + " goes back to an earlier term: " + now);
+                    assertTrue(now.term() >= last, () -> reported.node() + " goes back to an earlier term: " + now);
                     last = now.term();
                     if (now instanceof Leadership.Leading(long term)) {
-                        NodeId other = leaders.putIfAbsent(term, told.node());
-                        assertTrue(other == null || other.equals(told.node()), "two leaders in term " + term);
+                        NodeId other = leaders.putIfAbsent(term, reported.node());
+                        assertTrue(other == null || other.equals(reported.node()), "two leaders in term " + term);
                     }
                 }
             }
@@ -78,10 +78,10 @@ abstract class GenerationLogContract {
 
     private void equalIndicesHaveEqualStates() {
         SortedMap<Long, ClusterState> states = new TreeMap<>();
-        for (LogEventRecorder told : cluster.all()) {
+        for (LogEventRecorder reported : cluster.all()) {
             long last = Long.MIN_VALUE;
-            for (LogEvent.Advanced now : told.advances()) {
-                assertTrue(now.index() > last, told.node() + " goes from index " + last + " to " + now.index());
+            for (LogEvent.Advanced now : reported.advances()) {
+                assertTrue(now.index() > last, reported.node() + " goes from index " + last + " to " + now.index());
                 last = now.index();
                 ClusterState other = states.putIfAbsent(now.index(), now.state());
                 assertTrue(other == null || other.equals(now.state()), "two states at index " + now.index());
@@ -109,7 +109,7 @@ abstract class GenerationLogContract {
                 () -> agreed(among).isPresent(),
                 () -> "one leader for all of "
                         + among.stream()
-                                .map(node -> cluster.told(node).leadership())
+                                .map(node -> cluster.reported(node).leadership())
                                 .toList());
         return agreed(among).orElseGet(among::getFirst);
     }
@@ -120,10 +120,10 @@ abstract class GenerationLogContract {
 
     private Optional<NodeId> agreed(List<NodeId> among) {
         return among.stream()
-                .filter(candidate -> cluster.told(candidate).leadership() instanceof Leadership.Leading(long term)
+                .filter(candidate -> cluster.reported(candidate).leadership() instanceof Leadership.Leading(long term)
                         && among.stream()
                                 .filter(node -> !node.equals(candidate))
-                                .allMatch(node -> cluster.told(node)
+                                .allMatch(node -> cluster.reported(node)
                                         .leadership()
                                         .equals(new Leadership.Following(term, candidate))))
                 .findFirst();
@@ -164,9 +164,9 @@ abstract class GenerationLogContract {
     private void allHave(ClusterState state) throws Exception {
         for (NodeId node : cluster.nodes()) {
             cluster.until(
-                    () -> cluster.told(node).state().equals(state),
+                    () -> cluster.reported(node).state().equals(state),
                     () -> "%s is at revision %d, not %d"
-                            .formatted(node, cluster.told(node).state().revision(), state.revision()));
+                            .formatted(node, cluster.reported(node).state().revision(), state.revision()));
         }
     }
 
@@ -200,11 +200,11 @@ abstract class GenerationLogContract {
         for (int number = 1; number <= 10; number++) {
             var outcome = assertInstanceOf(ProposeOutcome.Committed.class, propose(leader, segment(number)));
             assertEquals(new Outcome.Done(number, number), outcome.outcome());
-            assertEquals(number, cluster.told(leader).state().revision());
+            assertEquals(number, cluster.reported(leader).state().revision());
         }
         var refused = assertInstanceOf(ProposeOutcome.Committed.class, propose(leader, segment(1)));
         assertInstanceOf(Outcome.Rejected.class, refused.outcome());
-        allHave(cluster.told(leader).state());
+        allHave(cluster.reported(leader).state());
     }
 
     @Test
@@ -220,24 +220,26 @@ abstract class GenerationLogContract {
             ids.put(done.revision(), done.id());
         }
         assertEquals(List.of(1, 2, 3, 4, 5, 6, 7, 8), List.copyOf(ids.values()));
-        allHave(cluster.told(leader).state());
+        allHave(cluster.reported(leader).state());
     }
 
     @Test
     void entryAboveTheCommittedFeatureLevelIsNotAppended() throws Exception {
         var raise = new Command.SetFeatureLevel(1);
-        var asked = new Command.Requested(
+        var requested = new Command.Requested(
                 new Origin(new RequestId("r1"), "", 1, OptionalLong.empty(), OptionalLong.empty(), Optional.empty()),
                 raise);
         NodeId leader = leader();
         for (NodeId node : cluster.nodes()) {
-            assertEquals(new ProposeOutcome.TooNew(1, 0), propose(node, asked));
+            assertEquals(new ProposeOutcome.TooNew(1, 0), propose(node, requested));
         }
         assertInstanceOf(Outcome.Done.class, commit(raise));
         assertEquals(
-                ClusterState.empty().requests(), cluster.told(leader).state().requests(), "nothing was written before");
-        assertInstanceOf(Outcome.Done.class, commit(asked));
-        allHave(cluster.told(leader()).state());
+                ClusterState.empty().requests(),
+                cluster.reported(leader).state().requests(),
+                "nothing was written before");
+        assertInstanceOf(Outcome.Done.class, commit(requested));
+        allHave(cluster.reported(leader()).state());
     }
 
     @Test
@@ -248,10 +250,10 @@ abstract class GenerationLogContract {
         for (int number = 2; number <= 11; number++) {
             commitSegments(number, number);
             assertTrue(confirmed(follower));
-            assertTrue(hasSegment(cluster.told(follower).state(), number), "applied before the barrier completes");
+            assertTrue(hasSegment(cluster.reported(follower).state(), number), "applied before the barrier completes");
         }
         assertTrue(confirmed(leader));
-        assertFalse(hasSegment(cluster.told(leader).state(), 1));
+        assertFalse(hasSegment(cluster.reported(leader).state(), 1));
     }
 
     @Test
@@ -265,7 +267,8 @@ abstract class GenerationLogContract {
             if (applied) {
                 cluster.until(
                         () -> cluster.nodes().stream()
-                                .anyMatch(node -> hasSegment(cluster.told(node).state(), doubtful)),
+                                .anyMatch(node ->
+                                        hasSegment(cluster.reported(node).state(), doubtful)),
                         () -> "somebody has applied it");
             }
             cluster.stop(old);
@@ -273,15 +276,15 @@ abstract class GenerationLogContract {
                 assertInstanceOf(Outcome.Done.class, outcome);
             }
             // The log tells: a new leader's first answer comes after everything that can still be committed.
-            Outcome told = commit(rest, new Command.DeleteSegment("s" + doubtful));
-            if (told instanceof Outcome.Rejected refused) {
+            Outcome reported = commit(rest, new Command.DeleteSegment("s" + doubtful));
+            if (reported instanceof Outcome.Rejected refused) {
                 assertEquals(Outcome.Cause.NOT_FOUND, refused.cause());
                 assertFalse(applied, "applied and lost");
                 assertFalse(answer.join() instanceof ProposeOutcome.Committed, "acknowledged and lost");
             }
             cluster.open(old);
             commitSegments(doubtful + 1, doubtful + 1);
-            ClusterState state = cluster.told(leader()).state();
+            ClusterState state = cluster.reported(leader()).state();
             assertFalse(hasSegment(state, doubtful), "committed twice");
             allHave(state);
         }
@@ -292,7 +295,7 @@ abstract class GenerationLogContract {
         commitSegments(1, 3);
         NodeId old = leader();
         List<NodeId> rest = others(old);
-        ClusterState before = cluster.told(old).state();
+        ClusterState before = cluster.reported(old).state();
         cluster.cut(old);
         CompletableFuture<ProposeOutcome> answer = cluster.log(old).propose(segment(50));
         NodeId next = leader(rest);
@@ -300,12 +303,12 @@ abstract class GenerationLogContract {
         assertInstanceOf(Outcome.Done.class, commit(rest, segment(51)));
         assertFalse(barrier(old), "nobody confirms it");
         assertFalse(cluster.get(answer) instanceof ProposeOutcome.Committed, "nobody agreed");
-        assertEquals(before, cluster.told(old).state(), "what is behind the cut does not come through");
-        cluster.until(() -> !cluster.told(old).leads(), () -> "the old leader knows that it leads no longer");
+        assertEquals(before, cluster.reported(old).state(), "what is behind the cut does not come through");
+        cluster.until(() -> !cluster.reported(old).leads(), () -> "the old leader knows that it leads no longer");
         assertEquals(new ProposeOutcome.NotLeader(Optional.empty()), propose(old, segment(52)));
         cluster.heal();
         assertInstanceOf(Outcome.Done.class, commit(segment(53)));
-        ClusterState state = cluster.told(leader()).state();
+        ClusterState state = cluster.reported(leader()).state();
         allHave(state);
         assertFalse(hasSegment(state, 50) || hasSegment(state, 52), "what the stale leader wrote is gone");
         assertTrue(hasSegment(state, 51) && hasSegment(state, 53));
@@ -317,15 +320,15 @@ abstract class GenerationLogContract {
         NodeId left = leader();
         List<NodeId> gone = others(left);
         gone.forEach(cluster::stop);
-        ClusterState before = cluster.told(left).state();
+        ClusterState before = cluster.reported(left).state();
         assertFalse(propose(left, segment(2)) instanceof ProposeOutcome.Committed);
-        cluster.until(() -> !cluster.told(left).leads(), () -> left + " knows that it leads no longer");
+        cluster.until(() -> !cluster.reported(left).leads(), () -> left + " knows that it leads no longer");
         assertEquals(new ProposeOutcome.NotLeader(Optional.empty()), propose(left, segment(3)));
         assertFalse(barrier(left));
-        assertEquals(before, cluster.told(left).state());
+        assertEquals(before, cluster.reported(left).state());
         openAll();
         assertInstanceOf(Outcome.Done.class, commit(segment(4)));
-        ClusterState state = cluster.told(leader()).state();
+        ClusterState state = cluster.reported(leader()).state();
         allHave(state);
         assertFalse(hasSegment(state, 3));
     }
@@ -337,31 +340,31 @@ abstract class GenerationLogContract {
         cluster.stop(late);
         commitSegments(3, MANY);
         cluster.open(late);
-        allHave(cluster.told(leader()).state());
-        int advances = cluster.told(late).advances().size();
+        allHave(cluster.reported(leader()).state());
+        int advances = cluster.reported(late).advances().size();
         assertTrue(advances < MANY / 2, advances + " single entries: not by snapshot");
         commitSegments(MANY + 1, MANY + 1);
-        allHave(cluster.told(leader()).state());
+        allHave(cluster.reported(leader()).state());
         assertTrue(confirmed(late));
         // What it got is on its disk.
         cluster.stop(late);
         cluster.open(late);
-        assertTrue(cluster.told(late).state().revision() > 2, "the snapshot before anything else");
-        allHave(cluster.told(leader()).state());
+        assertTrue(cluster.reported(late).state().revision() > 2, "the snapshot before anything else");
+        allHave(cluster.reported(leader()).state());
     }
 
     @Test
     void theWholeClusterComesBackFromItsDisks() throws Exception {
         commitSegments(1, 30);
         NodeId leader = leader();
-        long term = cluster.told(leader).leadership().term();
-        ClusterState before = cluster.told(leader).state();
+        long term = cluster.reported(leader).leadership().term();
+        ClusterState before = cluster.reported(leader).state();
         allHave(before);
         cluster.nodes().forEach(cluster::stop);
         openAll();
         allHave(before);
         assertEquals(new Outcome.Done(31, 31), commit(segment(31)));
-        assertTrue(cluster.told(leader()).leadership().term() > term, "no term is lived twice");
+        assertTrue(cluster.reported(leader()).leadership().term() > term, "no term is lived twice");
     }
 
     @Test
@@ -371,23 +374,23 @@ abstract class GenerationLogContract {
         assertFalse(handOver(second, Optional.of(first)), "it has nothing to give");
         assertFalse(handOver(first, Optional.of(new NodeId("n9"))), "nobody of that name");
         assertEquals(first, leader());
-        long term = cluster.told(first).leadership().term();
+        long term = cluster.reported(first).leadership().term();
         // On a busy machine it may take longer than the log waits for it, or an election may come between: then one
         // asks again.
         for (NodeId leads = first; !leads.equals(second); leads = leader()) {
             if (handOver(leads, Optional.of(second))) {
                 NodeId former = leads;
-                cluster.until(() -> !cluster.told(former).leads(), () -> former + " leads no longer");
+                cluster.until(() -> !cluster.reported(former).leads(), () -> former + " leads no longer");
             }
         }
-        long given = cluster.told(second).leadership().term();
+        long given = cluster.reported(second).leadership().term();
         assertTrue(given > term);
         commitSegments(1, 1);
         assertTrue(handOver(second, Optional.empty()));
         // What it tells its node may come a moment later.
-        cluster.until(() -> !cluster.told(second).leads(), () -> second + " leads no longer");
+        cluster.until(() -> !cluster.reported(second).leads(), () -> second + " leads no longer");
         // Ratis' leader stays out of one election; on a busy machine it may win the one after.
-        assertTrue(cluster.told(leader()).leadership().term() > given, "a new election");
+        assertTrue(cluster.reported(leader()).leadership().term() > given, "a new election");
         commitSegments(2, 2);
     }
 
@@ -410,11 +413,11 @@ abstract class GenerationLogContract {
         NodeId node = leader();
         ReplicatedLog log = cluster.log(node);
         cluster.stop(node);
-        int events = cluster.told(node).events().size();
+        int events = cluster.reported(node).events().size();
         assertEquals(new ProposeOutcome.NotLeader(Optional.empty()), cluster.get(log.propose(segment(1))));
         assertFalse(cluster.get(log.readBarrier()));
         assertFalse(cluster.get(log.transferLeadership(Optional.empty())));
-        assertEquals(events, cluster.told(node).events().size());
-        assertFalse(cluster.told(node).events().stream().anyMatch(LogEvent.Failed.class::isInstance));
+        assertEquals(events, cluster.reported(node).events().size());
+        assertFalse(cluster.reported(node).events().stream().anyMatch(LogEvent.Failed.class::isInstance));
     }
 }

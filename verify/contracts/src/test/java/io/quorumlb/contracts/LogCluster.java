@@ -25,7 +25,7 @@ interface LogCluster extends AutoCloseable {
     ReplicatedLog log(NodeId node);
 
     /** Returns what the present or last process of a node was told. */
-    LogEventRecorder told(NodeId node);
+    LogEventRecorder reported(NodeId node);
 
     /** Returns what all processes so far were told. */
     List<LogEventRecorder> all();

@@ -24,7 +24,7 @@ abstract class OvsContract extends DatapathContract {
     abstract OvsSwitchHarness bench();
 
     /** Returns a verdict as a trace tells it: flows of the path by table and priority only. */
-    private static Verdict told(Verdict verdict) {
+    private static Verdict reported(Verdict verdict) {
         List<FlowKey> path = verdict.path().stream()
                 .map(key -> new FlowKey(key.table(), key.priority(), Match.of()))
                 .toList();
@@ -42,7 +42,7 @@ abstract class OvsContract extends DatapathContract {
                 }
             }
             for (Packet packet : packets) {
-                assertEquals(bench().trace(packet), told(model.trace(packet)), () -> packet + " through " + flows);
+                assertEquals(bench().trace(packet), reported(model.trace(packet)), () -> packet + " through " + flows);
             }
         }
     }

@@ -48,7 +48,7 @@ final class PartitionProxy implements AutoCloseable {
                 return;
             }
             far.connect(target);
-        } catch (IOException nobodyThere) {
+        } catch (IOException refused) {
             end(near, far);
             return;
         }

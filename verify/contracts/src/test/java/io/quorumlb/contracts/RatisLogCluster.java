@@ -122,7 +122,7 @@ final class RatisLogCluster implements LogCluster {
     }
 
     @Override
-    public LogEventRecorder told(NodeId node) {
+    public LogEventRecorder reported(NodeId node) {
         return Optional.ofNullable(recorders.get(node)).orElseThrow();
     }
 

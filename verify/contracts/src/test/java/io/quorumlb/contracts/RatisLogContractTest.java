@@ -54,12 +54,12 @@ class RatisLogContractTest extends GenerationLogContract {
     void transferSucceedsAlthoughTheSuccessorRespondsLate() throws Exception {
         commitSegments(1, 3);
         NodeId leader = leader();
-        NodeId heir = follower();
-        servers.cut(heir, leader);
-        var handedOver = servers.log(leader).transferLeadership(Optional.of(heir));
+        NodeId successor = follower();
+        servers.cut(successor, leader);
+        var handedOver = servers.log(leader).transferLeadership(Optional.of(successor));
         CompletableFuture.delayedExecutor(1100, TimeUnit.MILLISECONDS).execute(servers::heal);
         assertTrue(servers.get(handedOver));
-        assertEquals(heir, leader());
+        assertEquals(successor, leader());
     }
 
     /** Ratis alone passes the second barrier, because it reuses the confirmation of the first. */

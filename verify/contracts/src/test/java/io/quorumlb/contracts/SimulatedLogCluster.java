@@ -80,7 +80,7 @@ final class SimulatedLogCluster implements LogCluster {
     }
 
     @Override
-    public LogEventRecorder told(NodeId node) {
+    public LogEventRecorder reported(NodeId node) {
         return Optional.ofNullable(recorders.get(node)).orElseThrow();
     }
 

@@ -90,7 +90,7 @@ final class BugInjector {
             case IGNORES_EPOCHS -> altered(events, ConnectionBugs::withOneEpoch);
             case OVERWRITES_PREVIOUS_OWNERS -> altered(events, ConnectionBugs::withLatestPreviousOwners);
             case IGNORES_RETENTION -> altered(events, AlteredState::withoutKeptMembers);
-            case BUILDS_ANOTHER_COMING_TABLE ->
+            case BUILDS_ANOTHER_PLANNED_TABLE ->
                 node.id.equals(world.nodes().getLast().id) ? altered(events, AlteredState::withAnotherUpgrade) : events;
             default -> events;
         };
@@ -194,12 +194,12 @@ final class BugInjector {
     }
 
     /** Returns the feature level that a node says it knows. */
-    int said(int known) {
+    int advertised(int known) {
         return planted == PlantedBug.OLD_VERSIONS_PASS_FOR_NEW ? FeatureLevel.known() : known;
     }
 
     /** Returns what the operator is told of a write. */
-    ProposeOutcome told(ProposeOutcome outcome) {
+    ProposeOutcome reported(ProposeOutcome outcome) {
         return planted == PlantedBug.UNKNOWN_IS_DONE && outcome instanceof ProposeOutcome.Unknown
                 ? new ProposeOutcome.Committed(
                         new Outcome.Done(0, world.checks.canon.latest().revision() + 1))
@@ -270,8 +270,8 @@ final class BugInjector {
             }
         }
         boolean forgets = planted == PlantedBug.FORGETS_REQUESTS;
-        return forgets && command instanceof Command.Requested(var _, Command asked)
-                ? StateMachine.apply(state, asked)
+        return forgets && command instanceof Command.Requested(var _, Command requested)
+                ? StateMachine.apply(state, requested)
                 : StateMachine.apply(state, command);
     }
 

@@ -91,7 +91,7 @@ final class ConnectionScenario {
                     OverflowChecks.check(world, node);
                     operators.write(node, changes.next(), _ -> {});
                 }
-                operators.overrideWhatIsHeld();
+                operators.overrideHeldChanges();
                 startChanges();
             }
         });

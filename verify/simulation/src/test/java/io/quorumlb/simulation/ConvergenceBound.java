@@ -31,7 +31,7 @@ final class ConvergenceBound {
     private static final Duration SERVICE = Duration.ofSeconds(1);
 
     /** A contradiction must last for so long, or for two intervals. */
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private static final Duration GOSSIP = Duration.ofMillis(500);
     private static final Duration REACHABLE = Duration.ofSeconds(2);
@@ -101,7 +101,7 @@ final class ConvergenceBound {
         HealthMonitor monitor = settings.monitor();
         Duration found = monitor.interval().multipliedBy(monitor.fall() + 1L).plus(monitor.timeout());
         Duration twice = monitor.interval().multipliedBy(2);
-        return found.plus(twice.compareTo(PATIENCE) > 0 ? twice : PATIENCE)
+        return found.plus(twice.compareTo(TIMEOUT) > 0 ? twice : TIMEOUT)
                 .plus(GOSSIP.multipliedBy(2))
                 .plus(SERVICE);
     }

@@ -80,25 +80,25 @@ final class FaultGenerator {
         return (int) dice.between(1, dice.percent(80) ? world.settings.members() : WorldSettings.HOSTS_MAX);
     }
 
-    private Fault links(String name, boolean log, boolean gossip, SimNetwork.Trouble trouble) {
+    private Fault links(String name, boolean log, boolean gossip, SimNetwork.Impairment impairment) {
         return new Fault(
                 name,
                 () -> {
                     if (log) {
-                        world.logLinks.add(trouble);
+                        world.logLinks.add(impairment);
                     }
                     if (gossip) {
-                        world.gossip.add(trouble);
+                        world.gossip.add(impairment);
                     }
                 },
                 () -> {
-                    world.logLinks.remove(trouble);
-                    world.gossip.remove(trouble);
+                    world.logLinks.remove(impairment);
+                    world.gossip.remove(impairment);
                 });
     }
 
-    private static SimNetwork.Trouble cut(BiPredicate<NodeId, NodeId> hits) {
-        return new SimNetwork.Trouble(hits, 100, Duration.ZERO, 0);
+    private static SimNetwork.Impairment cut(BiPredicate<NodeId, NodeId> hits) {
+        return new SimNetwork.Impairment(hits, 100, Duration.ZERO, 0);
     }
 
     private Fault partition() {
@@ -138,7 +138,7 @@ final class FaultGenerator {
                 "links of %s slow, up to %d ms".formatted(slow, most.toMillis()),
                 dice.percent(70),
                 dice.percent(80),
-                new SimNetwork.Trouble((from, to) -> from.equals(slow) || to.equals(slow), 0, most, 0));
+                new SimNetwork.Impairment((from, to) -> from.equals(slow) || to.equals(slow), 0, most, 0));
     }
 
     private Fault lossyLinks() {
@@ -147,7 +147,7 @@ final class FaultGenerator {
                 "links lose %d %%, double and reorder".formatted(loss),
                 dice.percent(50),
                 true,
-                new SimNetwork.Trouble((_, _) -> true, loss, dice.millis(0, 200), 20));
+                new SimNetwork.Impairment((_, _) -> true, loss, dice.millis(0, 200), 20));
     }
 
     private Fault freeze() {
@@ -226,8 +226,8 @@ final class FaultGenerator {
                 node::start);
     }
 
-    private Fault host(String name, MemberHosts.Trouble trouble) {
-        return new Fault(name, () -> world.hosts.add(trouble), () -> world.hosts.remove(trouble));
+    private Fault host(String name, MemberHosts.Impairment impairment) {
+        return new Fault(name, () -> world.hosts.add(impairment), () -> world.hosts.remove(impairment));
     }
 
     private Fault deadHost() {
@@ -348,7 +348,7 @@ final class FaultGenerator {
     }
 
     private static Fault switchGone(SimNode node) {
-        return new Fault("switch of " + node.id + " cannot be reached", node.ovs::cut, node.ovs::mend);
+        return new Fault("switch of " + node.id + " cannot be reached", node.ovs::cut, node.ovs::repair);
     }
 
     private Fault slowSwitch() {

@@ -28,7 +28,7 @@ final class GatewayChecks {
     }
 
     /** A node is about to tell everybody in a segment who answers for an address. */
-    void told(SimNode node, NodeEffect.SendFrames send) {
+    void reported(SimNode node, NodeEffect.SendFrames send) {
         long index = node.state().appliedIndex();
         if (index < node.indexWhenWoken()) {
             throw broken("%s advertises gateways from the state at index %d, but %d was committed when it resumed"

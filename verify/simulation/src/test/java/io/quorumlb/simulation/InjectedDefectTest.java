@@ -146,7 +146,7 @@ class InjectedDefectTest {
         long generation = world.checks.canon.latest().generationNumber(1);
         write(Command.setMemberWeight(SimTopology.POOL, SimTopology.hostName(1), weight));
         until("every switch forwards by a new generation of web", () -> {
-            operators.overrideWhatIsHeld();
+            operators.overrideHeldChanges();
             return world.checks.canon.latest().generationNumber(1) > generation
                     && world.nodes().stream()
                             .allMatch(node -> world.checks

@@ -230,7 +230,7 @@ final class InvariantChecker {
         } else if (effect instanceof NodeEffect.ChangeSwitch(var delta)) {
             switches.changeWanted(node, delta);
         } else if (effect instanceof NodeEffect.SendFrames send) {
-            gateways.told(node, send);
+            gateways.reported(node, send);
         } else if (effect instanceof NodeEffect.Announce || effect instanceof NodeEffect.RestoreAnnounced) {
             maintenance(node);
         }

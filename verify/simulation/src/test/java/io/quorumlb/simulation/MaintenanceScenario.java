@@ -28,17 +28,17 @@ final class MaintenanceScenario {
         return new Fault("maintenance of " + node.id, () -> begin(node, restartTakes), () -> end(node, world.now()));
     }
 
-    private Optional<SimNode> asked() {
+    private Optional<SimNode> queried() {
         return world.nodes().stream().filter(SimNode::acting).findFirst();
     }
 
     private void begin(SimNode node, Duration restartTakes) {
-        asked().ifPresent(asked -> {
-            RemainingNodes others = RemainingNodes.without(asked.state(), node.id, asked.now());
+        queried().ifPresent(queried -> {
+            RemainingNodes others = RemainingNodes.without(queried.state(), node.id, queried.now());
             if (others.quorumProblem(node.id).isEmpty()) {
                 var leave = new Command.SetMaintenance(
                         node.id, Service.OUT, "new disk", "admin", others.staying(), others.required());
-                operators.write(asked, leave, _ -> {});
+                operators.write(queried, leave, _ -> {});
                 world.scheduler.after(LEAVES, () -> restart(node, restartTakes));
             }
         });
@@ -60,8 +60,11 @@ final class MaintenanceScenario {
             return;
         }
         if (world.checks.canon.latest().nodes().maintenance(node.id).isPresent()) {
-            asked().ifPresent(asked -> operators.write(
-                    asked, new Command.SetMaintenance(node.id, Service.IN, "", "admin", new TreeSet<>(), 0), _ -> {}));
+            queried()
+                    .ifPresent(queried -> operators.write(
+                            queried,
+                            new Command.SetMaintenance(node.id, Service.IN, "", "admin", new TreeSet<>(), 0),
+                            _ -> {}));
         }
         world.scheduler.after(AGAIN, () -> end(node, since));
     }

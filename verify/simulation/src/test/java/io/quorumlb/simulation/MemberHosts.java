@@ -22,30 +22,30 @@ final class MemberHosts {
 
     /** What is wrong with some hosts for some nodes. */
     @FunctionalInterface
-    interface Trouble {
+    interface Impairment {
         /** Returns what a probe finds instead of a good answer; empty if this trouble does not touch it. */
         Optional<Answer> spoils(NodeId from, int host, HealthMonitor monitor);
     }
 
     private final SeededRandom dice;
-    private final List<Trouble> troubles = new ArrayList<>();
+    private final List<Impairment> impairments = new ArrayList<>();
     private final int[] macs = new int[WorldSettings.HOSTS_MAX + 1];
 
     MemberHosts(SeededRandom dice) {
         this.dice = dice;
     }
 
-    void add(Trouble trouble) {
-        troubles.add(trouble);
+    void add(Impairment impairment) {
+        impairments.add(impairment);
     }
 
-    void remove(Trouble trouble) {
-        troubles.remove(trouble);
+    void remove(Impairment impairment) {
+        impairments.remove(impairment);
     }
 
     Answer probe(NodeId from, int host, HealthMonitor monitor) {
-        for (Trouble trouble : troubles) {
-            Optional<Answer> answer = trouble.spoils(from, host, monitor);
+        for (Impairment impairment : impairments) {
+            Optional<Answer> answer = impairment.spoils(from, host, monitor);
             if (answer.isPresent()) {
                 return answer.get();
             }
@@ -64,8 +64,8 @@ final class MemberHosts {
 
     /** Returns true if any packet of the host, such as an ARP reply, reaches the node now. */
     boolean responds(NodeId from, int host, HealthMonitor monitor) {
-        return troubles.stream()
-                .flatMap(trouble -> trouble.spoils(from, host, monitor).stream())
+        return impairments.stream()
+                .flatMap(impairment -> impairment.spoils(from, host, monitor).stream())
                 .allMatch(Answer::hostResponded);
     }
 
@@ -85,8 +85,8 @@ final class MemberHosts {
     /** Returns true if every node's probes of the host succeed now and would go on doing so. */
     boolean sound(List<NodeId> nodes, int host, HealthMonitor monitor) {
         return nodes.stream()
-                .allMatch(node -> troubles.stream()
-                        .noneMatch(
-                                trouble -> trouble.spoils(node, host, monitor).isPresent()));
+                .allMatch(node -> impairments.stream()
+                        .noneMatch(impairment ->
+                                impairment.spoils(node, host, monitor).isPresent()));
     }
 }

@@ -28,7 +28,7 @@ final class Nemesis {
         switch (world.settings.kind()) {
             case BLIND_OBSERVER -> blindObserver(drawn, faults);
             case BLIND_MAJORITY -> blindMajority(drawn, faults);
-            case OLD_NEWS -> oldNews(drawn, faults);
+            case STALE_MESSAGES -> staleMessages(drawn, faults);
             case ANYTHING -> anything(drawn, faults);
             case CONNECTIONS -> oneNodeAtATime(drawn, faults);
             case MINORITY_LOST, WRITE_LOAD -> throw new IllegalStateException("not planned ahead");
@@ -98,7 +98,7 @@ final class Nemesis {
      * The leader hears nobody while as many as it would need see a member down, and die. Then it sees the member down
      * itself, and hears again, from the others, what the dead had said.
      */
-    private void oldNews(FaultGenerator drawn, Duration faults) {
+    private void staleMessages(FaultGenerator drawn, Duration faults) {
         NodeId leader = leader();
         List<SimNode> dying = world.voters().stream()
                 .filter(node -> !node.id.equals(leader))

@@ -117,7 +117,7 @@ final class Operators {
     }
 
     /** If a leader holds a change of the configuration back, an operator wants it all the same; once a second. */
-    void overrideWhatIsHeld() {
+    void overrideHeldChanges() {
         if (world.now() < overridesAgainAt) {
             return;
         }
@@ -150,7 +150,7 @@ final class Operators {
     }
 
     /** Writes through the node; the result is empty if it is not known. */
-    void write(SimNode node, Command asked, Consumer<Optional<Outcome>> result) {
+    void write(SimNode node, Command requested, Consumer<Optional<Outcome>> result) {
         long millis = Duration.ofNanos(world.now()).toMillis();
         long number = ++writes;
         var request = new RequestId("w" + number);
@@ -158,12 +158,12 @@ final class Operators {
         var command = new Command.Requested(
                 new Origin(
                         request,
-                        asked.toString(),
+                        requested.toString(),
                         millis,
                         OptionalLong.empty(),
                         OptionalLong.empty(),
                         Optional.empty()),
-                asked);
+                requested);
         world.note(node, () -> "operator writes " + command);
         attempt(node, command, world.now(), outcome -> {
             world.note(node, () -> "operator receives " + outcome + " of " + command);
@@ -183,34 +183,38 @@ final class Operators {
         });
     }
 
-    private void attempt(SimNode node, Command command, long start, Consumer<ProposeOutcome> told) {
+    private void attempt(SimNode node, Command command, long start, Consumer<ProposeOutcome> reported) {
         if (!node.acting()) {
-            told.accept(world.mischief.told(new ProposeOutcome.Unknown("the node went away")));
+            reported.accept(world.mischief.reported(new ProposeOutcome.Unknown("the node went away")));
             return;
         }
         var _ = node.log().propose(command).thenAccept(own -> {
             if (!(own instanceof ProposeOutcome.NotLeader(Optional<NodeId> named))) {
-                retry(node, command, start, own, told);
+                retry(node, command, start, own, reported);
                 return;
             }
             Optional<NodeId> leader = named.or(() -> leader(node)).filter(id -> !id.equals(node.id));
             if (leader.isPresent()) {
-                forward(node, world.node(leader.get()), command, outcome -> retry(node, command, start, outcome, told));
+                forward(
+                        node,
+                        world.node(leader.get()),
+                        command,
+                        outcome -> retry(node, command, start, outcome, reported));
             } else {
-                retry(node, command, start, own, told);
+                retry(node, command, start, own, reported);
             }
         });
     }
 
     private void retry(
-            SimNode node, Command command, long start, ProposeOutcome outcome, Consumer<ProposeOutcome> told) {
+            SimNode node, Command command, long start, ProposeOutcome outcome, Consumer<ProposeOutcome> reported) {
         boolean again = !(outcome instanceof ProposeOutcome.Committed || outcome instanceof ProposeOutcome.TooNew)
                 && node.acting()
                 && world.now() - start < RETRY_MAX.toNanos();
         if (again) {
-            world.scheduler.after(RETRY, () -> attempt(node, command, start, told));
+            world.scheduler.after(RETRY, () -> attempt(node, command, start, reported));
         } else {
-            told.accept(world.mischief.told(outcome));
+            reported.accept(world.mischief.reported(outcome));
         }
     }
 

@@ -57,7 +57,7 @@ enum PlantedBug {
     /** The switches release the connections that a generation keeps for a failed member. */
     IGNORES_RETENTION,
     /** One node builds a different table than the others for a pool upgrade. */
-    BUILDS_ANOTHER_COMING_TABLE,
+    BUILDS_ANOTHER_PLANNED_TABLE,
     /** An unknown outcome is reported as success. */
     UNKNOWN_IS_DONE,
     /** A retried write is applied again. */

@@ -73,7 +73,7 @@ class PlantedBugsTest {
                         PlantedBug.OLD_VERSIONS_PASS_FOR_NEW, 1, EnumSet.of(Invariant.ENTRIES_WITHIN_FEATURE_LEVEL)),
                 Arguments.of(PlantedBug.HOLDS_NEVER_END, 7, EnumSet.of(Invariant.CONVERGES_WITHIN_BOUND)),
                 Arguments.of(PlantedBug.OPENS_WITHOUT_NEED, 2, EnumSet.of(Invariant.ONLY_ELIGIBLE_MEMBERS)),
-                Arguments.of(PlantedBug.BUILDS_ANOTHER_COMING_TABLE, 7, EnumSet.of(Invariant.CONVERGES_WITHIN_BOUND)),
+                Arguments.of(PlantedBug.BUILDS_ANOTHER_PLANNED_TABLE, 7, EnumSet.of(Invariant.CONVERGES_WITHIN_BOUND)),
                 Arguments.of(
                         PlantedBug.HALF_A_BUNDLE,
                         2,

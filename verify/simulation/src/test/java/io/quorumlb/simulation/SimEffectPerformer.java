@@ -36,7 +36,7 @@ import java.util.stream.IntStream;
 
 /** Performs the core's effects in the simulated world. It is the only class that knows every event and effect. */
 final class SimEffectPerformer {
-    private static final Duration LOOK_TIMEOUT = Duration.ofMillis(300);
+    private static final Duration CHECK_TIMEOUT = Duration.ofMillis(300);
 
     private final World world;
     private final SimNode node;
@@ -116,7 +116,7 @@ final class SimEffectPerformer {
             case NodeEffect.ResendVipMarks _, NodeEffect.ConnectNodes _ -> {
                 // The model's switches forget nothing.
             }
-            case NodeEffect.ProbePeerPath look -> lookAtPath(look);
+            case NodeEffect.ProbePeerPath check -> probePath(check);
             case NodeEffect.ReadNetwork _ -> later(dice.millis(1, 5), new NodeEvent.NetworkRead(network()));
             case NodeEffect.ResolveNeighbours(var questions) -> ask(questions);
             case NodeEffect.RedirectAddresses(String _, var addresses) -> {
@@ -199,16 +199,16 @@ final class SimEffectPerformer {
                 .anyMatch(host -> !world.hosts.responds(node.id, host, world.settings.monitor()));
     }
 
-    private void lookAtPath(NodeEffect.ProbePeerPath look) {
-        SimNode other = world.node(look.node());
-        boolean carried = look.echo()
-                .map(echo -> world.lan.echoes(look, echo))
+    private void probePath(NodeEffect.ProbePeerPath check) {
+        SimNode other = world.node(check.node());
+        boolean carried = check.echo()
+                .map(echo -> world.lan.echoes(check, echo))
                 .orElseGet(() -> world.topology.segments().stream()
-                        .filter(segment -> SimTopology.own(other.id, segment).equals(look.target()))
+                        .filter(segment -> SimTopology.own(other.id, segment).equals(check.target()))
                         .anyMatch(segment ->
                                 node.ovs.carriesOwnTraffic(segment) && other.ovs.carriesOwnTraffic(segment)));
         boolean answers = carried && world.lan.connected(node.id, other.id) && world.lan.connected(other.id, node.id);
-        later(answers ? dice.millis(1, 5) : LOOK_TIMEOUT, new NodeEvent.PeerPathProbed(look.node(), answers));
+        later(answers ? dice.millis(1, 5) : CHECK_TIMEOUT, new NodeEvent.PeerPathProbed(check.node(), answers));
     }
 
     private void gossip(SimNode peer, GossipMessage message) {

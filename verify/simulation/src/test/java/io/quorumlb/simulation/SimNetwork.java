@@ -21,34 +21,34 @@ final class SimNetwork {
      * @param delayMax longest added delay; messages overtake each other
      * @param twicePercent messages that come twice
      */
-    record Trouble(BiPredicate<NodeId, NodeId> hits, int lossPercent, Duration delayMax, int twicePercent) {}
+    record Impairment(BiPredicate<NodeId, NodeId> hits, int lossPercent, Duration delayMax, int twicePercent) {}
 
     private final SeededRandom dice;
-    private final List<Trouble> troubles = new ArrayList<>();
+    private final List<Impairment> impairments = new ArrayList<>();
 
     SimNetwork(SeededRandom dice) {
         this.dice = dice;
     }
 
-    void add(Trouble trouble) {
-        troubles.add(trouble);
+    void add(Impairment impairment) {
+        impairments.add(impairment);
     }
 
-    void remove(Trouble trouble) {
-        troubles.remove(trouble);
+    void remove(Impairment impairment) {
+        impairments.remove(impairment);
     }
 
     /** Returns when the message arrives, once for each time that it does. */
     List<Duration> delays(NodeId from, NodeId to) {
         Duration delay = dice.between(Duration.ofNanos(100_000), Duration.ofMillis(3));
         boolean twice = false;
-        for (Trouble trouble : troubles) {
-            if (trouble.hits.test(from, to)) {
-                if (dice.percent(trouble.lossPercent)) {
+        for (Impairment impairment : impairments) {
+            if (impairment.hits.test(from, to)) {
+                if (dice.percent(impairment.lossPercent)) {
                     return List.of();
                 }
-                delay = delay.plus(dice.between(Duration.ZERO, trouble.delayMax));
-                twice |= dice.percent(trouble.twicePercent);
+                delay = delay.plus(dice.between(Duration.ZERO, impairment.delayMax));
+                twice |= dice.percent(impairment.twicePercent);
             }
         }
         delay = delay.compareTo(DELAY_MAX) > 0 ? DELAY_MAX : delay;
@@ -58,11 +58,11 @@ final class SimNetwork {
     /** Returns the nodes whose links are troubled: those common to all troubled links, or else the ends of any. */
     SortedSet<NodeId> troubledNodes(List<SimNode> nodes) {
         SortedSet<NodeId> troubled = new TreeSet<>();
-        for (Trouble trouble : troubles) {
+        for (Impairment impairment : impairments) {
             List<List<NodeId>> links = nodes.stream()
                     .flatMap(from -> nodes.stream().map(to -> List.of(from.id, to.id)))
                     .filter(link -> !link.getFirst().equals(link.getLast())
-                            && trouble.hits.test(link.getFirst(), link.getLast()))
+                            && impairment.hits.test(link.getFirst(), link.getLast()))
                     .toList();
             List<NodeId> ends = links.stream().flatMap(List::stream).toList();
             List<NodeId> common = ends.stream()
@@ -75,6 +75,7 @@ final class SimNetwork {
 
     /** Returns true if nothing passes from one to the other. */
     boolean cut(NodeId from, NodeId to) {
-        return troubles.stream().anyMatch(trouble -> trouble.lossPercent == 100 && trouble.hits.test(from, to));
+        return impairments.stream()
+                .anyMatch(impairment -> impairment.lossPercent == 100 && impairment.hits.test(from, to));
     }
 }

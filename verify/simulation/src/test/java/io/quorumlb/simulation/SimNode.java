@@ -67,8 +67,8 @@ final class SimNode {
     }
 
     private NodeState initial(long incarnation) {
-        int said = world.mischief.said(featureLevel);
-        return NodeState.initial(SimEffectPerformer.settings(world, id, incarnation, said), now());
+        int advertised = world.mischief.advertised(featureLevel);
+        return NodeState.initial(SimEffectPerformer.settings(world, id, incarnation, advertised), now());
     }
 
     /** Returns what the version that the node runs knows of the log. */

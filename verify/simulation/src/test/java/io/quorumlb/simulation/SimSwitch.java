@@ -69,7 +69,7 @@ final class SimSwitch {
     private long ownersVersion = -1;
     private SortedMap<Integer, List<Integer>> owners = new TreeMap<>();
     private SortedMap<Integer, List<Integer>> ownersRead = new TreeMap<>();
-    private long troubleAt;
+    private long faultAt;
     private long damagedAt = Long.MIN_VALUE;
     private long failedAt;
     private long startedAt;
@@ -248,7 +248,7 @@ final class SimSwitch {
             var _ = model.forward(packet);
         }
         if (model.version() != version) {
-            tell(new NodeEvent.FlowsModified());
+            report(new NodeEvent.FlowsModified());
         }
     }
 
@@ -364,33 +364,33 @@ final class SimSwitch {
 
     // ---- what befalls it ----
 
-    private void trouble() {
-        troubleAt = world.now();
+    private void fail() {
+        faultAt = world.now();
     }
 
     /** Returns how long nothing has been wrong with it. */
     Duration soundFor() {
         return cuts > 0 || stops > 0 || freezes > 0 || slowness.isPositive()
                 ? Duration.ZERO
-                : Duration.ofNanos(world.now() - troubleAt);
+                : Duration.ofNanos(world.now() - faultAt);
     }
 
     void cut() {
-        tell(new NodeEvent.SwitchLost("the connection was cut"));
+        report(new NodeEvent.SwitchLost("the connection was cut"));
         cuts++;
         model.disconnect();
     }
 
     /** Says something unasked, if there is a connection to say it on. */
-    private void tell(NodeEvent event) {
+    private void report(NodeEvent event) {
         int life = node.life();
         if (cuts == 0 && stops == 0) {
             world.scheduler.after(NOTICE, () -> node.deliver(life, event));
         }
     }
 
-    void mend() {
-        trouble();
+    void repair() {
+        fail();
         cuts--;
         if (cuts == 0) {
             model.reconnect();
@@ -398,7 +398,7 @@ final class SimSwitch {
     }
 
     void stop() {
-        tell(new NodeEvent.SwitchLost("the switch closed the connection"));
+        report(new NodeEvent.SwitchLost("the switch closed the connection"));
         stops++;
         touched = true;
         foreign.clear();
@@ -406,7 +406,7 @@ final class SimSwitch {
     }
 
     void start() {
-        trouble();
+        fail();
         stops--;
         startedAt = world.now();
         damagedAt = world.now();
@@ -422,7 +422,7 @@ final class SimSwitch {
     }
 
     void thaw() {
-        trouble();
+        fail();
         freezes--;
         resumedAt = world.now();
         List<Packet> copies = List.copyOf(waitingCopies);
@@ -431,12 +431,12 @@ final class SimSwitch {
     }
 
     void slow(Duration most) {
-        trouble();
+        fail();
         slowness = most;
     }
 
     void failNext(int times) {
-        trouble();
+        fail();
         model.failNext(times, dice.pick(List.of(SimulatedSwitch.Failure.values())));
     }
 
@@ -451,13 +451,13 @@ final class SimSwitch {
             foreign.add(flow);
             model.put(flow);
         }
-        tell(new NodeEvent.FlowsModified());
+        report(new NodeEvent.FlowsModified());
     }
 
     void removeForeign() {
         foreign.forEach(flow -> model.remove(flow.key()));
         foreign.clear();
-        tell(new NodeEvent.FlowsModified());
+        report(new NodeEvent.FlowsModified());
     }
 
     List<Flow> foreign() {
@@ -466,7 +466,7 @@ final class SimSwitch {
 
     /** Somebody deletes or bends some of our flows, under our cookie. */
     void alter(int count) {
-        trouble();
+        fail();
         altered = true;
         damagedAt = world.now();
         touched = true;
@@ -481,7 +481,7 @@ final class SimSwitch {
                 model.alter(flow.key(), this::bent);
             }
         }
-        tell(new NodeEvent.FlowsModified());
+        report(new NodeEvent.FlowsModified());
     }
 
     private Flow bent(Flow flow) {

@@ -23,7 +23,7 @@ final class Simulate {
     private final PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
     private final SortedMap<String, String> options = new TreeMap<>();
 
-    private final SortedMap<String, Integer> saidIn = new TreeMap<>();
+    private final SortedMap<String, Integer> seedsByEvent = new TreeMap<>();
     private final SortedMap<String, Integer> connections = new TreeMap<>();
     private long generations;
     private long acknowledged;
@@ -171,7 +171,7 @@ final class Simulate {
         failed.stream()
                 .limit(number("--reports", TRANSCRIPTS_MAX))
                 .forEach(result -> out.println(FailureReport.text(result, planted())));
-        out.println("runs in which each event was logged: " + saidIn);
+        out.println("runs in which each event was logged: " + seedsByEvent);
         out.println("connections: " + connections);
         out.printf(
                 Locale.ROOT,
@@ -193,7 +193,7 @@ final class Simulate {
     private final class Progress {
         private final ToDoubleFunction<Progress> secondsLeft;
         private final long start = System.nanoTime();
-        private long told = start;
+        private long reported = start;
         private int ended;
         private int failed;
         private long events;
@@ -211,7 +211,7 @@ final class Simulate {
             ended++;
             events += result.events();
             virtualSeconds += result.time().toMillis() / 1000.0;
-            result.said().keySet().forEach(code -> saidIn.merge(code, 1, Integer::sum));
+            result.logged().keySet().forEach(code -> seedsByEvent.merge(code, 1, Integer::sum));
             result.connections().forEach((outcome, number) -> connections.merge(outcome, number, Integer::sum));
             generations += result.generations();
             acknowledged += result.acknowledged();
@@ -222,8 +222,8 @@ final class Simulate {
                 out.println("FAILED " + FailureReport.line(result));
             }
             long now = System.nanoTime();
-            if (now - told > REPORT_EVERY_NANOS || secondsLeft.applyAsDouble(this) == 0) {
-                told = now;
+            if (now - reported > REPORT_EVERY_NANOS || secondsLeft.applyAsDouble(this) == 0) {
+                reported = now;
                 double seconds = seconds();
                 out.printf(
                         Locale.ROOT,

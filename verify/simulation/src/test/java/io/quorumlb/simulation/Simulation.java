@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 final class Simulation {
     private static final Duration SETUP_MAX = Duration.ofSeconds(30);
     private static final Duration STAYS = Duration.ofMillis(1500);
-    private static final Duration LOOKS_EVERY = Duration.ofMillis(100);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
     private static final Duration LAST_WRITES = Duration.ofSeconds(2);
     private static final int CONNECTIONS_FEW = 30;
     private static final int CONNECTIONS_MANY = 200;
@@ -37,7 +37,7 @@ final class Simulation {
      * @param generations committed
      * @param acknowledged writes
      * @param crashesWithLoss the number of crashes that lost unsynced writes
-     * @param said how often each kind of event was told to operators, by its code
+     * @param logged how often each kind of event was logged, by its code
      * @param connections the number of connections by outcome, see {@link ConnectionTraffic}
      */
     record Result(
@@ -49,7 +49,7 @@ final class Simulation {
             long generations,
             int acknowledged,
             int crashesWithLoss,
-            SortedMap<String, Integer> said,
+            SortedMap<String, Integer> logged,
             SortedMap<String, Integer> connections) {
         /** Returns the number of connections by outcome in several runs. */
         static SortedMap<String, Integer> connections(List<Result> results) {
@@ -106,7 +106,7 @@ final class Simulation {
                         .sum(),
                 simulation.operators.acknowledged(),
                 world.log.crashesWithLoss(),
-                world.said(),
+                world.logged(),
                 simulation.traffic.counts());
     }
 
@@ -241,7 +241,7 @@ final class Simulation {
             if (world.now() > end) {
                 throw new InvariantViolation(Invariant.CONVERGES_WITHIN_BOUND, otherwise.get());
             }
-            world.run(LOOKS_EVERY);
+            world.run(CHECK_INTERVAL);
         }
     }
 
@@ -379,8 +379,8 @@ final class Simulation {
                         invariant,
                         "not converged after %d ms: %s".formatted(bound.toMillis(), String.join("; ", gaps)));
             }
-            world.run(LOOKS_EVERY);
-            operators.overrideWhatIsHeld();
+            world.run(CHECK_INTERVAL);
+            operators.overrideHeldChanges();
             gaps = convergence.gaps();
         }
         Duration took = Duration.ofNanos(world.now() - start);

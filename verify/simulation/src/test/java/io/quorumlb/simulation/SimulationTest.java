@@ -29,7 +29,7 @@ class SimulationTest {
     private static final int TRANSCRIPTS_MAX = 2;
 
     /** What does not happen is not tested. */
-    private static final List<String> TOLD = List.of(
+    private static final List<String> EXPECTED_EVENTS = List.of(
             "blind-observer",
             "disruption-held",
             "flows-repaired",
@@ -48,9 +48,9 @@ class SimulationTest {
 
     @TestFactory
     Stream<DynamicTest> threeNodes() {
-        SortedSet<String> missing = new ConcurrentSkipListSet<>(TOLD);
+        SortedSet<String> missing = new ConcurrentSkipListSet<>(EXPECTED_EVENTS);
         Consumer<Simulation.Result> record =
-                result -> missing.removeAll(result.said().keySet());
+                result -> missing.removeAll(result.logged().keySet());
         return Stream.of(
                 chunk(3, 1, THREE_NODES_FIRST, record),
                 DynamicTest.dynamicTest("every kind of event was logged", () -> {

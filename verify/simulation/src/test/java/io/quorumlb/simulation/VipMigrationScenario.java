@@ -112,26 +112,27 @@ final class VipMigrationScenario {
         List<Verdict.Departure> sent = new ArrayList<>(sent(connection, connection.by, request));
         Verdict.Departure toMember = sent.removeLast();
         for (SimNode other : nodes) {
-            for (Verdict.Departure told : sent) {
+            for (Verdict.Departure reported : sent) {
                 if (other != connection.by) {
-                    Packet heard =
-                            told.packet().with(Field.IN_PORT, told.port()).with(Field.TCP_FLAGS, flags);
+                    Packet heard = reported.packet()
+                            .with(Field.IN_PORT, reported.port())
+                            .with(Field.TCP_FLAGS, flags);
                     other.ovs.trace(heard, memory(other));
                 }
             }
         }
         for (SimNode node : nodes) {
-            Packet asked = toMember.packet();
+            Packet requested = toMember.packet();
             Packet reply = Packet.tcp(
                             toMember.port(),
-                            asked.destinationMac(),
+                            requested.destinationMac(),
                             SimTopology.ownMac(
                                     node.id,
                                     SimTopology.networkAt(toMember.port()).orElseThrow()),
-                            asked.destination(),
-                            asked.destinationPort(),
-                            asked.source(),
-                            asked.sourcePort())
+                            requested.destination(),
+                            requested.destinationPort(),
+                            requested.source(),
+                            requested.sourcePort())
                     .with(Field.TCP_FLAGS, flags | ACK);
             Packet answer = sent(connection, node, reply).getLast().packet();
             if (!answer.source().equals(connection.vip) || answer.sourcePort() != world.topology.vipPort()) {

@@ -142,14 +142,14 @@ final class VipOwnershipScenario {
 
     /** Cuts the Raft log and gossip, and with them the frames between the switches. Returns the repair. */
     private Runnable cut(BiPredicate<NodeId, NodeId> between) {
-        var trouble = new SimNetwork.Trouble(between, 100, Duration.ZERO, 0);
+        var impairment = new SimNetwork.Impairment(between, 100, Duration.ZERO, 0);
         world.checks.reachabilityChanges();
-        world.logLinks.add(trouble);
-        world.gossip.add(trouble);
+        world.logLinks.add(impairment);
+        world.gossip.add(impairment);
         return () -> {
             world.note(() -> "HEALS the partition");
-            world.logLinks.remove(trouble);
-            world.gossip.remove(trouble);
+            world.logLinks.remove(impairment);
+            world.gossip.remove(impairment);
             world.checks.reachabilityChanges();
         };
     }

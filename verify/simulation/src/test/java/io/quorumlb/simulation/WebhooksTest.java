@@ -33,7 +33,7 @@ class WebhooksTest {
                         .map(FailureReport::line)
                         .toList(),
                 "see a world with: verify/simulation/simulate SEED --profile power-loss --clients webhooks");
-        assertTrue(results.stream().anyMatch(result -> result.said().containsKey("webhook-loss")));
+        assertTrue(results.stream().anyMatch(result -> result.logged().containsKey("webhook-loss")));
     }
 
     @Test

@@ -38,7 +38,7 @@ final class World {
     final LoadMeasurement load = new LoadMeasurement(this);
     private final Transcript transcript;
     private final Deque<Stall> stalls = new ArrayDeque<>();
-    private final SortedMap<String, Integer> said = new TreeMap<>();
+    private final SortedMap<String, Integer> logged = new TreeMap<>();
     private final SortedMap<NodeId, SimNode> nodes = new TreeMap<>();
 
     World(WorldSettings settings, PlantedBug planted, Transcript transcript) {
@@ -136,8 +136,8 @@ final class World {
     }
 
     /** Returns how often each kind of event was told to operators. */
-    SortedMap<String, Integer> said() {
-        return Collections.unmodifiableSortedMap(said);
+    SortedMap<String, Integer> logged() {
+        return Collections.unmodifiableSortedMap(logged);
     }
 
     void note(SimNode node, Supplier<String> what) {
@@ -153,8 +153,8 @@ final class World {
     }
 
     void noteEffect(SimNode node, NodeEffect effect) {
-        if (effect instanceof NodeEffect.LogEvent say) {
-            said.merge(say.code(), 1, Integer::sum);
+        if (effect instanceof NodeEffect.LogEvent event) {
+            logged.merge(event.code(), 1, Integer::sum);
         }
         load.count(node, effect);
         transcript.effect(now(), node, effect);

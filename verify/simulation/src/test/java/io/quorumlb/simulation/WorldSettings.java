@@ -79,7 +79,7 @@ record WorldSettings(
     private static List<Kind> kinds() {
         List<Kind> kinds = new ArrayList<>(Collections.nCopies(16, Kind.ANYTHING));
         kinds.add(Kind.BLIND_OBSERVER);
-        kinds.add(Kind.OLD_NEWS);
+        kinds.add(Kind.STALE_MESSAGES);
         kinds.add(Kind.BLIND_MAJORITY);
         kinds.add(Kind.MINORITY_LOST);
         return Collections.unmodifiableList(kinds);
@@ -95,7 +95,7 @@ record WorldSettings(
          * Nothing but one node at a time that sees a member down; what the first ones saw reaches the leader only after
          * they have died: no generation may come.
          */
-        OLD_NEWS,
+        STALE_MESSAGES,
         /** Nothing but observers that go blind, enough for a majority, while another sees all: no generation may come. */
         BLIND_MAJORITY,
         /** As many nodes as the cluster can do without are lost; the others go on, and see a member die. */
@@ -113,7 +113,7 @@ record WorldSettings(
         var load = new SeededRandom(seed).fork("write load");
         Kind usual = dice.pick(KINDS);
         Kind kind = usual == Kind.ANYTHING && load.percent(5) ? Kind.WRITE_LOAD : usual;
-        var interval = Duration.ofMillis(kind == Kind.OLD_NEWS ? 200 : dice.pick(List.of(200, 300, 500, 1000)));
+        var interval = Duration.ofMillis(kind == Kind.STALE_MESSAGES ? 200 : dice.pick(List.of(200, 300, 500, 1000)));
         var timeout = interval.dividedBy(dice.pick(List.of(1, 2, 2)));
         HealthMonitor monitor = monitor(interval, timeout, (int) dice.between(1, 3), (int) dice.between(1, 3));
         boolean upgrading = kind == Kind.ANYTHING && versions.percent(30);

@@ -67,7 +67,7 @@ final class WriteLoad {
             createPools(web);
         }
         var slow = Collections.nCopies(
-                DELAY_PARTS, new SimNetwork.Trouble((_, _) -> true, 0, LOG_DELAY_MAX.dividedBy(DELAY_PARTS), 0));
+                DELAY_PARTS, new SimNetwork.Impairment((_, _) -> true, 0, LOG_DELAY_MAX.dividedBy(DELAY_PARTS), 0));
         slow.forEach(world.logLinks::add);
         write();
         world.run(Duration.ofMillis(500));
@@ -78,7 +78,7 @@ final class WriteLoad {
                 .member(web.id(), SimTopology.hostName(VICTIM))
                 .orElseThrow()
                 .id();
-        MemberHosts.Trouble dead =
+        MemberHosts.Impairment dead =
                 (_, host, _) -> host == VICTIM ? Optional.of(MemberHosts.refused()) : Optional.empty();
         world.hosts.add(dead);
         await(

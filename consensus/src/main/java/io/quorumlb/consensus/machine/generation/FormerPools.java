@@ -7,7 +7,7 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ReplyKey;
 import io.quorumlb.consensus.model.ReplyKeyIndex;
-import io.quorumlb.consensus.pool.ListenerWayChange;
+import io.quorumlb.consensus.pool.SlotMappingChange;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import java.util.List;
@@ -34,11 +34,11 @@ final class FormerPools {
     }
 
     /** Returns the listeners' handovers without the former pools that conflict. */
-    static IdMap<ListenerWayChange> withoutConflicts(ClusterState state) {
+    static IdMap<SlotMappingChange> withoutConflicts(ClusterState state) {
         return new FormerPools(state).resolve();
     }
 
-    private IdMap<ListenerWayChange> resolve() {
+    private IdMap<SlotMappingChange> resolve() {
         SortedMap<Integer, SortedSet<Integer>> former = new TreeMap<>();
         state.handovers().listeners().forEach((id, change) -> {
             Listener listener = model.listeners().find(id).orElseThrow();
@@ -49,7 +49,7 @@ final class FormerPools {
                 former.put(id, pools);
             }
         });
-        IdMap<ListenerWayChange> changes = state.handovers().listeners();
+        IdMap<SlotMappingChange> changes = state.handovers().listeners();
         if (former.isEmpty()) {
             return changes;
         }
@@ -64,7 +64,7 @@ final class FormerPools {
                             ListenerHandovers.retain(
                                     changes.find(listener.id()).orElseThrow(),
                                     other -> other != pool,
-                                    ListenerHandovers.way(state, listener)));
+                                    ListenerHandovers.mapping(state, listener)));
                 }
             }
         }

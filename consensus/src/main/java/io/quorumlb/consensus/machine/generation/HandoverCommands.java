@@ -9,8 +9,8 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.pool.Handovers;
-import io.quorumlb.consensus.pool.ListenerWayChange;
 import io.quorumlb.consensus.pool.PoolHandover;
+import io.quorumlb.consensus.pool.SlotMappingChange;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -47,7 +47,7 @@ public final class HandoverCommands {
     public static ApplyResult moveListeners(ClusterState state, long revision) {
         Handovers next = state.handovers();
         for (var listener : state.handovers().listeners().entrySet()) {
-            ListenerWayChange change = listener.getValue();
+            SlotMappingChange change = listener.getValue();
             if (change.held().filter(held -> held.revision() <= revision).isPresent()) {
                 next = next.withListeners(next.listeners().with(listener.getKey(), change.withHeld(Optional.empty())))
                         .changed(change.held().get().pool(), state.requests().clockMillis());
@@ -65,7 +65,7 @@ public final class HandoverCommands {
                 next = next.withPool(pool.getKey(), pool.getValue().withLearning(learning));
             }
         }
-        IdMap<ListenerWayChange> listeners = next.listeners();
+        IdMap<SlotMappingChange> listeners = next.listeners();
         for (var listener : next.listeners().entrySet()) {
             long since = listener.getValue().learningRevision();
             if (since > 0 && since <= revision) {
@@ -78,7 +78,7 @@ public final class HandoverCommands {
 
     public static ApplyResult end(ClusterState state, Command.EndHandovers end) {
         IdMap<PoolHandover> pools = state.handovers().pools();
-        IdMap<ListenerWayChange> listeners = state.handovers().listeners();
+        IdMap<SlotMappingChange> listeners = state.handovers().listeners();
         for (HandoverGroup group : HandoverGroup.of(state, end.pools())) {
             if (end.pools().containsAll(group.pools())
                     && group.revision(state) <= end.revision()

@@ -6,8 +6,8 @@ import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.Handovers;
-import io.quorumlb.consensus.pool.ListenerWayChange;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.pool.SlotMappingChange;
 import io.quorumlb.maglev.TableMember;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +60,7 @@ public final class HandoverUpdate {
         pools.forEach(this::updatePool);
         listeners.forEach(id -> handovers = ListenerHandovers.update(before, after, handovers, id, millis));
         if (mayAddReplyKeys()) {
-            IdMap<ListenerWayChange> kept = FormerPools.withoutConflicts(current());
+            IdMap<SlotMappingChange> kept = FormerPools.withoutConflicts(current());
             listeners.addAll(kept.changedSince(handovers.listeners()));
             handovers = handovers.withListeners(kept);
         }

@@ -3,9 +3,9 @@ package io.quorumlb.consensus.machine.generation;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.pool.Handovers;
-import io.quorumlb.consensus.pool.ListenerWay;
-import io.quorumlb.consensus.pool.ListenerWayChange;
-import io.quorumlb.consensus.pool.ListenerWayChange.Held;
+import io.quorumlb.consensus.pool.SlotMapping;
+import io.quorumlb.consensus.pool.SlotMappingChange;
+import io.quorumlb.consensus.pool.SlotMappingChange.Held;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.EmptyPolicy;
@@ -18,17 +18,17 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Begins, extends and drops the handover of a listener when its way to the slots changes. */
+/** Begins, extends and drops the handover of a listener when its slot mapping changes. */
 final class ListenerHandovers {
     private ListenerHandovers() {}
 
-    /** Returns the way that a listener's packets take in a state. */
-    static ListenerWay way(ClusterState state, Listener listener) {
+    /** Returns a listener's slot mapping in a state. */
+    static SlotMapping mapping(ClusterState state, Listener listener) {
         int serving = state.servingPool(listener);
         HashFields hash = state.model().hashOf(listener);
         boolean followsFunction = state.slotFunction() != SlotFunction.DP_HASH
                 || (accepts(listener, Protocol.TCP) && hash == HashFields.FIVE_TUPLE);
-        return new ListenerWay(
+        return new SlotMapping(
                 state.generation(serving).isPresent() ? serving : listener.poolId(),
                 listener.whenEmpty() instanceof EmptyPolicy.FailOpen && state.empty(listener.poolId()),
                 hash,
@@ -47,8 +47,8 @@ final class ListenerHandovers {
         if (old == null || listener == null || !old.vip().equals(listener.vip())) {
             return without;
         }
-        ListenerWay from = way(before, old);
-        ListenerWay to = way(after, listener);
+        SlotMapping from = mapping(before, old);
+        SlotMapping to = mapping(after, listener);
         Forwarding mode = after.model().forwardingOf(to.pool());
         if ((before.model().forwardingOf(from.pool()) != mode && !spansModes(before, after, from.pool(), mode))
                 || overflowsUntracked(before, old, from)
@@ -63,7 +63,7 @@ final class ListenerHandovers {
         boolean changed = mode == Forwarding.SOURCE_NAT
                 ? from.pool() != to.pool()
                 : !from.equals(to) || (rejects(after, listener) && !rejects(before, old));
-        ListenerWayChange change = handovers.listeners().get(id);
+        SlotMappingChange change = handovers.listeners().get(id);
         boolean prepared = change != null && change.pools().contains(to.pool());
         if (change == null) {
             if (!changed
@@ -73,7 +73,7 @@ final class ListenerHandovers {
                 return handovers;
             }
             boolean learns = accepts(listener, Protocol.UDP) && mode != Forwarding.SOURCE_NAT;
-            change = new ListenerWayChange(
+            change = new SlotMappingChange(
                     from, new TreeSet<>(List.of(from.pool())), learns ? handovers.revision() + 1 : 0, Optional.empty());
         }
         Handovers next = changed ? handovers.changed(to.pool(), millis) : handovers;
@@ -84,10 +84,10 @@ final class ListenerHandovers {
                             .filter(_ -> !before.empty(from.pool())));
         }
         // Clients never wait for a pool without members, and the former pool may not serve other ports.
-        held = held.filter(
-                way -> (way.pool() != to.pool() || way.hash() != to.hash() || way.function() != to.function())
-                        && after.generation(way.pool()).isPresent()
-                        && !after.empty(way.pool())
+        held = held.filter(mapping ->
+                (mapping.pool() != to.pool() || mapping.hash() != to.hash() || mapping.function() != to.function())
+                        && after.generation(mapping.pool()).isPresent()
+                        && !after.empty(mapping.pool())
                         && old.traffic().equals(listener.traffic()));
         return next.withListeners(next.listeners().with(id, retain(change.withHeld(held), usable, to)));
     }
@@ -101,14 +101,14 @@ final class ListenerHandovers {
     static Handovers inAdvance(ClusterState state, ClusterState trial, Handovers handovers, int poolId, long millis) {
         Handovers next = handovers;
         for (int id : state.empty(poolId) == trial.empty(poolId) ? List.<Integer>of() : state.listenerOrder(poolId)) {
-            Optional<ListenerWayChange> known = next.listeners().find(id);
+            Optional<SlotMappingChange> known = next.listeners().find(id);
             Handovers moved = update(state, trial, next, id, millis);
-            ListenerWayChange planned = moved.listeners().get(id);
+            SlotMappingChange planned = moved.listeners().get(id);
             if (planned != null
                     && known.filter(it -> it.pools().containsAll(planned.pools()))
                             .isEmpty()) {
                 next = moved.withListeners(
-                                moved.listeners().with(id, planned.withHeld(known.flatMap(ListenerWayChange::held))))
+                                moved.listeners().with(id, planned.withHeld(known.flatMap(SlotMappingChange::held))))
                         .changed(poolId, millis);
             }
         }
@@ -118,13 +118,13 @@ final class ListenerHandovers {
     /**
      * Returns the handover without the pools whose connections are cut.
      *
-     * @param present the listener's way, which replaces a previous way through such a pool
+     * @param present the listener's mapping, which replaces a previous mapping through such a pool
      */
-    static ListenerWayChange retain(ListenerWayChange change, Predicate<Integer> keeps, ListenerWay present) {
+    static SlotMappingChange retain(SlotMappingChange change, Predicate<Integer> keeps, SlotMapping present) {
         SortedSet<Integer> pools = new TreeSet<>(change.pools());
         pools.removeIf(keeps.negate());
         pools.add(present.pool());
-        return new ListenerWayChange(
+        return new SlotMappingChange(
                 pools.contains(change.previous().pool()) ? change.previous() : present,
                 pools,
                 change.learningRevision(),
@@ -136,11 +136,11 @@ final class ListenerHandovers {
      * first member that passes its check, and the first checks of a new pool are not a change.
      */
     private static boolean followsSlots(
-            ClusterState before, ClusterState after, Listener listener, ListenerWay from, ListenerWay to) {
+            ClusterState before, ClusterState after, Listener listener, SlotMapping from, SlotMapping to) {
         boolean neverServed =
                 Stream.of(before, after).anyMatch(state -> state.emptySince().getOrDefault(from.pool(), 0L) == 1);
         return from.failOpen() != to.failOpen()
-                && new ListenerWay(from.pool(), to.failOpen(), from.hash(), from.function()).equals(to)
+                && new SlotMapping(from.pool(), to.failOpen(), from.hash(), from.function()).equals(to)
                 && (neverServed || !accepts(listener, Protocol.TCP));
     }
 
@@ -151,12 +151,12 @@ final class ListenerHandovers {
     }
 
     /** Source NAT knows all of its own connections, so those of a tunnel fallback need no handover. */
-    private static boolean overflowsUntracked(ClusterState state, Listener listener, ListenerWay way) {
+    private static boolean overflowsUntracked(ClusterState state, Listener listener, SlotMapping mapping) {
         return state.model().forwardingOf(listener.poolId()) == Forwarding.SOURCE_NAT
-                && state.model().forwardingOf(way.pool()) == Forwarding.TUNNEL;
+                && state.model().forwardingOf(mapping.pool()) == Forwarding.TUNNEL;
     }
 
-    /** A listener that rejects its clients bypasses the slots, so its connections need the previous way. */
+    /** A listener that rejects its clients bypasses the slots, so its connections need the previous mapping. */
     private static boolean rejects(ClusterState state, Listener listener) {
         return listener.whenEmpty() instanceof EmptyPolicy.Reject && state.empty(listener.poolId());
     }

@@ -15,10 +15,10 @@ import io.quorumlb.consensus.ownership.Ownership;
 import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.consensus.pool.Health;
-import io.quorumlb.consensus.pool.ListenerWayChange;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolHandover;
 import io.quorumlb.consensus.pool.ReportedWeights;
+import io.quorumlb.consensus.pool.SlotMappingChange;
 import io.quorumlb.consensus.revision.Configuration;
 import io.quorumlb.consensus.revision.FairShare;
 import io.quorumlb.consensus.revision.MemberTimers;
@@ -306,15 +306,15 @@ public record ClusterState(
         return pools;
     }
 
-    /** Returns the way that a listener keeps during step 1 of its change; empty if it takes its configured way. */
-    public Optional<ListenerWayChange.Held> heldWay(int listenerId) {
-        return handovers.listeners().find(listenerId).flatMap(ListenerWayChange::held);
+    /** Returns the mapping that a listener keeps during step 1 of its change; empty if it takes its configured mapping. */
+    public Optional<SlotMappingChange.Held> heldMapping(int listenerId) {
+        return handovers.listeners().find(listenerId).flatMap(SlotMappingChange::held);
     }
 
     /** Returns true if a listener that reaches the pool is in step 1 of a change. */
     public boolean hasHeldListener(int poolId) {
         return !handovers.listeners().isEmpty()
-                && listenerOrder(poolId).stream().anyMatch(id -> heldWay(id).isPresent());
+                && listenerOrder(poolId).stream().anyMatch(id -> heldMapping(id).isPresent());
     }
 
     /** Returns true if a listener that reaches the pool accepts the protocol. */

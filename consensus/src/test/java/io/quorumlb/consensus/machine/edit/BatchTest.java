@@ -277,7 +277,8 @@ class BatchTest {
         Model plain = model;
         for (Pool pool : model.pools().values()) {
             plain = plain.with(pool.withUpgrade(pool.upgrade()
-                    .map(asked -> new PoolUpgrade(asked.algorithm(), asked.slots(), 0, asked.untilMillis()))));
+                    .map(requested ->
+                            new PoolUpgrade(requested.algorithm(), requested.slots(), 0, requested.untilMillis()))));
         }
         return plain.stamped(Model.empty(), 0);
     }

@@ -256,12 +256,12 @@ class ListenersTest {
                 "a pool and its listeners must use one address family",
                 listener("www", pool, foreign, "tcp 80"));
         done(listener("www", pool, own, "tcp 80"));
-        String stranger = four ? "[fd00:20::9]:80" : "10.20.0.9:80";
+        String unknown = four ? "[fd00:20::9]:80" : "10.20.0.9:80";
         refused(
                 Cause.INVALID,
                 "member.address",
                 "a pool and its listeners must use one address family",
-                member(pool, stranger));
+                member(pool, unknown));
         done(member(pool, four ? "10.20.0.9:80" : "[fd00:20::9]:80"));
     }
 

@@ -159,8 +159,8 @@ public record SwitchIntent(
         return listener.handover().flatMap(ListenerHandover::heldFunction).orElse(slotFunction);
     }
 
-    /** Returns true if a listener's packets find their slot twice: first on the previous way, then on the current one. */
-    public boolean takesPreviousWay(ServedListener listener) {
+    /** Returns true if a listener's packets find their slot twice: first on the previous mapping, then on the current one. */
+    public boolean usesPreviousMapping(ServedListener listener) {
         return listener.handover().isPresent() && forwardingOf(listener) != Forwarding.SOURCE_NAT;
     }
 
@@ -208,7 +208,7 @@ public record SwitchIntent(
      * @param connectionRate the limit on new connections per second at this node; 0 for none
      * @param forwarding the configured mode of its pool. While the pool is not served, it keeps the mode's shared flows
      *     installed for the pool's old flows
-     * @param handover present while the listener's older connections take another way to their slots
+     * @param handover present while the listener's older connections use another slot mapping
      */
     public record ServedListener(
             int id,

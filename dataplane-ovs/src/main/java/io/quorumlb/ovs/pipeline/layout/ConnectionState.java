@@ -30,10 +30,10 @@ public final class ConnectionState {
     /** After the slot lookup the packet goes to {@link PipelineTable#ROUTE}, even if its slot is not tracked. */
     public static final long INTERCEPT = 1 << 13;
 
-    /** The packet is on the listener's previous way to its slot. */
-    public static final long PREVIOUS_WAY = 1 << 2;
+    /** The packet uses the listener's previous slot mapping. */
+    public static final long PREVIOUS_MAPPING = 1 << 2;
 
-    /** The packet has been on the previous way, whose result is in {@link #OWNER}. */
+    /** The packet has passed the previous mapping, whose result is in {@link #OWNER}. */
     public static final long BOTH_WAYS = 1 << 3;
 
     /** The listener tracks its UDP flows in all slots. */

@@ -3,7 +3,7 @@ package io.quorumlb.ovs.pipeline.listener;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.FLAGS;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.INTERCEPT;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.LISTENER_LEARNING;
-import static io.quorumlb.ovs.pipeline.layout.ConnectionState.PREVIOUS_WAY;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.PREVIOUS_MAPPING;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.REMEMBER;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.SHARED_PORT;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
@@ -92,9 +92,9 @@ public final class ListenerFlows {
                                 .orElse(match),
                         Cookie.of(Cookie.Kind.LISTENER, listener.poolId(), listener.id()),
                         instructions));
-        if (intent.takesPreviousWay(listener)) {
+        if (intent.usesPreviousMapping(listener)) {
             int slots = SlotSets.activeSet(intent, listener);
-            RouteFlows.addCurrentWay(listener, slots, nextTable(listener, slots), flows);
+            RouteFlows.addCurrentMapping(listener, slots, nextTable(listener, slots), flows);
         }
         if (listener.connectionRate() > 0) {
             ConnectionRateFlows.add(intent, listener, flows);
@@ -104,7 +104,7 @@ public final class ListenerFlows {
     private static Instruction[] instructions(SwitchIntent intent, ServedListener listener) {
         int slots = SlotSets.activeSet(intent, listener);
         PipelineTable next =
-                intent.takesPreviousWay(listener) ? PipelineTable.SLOT_FUNCTION : nextTable(listener, slots);
+                intent.usesPreviousMapping(listener) ? PipelineTable.SLOT_FUNCTION : nextTable(listener, slots);
         List<Action> actions = new ArrayList<>(
                 List.of(new Action.SetField(Field.REG0, slots), new Action.SetField(Field.REG3, listener.id())));
         flags(intent, listener).ifPresent(actions::add);
@@ -119,9 +119,9 @@ public final class ListenerFlows {
     /** Returns the flags that a listener's flow sets; empty if it needs none. */
     public static Optional<Action> flags(SwitchIntent intent, ServedListener listener) {
         long shared = SharedPortTrackingFlows.alwaysTracked(intent, listener) ? INTERCEPT | SHARED_PORT : 0;
-        if (intent.takesPreviousWay(listener)) {
+        if (intent.usesPreviousMapping(listener)) {
             boolean learning = listener.handover().orElseThrow().learning() && !listener.remembered();
-            return Optional.of(FLAGS.on(INTERCEPT | PREVIOUS_WAY | shared | (learning ? LISTENER_LEARNING : 0))
+            return Optional.of(FLAGS.on(INTERCEPT | PREVIOUS_MAPPING | shared | (learning ? LISTENER_LEARNING : 0))
                     .set());
         }
         boolean remembers = listener.remembered()

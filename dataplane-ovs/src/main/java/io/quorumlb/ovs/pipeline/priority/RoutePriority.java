@@ -10,10 +10,10 @@ public final class RoutePriority {
     /** Tunnels: overflow of a source NAT listener bypasses the connection table. */
     public static final Priority OVERFLOW = Priority.of(ROUTE, 220);
 
-    /** Ends the previous way with the slot's owner. */
+    /** Ends the previous mapping with the slot's owner. */
     public static final Priority PREVIOUS_WAY_UNTRACKED = Priority.of(ROUTE, 210);
 
-    /** Ends the previous way with the slot's previous owner. */
+    /** Ends the previous mapping with the slot's previous owner. */
     public static final Priority PREVIOUS_WAY_TRACKED = Priority.of(ROUTE, 200);
 
     /** Affinity: looks up the client's member first. */

@@ -14,7 +14,7 @@ public final class SlotFunctionPriority {
     public static final Priority UNMARKED = Priority.of(SLOT_FUNCTION, 200);
 
     /** A listener in a handover. Plus one for protocols with ports, if the mark gives the slot. */
-    public static final Priority PREVIOUS_WAY = Priority.range(SLOT_FUNCTION, 150, 2);
+    public static final Priority PREVIOUS_MAPPING = Priority.range(SLOT_FUNCTION, 150, 2);
 
     /** A listener that uses its fallback pool. Plus one as above. */
     public static final Priority FALLBACK_POOL = Priority.range(SLOT_FUNCTION, 110, 2);

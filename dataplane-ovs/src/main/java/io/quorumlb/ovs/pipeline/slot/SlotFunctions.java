@@ -81,7 +81,7 @@ public final class SlotFunctions {
     public static void add(SwitchIntent intent, ServedPool pool, ServedListener listener, FlowList flows) {
         Match packets = Match.of().with(Field.REG3, listener.id());
         if (listener.fallsBackTo(pool.id())) {
-            addCurrentWay(
+            addCurrentMapping(
                     intent,
                     pool,
                     listener,
@@ -89,13 +89,13 @@ public final class SlotFunctions {
                     packets.with(Field.REG0, pool.id()),
                     flows);
         } else if (listener.poolId() == pool.id()) {
-            addCurrentWay(intent, pool, listener, SlotFunctionPriority.OWN_POOL, packets, flows);
+            addCurrentMapping(intent, pool, listener, SlotFunctionPriority.OWN_POOL, packets, flows);
         }
-        previousWay(intent, pool, listener)
-                .ifPresent(handover -> addPreviousWay(intent, pool, listener, handover, flows));
+        previousMapping(intent, pool, listener)
+                .ifPresent(handover -> addPreviousMapping(intent, pool, listener, handover, flows));
     }
 
-    private static void addCurrentWay(
+    private static void addCurrentMapping(
             SwitchIntent intent,
             ServedPool pool,
             ServedListener listener,
@@ -104,7 +104,7 @@ public final class SlotFunctions {
             FlowList flows) {
         SlotFunction function = intent.slotFunctionOf(listener);
         List<Action> first = usesGroup(function, listener.hash(), listener) ? List.of() : interceptForAffinity(pool);
-        new Way(priority, match, Cookie.Kind.LISTENER, first, function, listener.hash()).add(pool, listener, flows);
+        new Mapping(priority, match, Cookie.Kind.LISTENER, first, function, listener.hash()).add(pool, listener, flows);
     }
 
     /** Returns the actions that divert a pool's packets after the slot lookup; none without client affinity. */
@@ -114,13 +114,15 @@ public final class SlotFunctions {
                 : List.of();
     }
 
-    private static void addPreviousWay(
+    private static void addPreviousMapping(
             SwitchIntent intent, ServedPool pool, ServedListener listener, ListenerHandover handover, FlowList flows) {
-        Match match =
-                ConnectionState.FLAGS.on(ConnectionState.PREVIOUS_WAY).match().with(Field.REG3, listener.id());
+        Match match = ConnectionState.FLAGS
+                .on(ConnectionState.PREVIOUS_MAPPING)
+                .match()
+                .with(Field.REG3, listener.id());
         List<Action> first = List.of(new Action.SetField(Field.REG0, previousSet(pool, handover)));
-        new Way(
-                        SlotFunctionPriority.PREVIOUS_WAY,
+        new Mapping(
+                        SlotFunctionPriority.PREVIOUS_MAPPING,
                         match,
                         Cookie.Kind.CONNECTION,
                         first,
@@ -129,14 +131,14 @@ public final class SlotFunctions {
                 .add(pool, listener, flows);
     }
 
-    private static Optional<ListenerHandover> previousWay(
+    private static Optional<ListenerHandover> previousMapping(
             SwitchIntent intent, ServedPool pool, ServedListener listener) {
         return listener.handover()
-                .filter(handover -> handover.previousPool() == pool.id() && intent.takesPreviousWay(listener));
+                .filter(handover -> handover.previousPool() == pool.id() && intent.usesPreviousMapping(listener));
     }
 
     /**
-     * Returns the function that computes a previous way. A packet gets only one datapath hash, which the current way may
+     * Returns the function that computes a previous mapping. A packet gets only one datapath hash, which the current mapping may
      * need with another salt, so {@code multipath} replaces it. The slot is the same wherever several nodes can agree on
      * the datapath hash. A single node on the kernel datapath keeps its group if it can.
      */
@@ -150,17 +152,17 @@ public final class SlotFunctions {
         return intent.datapath() == DatapathType.SYSTEM && !otherSalt ? SlotFunction.DP_HASH : SlotFunction.MULTIPATH;
     }
 
-    /** Returns the slot set of a listener's previous way. */
+    /** Returns the slot set of a listener's previous mapping. */
     public static int previousSet(ServedPool pool, ListenerHandover handover) {
         return handover.previousFailOpen() && pool.failOpen().isPresent() ? SlotSets.failOpen(pool.id()) : pool.id();
     }
 
     /**
-     * One way of hashing a listener's packets.
+     * One mapping of a listener's packets to slots.
      *
      * @param first the actions before the hash
      */
-    private record Way(
+    private record Mapping(
             Priority priority,
             Match match,
             Cookie.Kind kind,
@@ -216,7 +218,7 @@ public final class SlotFunctions {
                     && intent.listeners().stream()
                             .filter(listener -> listener.reaches(pool.id()))
                             .anyMatch(listener -> usesGroup(intent.slotFunctionOf(listener), listener.hash(), listener)
-                                    || previousWay(intent, pool, listener)
+                                    || previousMapping(intent, pool, listener)
                                             .filter(handover -> usesGroup(
                                                     previousFunction(intent, listener, handover),
                                                     handover.previousHash(),

@@ -36,7 +36,7 @@ import java.util.function.BiConsumer;
 public final class SlotMarkFlows {
     private SlotMarkFlows() {}
 
-    /** Adds the flows that drop unmarked packets, if a listener's current or previous way reads the mark. */
+    /** Adds the flows that drop unmarked packets, if a listener's current or previous mapping reads the mark. */
     public static void addShared(SwitchIntent intent, FlowList flows) {
         SortedSet<Integer> ports = new TreeSet<>();
         for (ServedListener listener : intent.listeners()) {

@@ -31,7 +31,7 @@ record SlotChoice(OptionalInt slot, int owner, int previous, boolean learning) {
     static SlotChoice of(SwitchIntent intent, ServedListener listener, Tuple tuple) {
         SlotChoice current = inSet(
                 intent, SlotSets.activeSet(intent, listener), intent.slotFunctionOf(listener), listener.hash(), tuple);
-        if (intent.takesPreviousWay(listener)) {
+        if (intent.usesPreviousMapping(listener)) {
             ListenerHandover handover = listener.handover().orElseThrow();
             SlotChoice before = intent.pool(handover.previousPool())
                     .map(pool -> inSet(

@@ -8,7 +8,7 @@ import static io.quorumlb.ovs.pipeline.layout.ConnectionState.LISTENER_LEARNING;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.MEMBER;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.OWNER;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.PREVIOUS;
-import static io.quorumlb.ovs.pipeline.layout.ConnectionState.PREVIOUS_WAY;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.PREVIOUS_MAPPING;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.REMEMBER;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.call;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
@@ -36,7 +36,7 @@ import java.util.function.BiConsumer;
 
 /**
  * Table 79: decides whether a packet needs the connection table, once its slot is known. The packets of a listener in a
- * handover find their slot twice: first on the previous way, then on the current one.
+ * handover find their slot twice: first on the previous mapping, then on the current one.
  */
 public final class RouteFlows {
     /** No slot flow matches a slot with this bit, so table 11 drops or rejects the packet. */
@@ -87,13 +87,13 @@ public final class RouteFlows {
     }
 
     /**
-     * Adds the flows that keep the result of a listener's previous way and start the current one.
+     * Adds the flows that keep the result of a listener's previous mapping and start the current one.
      *
-     * @param set the slot set of the current way
-     * @param next the first table of the current way
+     * @param set the slot set of the current mapping
+     * @param next the first table of the current mapping
      */
-    public static void addCurrentWay(ServedListener listener, int set, PipelineTable next, FlowList flows) {
-        Match packets = FLAGS.on(PREVIOUS_WAY).match().with(Field.REG3, listener.id());
+    public static void addCurrentMapping(ServedListener listener, int set, PipelineTable next, FlowList flows) {
+        Match packets = FLAGS.on(PREVIOUS_MAPPING).match().with(Field.REG3, listener.id());
         BiConsumer<Match, Field> keep = (match, result) -> flows.add(
                 result == MEMBER ? RoutePriority.PREVIOUS_WAY_UNTRACKED : RoutePriority.PREVIOUS_WAY_TRACKED,
                 match,
@@ -103,7 +103,7 @@ public final class RouteFlows {
                         new Action.SetField(Field.REG0, set),
                         // A group writes only the bits of its slots.
                         new Action.SetField(Field.REG1, 0),
-                        FLAGS.off(PREVIOUS_WAY | LEARNING).on(BOTH_WAYS).set(),
+                        FLAGS.off(PREVIOUS_MAPPING | LEARNING).on(BOTH_WAYS).set(),
                         call(next)));
         keep.accept(packets.with(PREVIOUS, 0), MEMBER);
         keep.accept(packets, PREVIOUS);

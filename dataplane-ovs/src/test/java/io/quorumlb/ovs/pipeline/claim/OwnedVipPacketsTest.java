@@ -57,7 +57,7 @@ public class OwnedVipPacketsTest {
     /** Has set and clear bits at both ends, so that every kind of difference occurs. */
     private static final long REVISION = 0x8000_0102L;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration WAIT_LIMIT = Duration.ofSeconds(60);
     private static final Duration SHORT = Duration.ofMillis(300);
 
     @SuppressWarnings("NullAway.Init") // set before all tests
@@ -238,7 +238,7 @@ public class OwnedVipPacketsTest {
             }
             // Repeated, so that the datapath has cached its flows when the switch dies.
             for (int i = 0; i < 3; i++) {
-                assertEquals(List.of(true, true), probe(prober, PATIENCE));
+                assertEquals(List.of(true, true), probe(prober, WAIT_LIMIT));
             }
             probed.ovs().kill();
             assertEquals(List.of(false, false), probe(prober, SHORT), "ovs-vswitchd is dead");
@@ -250,7 +250,7 @@ public class OwnedVipPacketsTest {
             probed.restartSwitch();
             assertEquals(List.of(false, false), probe(prober, SHORT), "the switch is empty");
             probed.install(intent);
-            assertEquals(List.of(true, true), probe(prober, PATIENCE));
+            assertEquals(List.of(true, true), probe(prober, WAIT_LIMIT));
         } finally {
             network.nodes().forEach(node -> node.host().namespace().run("nft", "flush ruleset"));
         }
@@ -283,7 +283,7 @@ public class OwnedVipPacketsTest {
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + WAIT_LIMIT.toNanos();
         while (!condition.getAsBoolean()) {
             assertTrue(System.nanoTime() - deadline < 0, "timed out waiting for " + what);
         }

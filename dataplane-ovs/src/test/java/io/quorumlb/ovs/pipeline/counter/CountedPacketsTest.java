@@ -109,19 +109,19 @@ class CountedPacketsTest {
     }
 
     /** Returns what was counted since the last call, without strays: the kernels around the switch talk by themselves. */
-    private SortedMap<FlowCounterKey, PacketCount> news() throws DatapathException {
+    private SortedMap<FlowCounterKey, PacketCount> changed() throws DatapathException {
         SortedMap<FlowCounterKey, PacketCount> before = counters.totals();
         lab.ovs().appctl("revalidator/purge");
         counters = counters.read(read(), _ -> true);
-        SortedMap<FlowCounterKey, PacketCount> news = new TreeMap<>();
+        SortedMap<FlowCounterKey, PacketCount> changed = new TreeMap<>();
         counters.totals().forEach((counted, count) -> {
             PacketCount since = count.since(before.getOrDefault(counted, PacketCount.ZERO));
             boolean stray = counted instanceof FlowCounterKey.Dropped drop && drop.cause() == DropCause.NOT_OURS;
             if (!since.equals(PacketCount.ZERO) && !stray) {
-                news.put(counted, since);
+                changed.put(counted, since);
             }
         });
-        return news;
+        return changed;
     }
 
     private static IpAddress client(IpFamily family) {
@@ -153,15 +153,15 @@ class CountedPacketsTest {
 
     /** Sends the frame some times and expects nothing but so many drops of one kind, and what is counted on the way. */
     private void dropped(FlowCounterKey.Dropped expected, byte[] frame) throws DatapathException {
-        var _ = news();
+        var _ = changed();
         sendToVip(frame);
-        SortedMap<FlowCounterKey, PacketCount> news = news();
-        PacketCount count = Optional.ofNullable(news.remove(expected)).orElse(PacketCount.ZERO);
-        assertEquals(FRAMES, count.packets(), () -> expected + " beside " + news);
+        SortedMap<FlowCounterKey, PacketCount> changed = changed();
+        PacketCount count = Optional.ofNullable(changed.remove(expected)).orElse(PacketCount.ZERO);
+        assertEquals(FRAMES, count.packets(), () -> expected + " beside " + changed);
         assertEquals(FRAMES * (long) Math.max(frame.length, 14), count.bytes(), expected::toString);
         assertTrue(
-                news.keySet().stream().noneMatch(FlowCounterKey.Dropped.class::isInstance),
-                () -> "expected " + expected + " alone, beside it " + news);
+                changed.keySet().stream().noneMatch(FlowCounterKey.Dropped.class::isInstance),
+                () -> "expected " + expected + " alone, beside it " + changed);
     }
 
     private static FlowCounterKey.Dropped drop(DropCause cause, PipelineTable table) {
@@ -198,27 +198,27 @@ class CountedPacketsTest {
         int listener = pool * 10 + 1;
         IpAddress vip = DualStackFixture.vip(family, 1);
         assertEquals(1, lab.ask(lab.router(), "udp", client(family), vip, 53, 1).size());
-        var _ = news();
-        long answered = lab.askPatiently(lab.router(), "udp", client(family), vip, 53, TRIES).stream()
+        var _ = changed();
+        long answered = lab.askWithRetries(lab.router(), "udp", client(family), vip, 53, TRIES).stream()
                 .filter(line -> !line.startsWith("nothing"))
                 .count();
         assertEquals(TRIES, answered);
-        SortedMap<FlowCounterKey, PacketCount> news = news();
-        PacketCount received = news.getOrDefault(new FlowCounterKey.Received(listener), PacketCount.ZERO);
+        SortedMap<FlowCounterKey, PacketCount> changed = changed();
+        PacketCount received = changed.getOrDefault(new FlowCounterKey.Received(listener), PacketCount.ZERO);
         assertEquals(
                 new PacketCount(TRIES, TRIES * (REQUEST_BYTES_IPV4 + (family == IpFamily.IPV4 ? 0 : 20))), received);
         var reply = new FlowCounterKey.Reply(pool, vip, UDP, 53);
         assertEquals(
                 TRIES,
-                news.getOrDefault(new FlowCounterKey.Replied(reply), PacketCount.ZERO)
+                changed.getOrDefault(new FlowCounterKey.Replied(reply), PacketCount.ZERO)
                         .packets());
         long forwarded = 0;
         long returned = 0;
         for (int member :
                 DualStackFixture.table(family, Role.PORTS).slotsByMember().keySet()) {
-            long in = news.getOrDefault(new FlowCounterKey.Forwarded(listener, member), PacketCount.ZERO)
+            long in = changed.getOrDefault(new FlowCounterKey.Forwarded(listener, member), PacketCount.ZERO)
                     .packets();
-            long out = news.getOrDefault(new FlowCounterKey.Returned(member, reply), PacketCount.ZERO)
+            long out = changed.getOrDefault(new FlowCounterKey.Returned(member, reply), PacketCount.ZERO)
                     .packets();
             assertEquals(in, out, "each request has one reply of the same member");
             forwarded += in;
@@ -232,11 +232,12 @@ class CountedPacketsTest {
     @EnumSource(IpFamily.class)
     void answeredEchoesAreCounted(IpFamily family) throws Exception {
         install(DualStackFixture.intent());
-        var _ = news();
-        lab.askPatiently(lab.router(), "ping", client(family), DualStackFixture.vip(family, 1), 56, 5);
+        var _ = changed();
+        lab.askWithRetries(lab.router(), "ping", client(family), DualStackFixture.vip(family, 1), 56, 5);
         assertEquals(
                 5,
-                news().getOrDefault(new FlowCounterKey.Echoed(), PacketCount.ZERO)
+                changed()
+                        .getOrDefault(new FlowCounterKey.Echoed(), PacketCount.ZERO)
                         .packets());
     }
 
@@ -273,7 +274,7 @@ class CountedPacketsTest {
     @Test
     void segmentPacketThatIsNoReplyIsCounted() throws Exception {
         install(DualStackFixture.intent());
-        var _ = news();
+        var _ = changed();
         byte[] stray = new TransportFrame(
                         DualStackFixture.own(20),
                         DualStackFixture.host(DualStackFixture.P2),
@@ -286,7 +287,8 @@ class CountedPacketsTest {
         send(lab.host(20), "eth20", Collections.nCopies(FRAMES, stray));
         assertEquals(
                 FRAMES,
-                news().getOrDefault(drop(DropCause.NO_REPLY, PipelineTable.UN_DNAT), PacketCount.ZERO)
+                changed()
+                        .getOrDefault(drop(DropCause.NO_REPLY, PipelineTable.UN_DNAT), PacketCount.ZERO)
                         .packets());
     }
 
@@ -338,11 +340,12 @@ class CountedPacketsTest {
                         5000,
                         7777)
                 .bytes();
-        var _ = news();
+        var _ = changed();
         sendToVip(frame);
         assertEquals(
                 FRAMES,
-                news().getOrDefault(new FlowCounterKey.Forwarded(listener, member), PacketCount.ZERO)
+                changed()
+                        .getOrDefault(new FlowCounterKey.Forwarded(listener, member), PacketCount.ZERO)
                         .packets());
         install(with(CountedPacketsTest::withoutMacs));
         dropped(new FlowCounterKey.Dropped(DropCause.NO_MAC, PipelineTable.EGRESS.id(), pool, member), frame);
@@ -353,11 +356,13 @@ class CountedPacketsTest {
                 site.uplink(), site.nextHops(), site.segments(), site.listeners(), List.of(), site.routers()));
         dropped(drop(DropCause.NO_GENERATION, PipelineTable.SLOT_FUNCTION), frame);
         install(site);
-        assertEquals(new TreeMap<>(), news(), "rows that take the place of others inherit their counts, nothing came");
+        assertEquals(
+                new TreeMap<>(), changed(), "rows that take the place of others inherit their counts, nothing came");
         sendToVip(frame);
         assertEquals(
                 FRAMES,
-                news().getOrDefault(new FlowCounterKey.Forwarded(listener, member), PacketCount.ZERO)
+                changed()
+                        .getOrDefault(new FlowCounterKey.Forwarded(listener, member), PacketCount.ZERO)
                         .packets());
     }
 }

@@ -85,7 +85,7 @@ class EmptyPoolPacketsTest {
     private static void assertRefused(IpFamily family, String protocol, int port) {
         assertEquals(
                 Collections.nCopies(TRIES, REFUSED),
-                lab.askPatiently(lab.router(), requests(family, protocol, port, TRIES)),
+                lab.askWithRetries(lab.router(), requests(family, protocol, port, TRIES)),
                 protocol + " port " + port);
     }
 
@@ -117,7 +117,7 @@ class EmptyPoolPacketsTest {
     /** Returns who answered at TCP port 80 of the first VIP, by address; "nothing" stands for a try without answer. */
     private static Set<String> answers(IpFamily family) {
         return responders(
-                lab.askPatiently(lab.router(), requests(family, "tcp", 80, TRIES_FOR_ALL_MEMBERS)),
+                lab.askWithRetries(lab.router(), requests(family, "tcp", 80, TRIES_FOR_ALL_MEMBERS)),
                 TRIES_FOR_ALL_MEMBERS);
     }
 

@@ -79,7 +79,7 @@ class SourceNatDedicatedLinksTest {
             Namespace from, IpAddress client, String kind, int vip, int port, int memberPort) {
         IpFamily family = client.family();
         Set<Integer> networks = new TreeSet<>();
-        for (String line : lab.askPatiently(from, kind, client, DualStackFixture.vip(family, vip), port, 4)) {
+        for (String line : lab.askWithRetries(from, kind, client, DualStackFixture.vip(family, vip), port, 4)) {
             String[] words = line.split(" ", -1);
             assertEquals(5, words.length, line);
             int network = DualStackFixture.members().stream()
@@ -103,7 +103,7 @@ class SourceNatDedicatedLinksTest {
         assertTranslated(lab.router(), client, "tcp", 1, 9012, 9012);
         assertTranslated(lab.router(), client, "udp", 2, 12_345, 12_345);
         assertTranslated(lab.router(), client, "tcp", 3, 80, 8081);
-        String ofNatPool = lab.askPatiently(lab.router(), "tcp", client, DualStackFixture.vip(family, 3), 8080, 1)
+        String ofNatPool = lab.askWithRetries(lab.router(), "tcp", client, DualStackFixture.vip(family, 3), 8080, 1)
                 .getFirst();
         assertTrue(ofNatPool.contains(" 8080 " + client + " "), ofNatPool);
     }

@@ -236,7 +236,7 @@ public class SourceNatFailoverPacketsTest {
     }
 
     @Test
-    void reusedClientPortIgnoresWhatIsLeftOfEarlierConnections() throws DatapathException {
+    void reusedClientPortIgnoresEntriesOfEarlierConnections() throws DatapathException {
         serve(pool(1));
         Connection first = connect(net.client(), 80);
         awaitEverywhere(first.port(), entry -> true);

@@ -26,7 +26,7 @@ enum NodeCheck {
     private static final int KUBELET_PORT = 10_250;
 
     /** Outlasts a restart of all kube-proxies, and limits the writes while no check passes. */
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration GRACE_PERIOD = Duration.ofMinutes(5);
 
     static int proxyPort(Settings settings) {
         return settings.proxyHealthPort().orElse(KUBE_PROXY_PORT);
@@ -102,8 +102,8 @@ enum NodeCheck {
                         .setMonitor(next.applyTo(pool.getMonitor(), settings))
                         .putLabels(
                                 Ownership.TRIAL_END,
-                                Ownership.text(
-                                        now.plus(end.isEmpty() || next == KUBE_PROXY ? time.plus(PATIENCE) : time))));
+                                Ownership.text(now.plus(
+                                        end.isEmpty() || next == KUBE_PROXY ? time.plus(GRACE_PERIOD) : time))));
     }
 
     private NodeCheck successor() {

@@ -32,7 +32,7 @@ class OutagesTest {
     private static final Settings ANY_CHECK =
             Scenario.settings("lan=10.60.0.100-10.60.0.103", "public=10.99.0.8/31", Optional.empty());
     private static final Duration TRIAL = Duration.ofSeconds(15);
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration WAIT_LIMIT = Duration.ofMinutes(5);
     private static final String KUBE_PROXY = "MONITOR_TYPE_HTTP 10256";
     private static final String KUBELET_TLS = "MONITOR_TYPE_TLS 10250";
     private static final String KUBELET_TCP = "MONITOR_TYPE_TCP 10250";
@@ -73,7 +73,7 @@ class OutagesTest {
         assertEquals(KUBELET_TLS, checkAfter(Duration.ofSeconds(1)));
         assertEquals(KUBELET_TCP, checkAfter(TRIAL));
         assertEquals(KUBE_PROXY, checkAfter(TRIAL));
-        assertEquals(KUBE_PROXY, checkAfter(PATIENCE));
+        assertEquals(KUBE_PROXY, checkAfter(WAIT_LIMIT));
         assertEquals(KUBELET_TLS, checkAfter(TRIAL));
 
         CLUSTER.heal();
@@ -92,7 +92,7 @@ class OutagesTest {
         scenario.restart(ANY_CHECK);
         serveAndFailAllNodes(spec());
 
-        assertEquals(KUBE_PROXY, checkAfter(PATIENCE));
+        assertEquals(KUBE_PROXY, checkAfter(WAIT_LIMIT));
         assertEquals(KUBELET_TLS, checkAfter(TRIAL));
     }
 

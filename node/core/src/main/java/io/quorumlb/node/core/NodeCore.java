@@ -112,7 +112,7 @@ public final class NodeCore {
             case NodeEvent.GossipReceived(var from, var message) -> GossipExchange.onMessage(step, from, message);
             case NodeEvent.LogAdvanced(long index, var cluster) -> RaftLogFollower.onLogAdvanced(step, index, cluster);
             case NodeEvent.LeadershipChanged(var leadership) -> RaftLogFollower.onLeadershipChanged(step, leadership);
-            case NodeEvent.DiskSpeedChanged(var pace) -> RaftLogFollower.onDiskSpeedChanged(step, pace);
+            case NodeEvent.DiskSpeedChanged(var latency) -> RaftLogFollower.onDiskSpeedChanged(step, latency);
             case NodeEvent.LogFailed(String reason) -> RaftLogFollower.onLogFailed(step, reason);
             case NodeEvent.BarrierFinished(boolean caughtUp) -> RaftLogFollower.onBarrierFinished(step, caughtUp);
             case NodeEvent.ProposalFinished(Command command, var outcome) -> onProposalFinished(step, command, outcome);

@@ -44,8 +44,8 @@ class AddressClaimsTest {
         n2.forget();
     }
 
-    private void answers(MacAddress... stations) {
-        n2.stations.put(BE1, List.of(stations));
+    private void answers(MacAddress... hosts) {
+        n2.hosts.put(BE1, List.of(hosts));
     }
 
     private void hears(MacAddress mac, Origin origin) {
@@ -63,9 +63,9 @@ class AddressClaimsTest {
                 .orElseThrow();
     }
 
-    private long told(String code) {
+    private long reported(String code) {
         return n2.wanted(NodeEffect.LogEvent.class).stream()
-                .filter(said -> said.code().equals(code))
+                .filter(logged -> logged.code().equals(code))
                 .count();
     }
 
@@ -87,12 +87,12 @@ class AddressClaimsTest {
                         new NeighbourEntry("p2", BE1, NEW, NeighbourEntry.Lifetime.DYNAMIC))),
                 n2.wanted(NodeEffect.CorrectNeighbour.class));
         cluster.run(LIMIT);
-        assertEquals(1, told("neighbour-changed"));
+        assertEquals(1, reported("neighbour-changed"));
         assertEquals(
                 List.of("neighbour MAC address changed address=10.20.0.2 interface=p2 from=%s to=%s heard_from=NETWORK"
                         .formatted(OLD, NEW)),
-                n2.said("neighbour MAC address changed"));
-        assertEquals(0, told("neighbour-conflict"));
+                n2.logged("neighbour MAC address changed"));
+        assertEquals(0, reported("neighbour-conflict"));
         assertEquals(1, n2.state().neighbourChanges());
     }
 
@@ -112,9 +112,9 @@ class AddressClaimsTest {
             cluster.run(Duration.ofMillis(140));
         }
         assertTrue(sendsTo(OLD));
-        assertEquals(0, told("neighbour-changed"));
+        assertEquals(0, reported("neighbour-changed"));
         long questions = n2.wanted(NodeEffect.ResolveNeighbours.class).stream()
-                .flatMap(asked -> asked.requests().stream())
+                .flatMap(requested -> requested.requests().stream())
                 .filter(question -> question.target().equals(BE1))
                 .count();
         assertTrue(questions <= 7, "claims cannot make the node ask more than twice a second: " + questions);
@@ -122,15 +122,15 @@ class AddressClaimsTest {
 
     @Test
     void unprobedHostIsNeitherSilentNorReplaced() {
-        n2.trouble = Optional.of("no buffer space");
+        n2.error = Optional.of("no buffer space");
         for (int i = 0; i < 20; i++) {
             hears(NEW, Origin.NETWORK);
             cluster.run(Duration.ofMillis(300));
         }
         assertTrue(sendsTo(OLD));
-        assertEquals(0, told("neighbour-changed"));
+        assertEquals(0, reported("neighbour-changed"));
         assertEquals(NeighbourView.State.REACHABLE, view().state());
-        n2.trouble = Optional.empty();
+        n2.error = Optional.empty();
         answers(NEW);
         hears(NEW, Origin.NETWORK);
         cluster.until(() -> sendsTo(NEW), LIMIT);
@@ -141,7 +141,7 @@ class AddressClaimsTest {
         answers(OLD, NEW);
         cluster.run(Duration.ofSeconds(20));
         assertTrue(sendsTo(OLD));
-        assertEquals(1, told("neighbour-conflict"));
+        assertEquals(1, reported("neighbour-conflict"));
         assertEquals(NeighbourView.State.CONFLICT, view().state());
         assertEquals(Optional.of(NEW), view().other());
         answers(NEW);
@@ -151,7 +151,7 @@ class AddressClaimsTest {
 
     @Test
     void unresponsiveHostKeepsItsAddressAndIsMarkedSilent() {
-        n2.stations.clear();
+        n2.hosts.clear();
         cluster.run(Duration.ofSeconds(10));
         assertTrue(sendsTo(OLD));
         assertEquals(NeighbourView.State.SILENT, view().state());
@@ -166,7 +166,7 @@ class AddressClaimsTest {
 
     @Test
     void kernelEntryIsUsedAfterLongSilence() {
-        n2.stations.clear();
+        n2.hosts.clear();
         cluster.run(Duration.ofSeconds(31));
         n2.neighbours("p2", macs -> macs.put(BE1, NEW));
         cluster.until(() -> sendsTo(NEW), LIMIT);
@@ -191,7 +191,7 @@ class AddressClaimsTest {
         cluster.log.operator(Command.setMemberMac("web", "be1", Optional.of(new MacAddress(NEW.value()))));
         cluster.until(() -> sendsTo(NEW), LIMIT);
         cluster.run(Duration.ofSeconds(5));
-        assertEquals(1, told("static-neighbour-differs"));
+        assertEquals(1, reported("static-neighbour-differs"));
         assertEquals(NeighbourView.Source.STATIC, view().source());
         assertEquals(NeighbourView.State.DIFFERS, view().state());
         assertEquals(Optional.of(OLD), view().other());
@@ -207,12 +207,12 @@ class AddressClaimsTest {
         n2.forget();
         n2.answering.remove(ClusterFixture.BE1);
         MonotonicTime before = cluster.now();
-        cluster.until(() -> told("member-suspect") == 1, LIMIT);
+        cluster.until(() -> reported("member-suspect") == 1, LIMIT);
         Duration failed = cluster.now().since(before);
         cluster.run(Duration.ofMillis(540));
         assertTrue(
                 n2.wanted(NodeEffect.ResolveNeighbours.class).stream()
-                        .flatMap(asked -> asked.requests().stream())
+                        .flatMap(requested -> requested.requests().stream())
                         .anyMatch(question -> question.target().equals(BE1)),
                 () -> "failed after " + failed);
     }
@@ -232,7 +232,7 @@ class AddressClaimsTest {
             switch (random.nextInt(4)) {
                 case 0 -> answers(new MacAddress(NEW.value() + random.nextInt(3)));
                 case 1 -> answers(OLD, NEW);
-                case 2 -> n2.stations.clear();
+                case 2 -> n2.hosts.clear();
                 default ->
                     hears(
                             new MacAddress(NEW.value() + random.nextInt(5)),

@@ -62,7 +62,7 @@ class AdmissionTest {
         n1.ovs.meters.put(METER + 1, meter(5, 0));
         cluster.run(AUDIT);
         assertEquals(Map.of(METER, meter(100, 0)), n1.ovs.meters);
-        assertEquals(1, n1.said("altered meter").size());
+        assertEquals(1, n1.logged("altered meter").size());
 
         cluster.restartControllers(ClusterFixture.N2);
         cluster.run(AUDIT);
@@ -136,7 +136,7 @@ class AdmissionTest {
         limit(200);
         n1.ovs.meters.put(METER, meter(200, 12));
         cluster.run(AUDIT);
-        assertEquals(List.of(), n1.said("repairing"));
+        assertEquals(List.of(), n1.logged("repairing"));
         String finding = findings(FindingCode.CONNECTION_RATE).getFirst();
         assertTrue(
                 finding.startsWith("a listener of pool web drops new connections above its limit: 42 packets"),

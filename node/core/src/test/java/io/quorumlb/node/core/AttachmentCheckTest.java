@@ -68,7 +68,7 @@ class AttachmentCheckTest {
                 new MacAddress(0x0200_0000_0001L));
     }
 
-    private static String trouble(SortedMap<IpFamily, IpAddress> nextHops, IpFamily family, String uplink, String p2) {
+    private static String error(SortedMap<IpFamily, IpAddress> nextHops, IpFamily family, String uplink, String p2) {
         return AttachmentCheck.familyProblem(settings(nextHops), MODEL, view(uplink, p2), family)
                 .orElse("");
     }
@@ -76,7 +76,7 @@ class AttachmentCheckTest {
     @Test
     void dualStackNodeHasNoProblem() {
         for (IpFamily family : IpFamily.values()) {
-            assertEquals("", trouble(BOTH, family, "10.10.0.11 fd00:10::11 fe80::1", "10.20.0.11 fd00:20::11"));
+            assertEquals("", error(BOTH, family, "10.10.0.11 fd00:10::11 fe80::1", "10.20.0.11 fd00:20::11"));
         }
     }
 
@@ -85,20 +85,19 @@ class AttachmentCheckTest {
         String uplink = "10.10.0.11 fd00:10::11";
         assertEquals(
                 "interface p2 of segment p2 has no address in fd00:20::/64",
-                trouble(BOTH, IpFamily.IPV6, uplink, "10.20.0.11 fe80::1"));
-        assertEquals("", trouble(BOTH, IpFamily.IPV4, uplink, "10.20.0.11 fe80::1"));
+                error(BOTH, IpFamily.IPV6, uplink, "10.20.0.11 fe80::1"));
+        assertEquals("", error(BOTH, IpFamily.IPV4, uplink, "10.20.0.11 fe80::1"));
         assertEquals(
                 "uplink interface uplink has no IPv6 address",
-                trouble(BOTH, IpFamily.IPV6, "10.10.0.11 fe80::1", "10.20.0.11 fd00:20::11"));
+                error(BOTH, IpFamily.IPV6, "10.10.0.11 fe80::1", "10.20.0.11 fd00:20::11"));
     }
 
     @Test
     void missingNextHopIsReported() {
         SortedMap<IpFamily, IpAddress> four = new TreeMap<>(BOTH.headMap(IpFamily.IPV6));
         assertEquals(
-                "no IPv6 next hop is configured on the uplink",
-                trouble(four, IpFamily.IPV6, "10.10.0.11", "10.20.0.11"));
-        assertEquals("", trouble(four, IpFamily.IPV4, "10.10.0.11", "10.20.0.11"));
+                "no IPv6 next hop is configured on the uplink", error(four, IpFamily.IPV6, "10.10.0.11", "10.20.0.11"));
+        assertEquals("", error(four, IpFamily.IPV4, "10.10.0.11", "10.20.0.11"));
     }
 
     @Test

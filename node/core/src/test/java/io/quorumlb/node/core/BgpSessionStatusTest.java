@@ -97,7 +97,7 @@ class BgpSessionStatusTest {
         setSessions(true, N1, N2, N3);
         assertEquals(State.SERVING, services().getFirst().state());
         assertTrue(n1.state().ready());
-        assertEquals(1, n1.said("BGP session up session=router").size());
+        assertEquals(1, n1.logged("BGP session up session=router").size());
     }
 
     @Test

@@ -49,14 +49,14 @@ class ChangedMonitorTest {
         assertEquals(ALL, eligible());
         assertEquals(List.of("mass-failure-held"), holds(ClusterFixture.N1));
         assertEquals(Map.of(), cluster.log.state().outOfService(), "all see the same: no node is to blame");
-        ServiceHealth told = ServiceHealthEvaluator.of(
+        ServiceHealth reported = ServiceHealthEvaluator.of(
                         cluster.node(ClusterFixture.N2).state(), cluster.now())
                 .getFirst();
-        assertEquals(ServiceHealth.State.DEGRADED, told.state());
+        assertEquals(ServiceHealth.State.DEGRADED, reported.state());
         assertEquals(
                 List.of(
                         "be1, be2, be3, ... still receive traffic: probe, seen by 3 of 3 nodes; see 'lbctl pool plan web'"),
-                told.reasons());
+                reported.reasons());
         cluster.restartControllers(ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3);
         cluster.log.elect(ClusterFixture.N2);
         ALL.forEach(member -> cluster.answers(member, false));

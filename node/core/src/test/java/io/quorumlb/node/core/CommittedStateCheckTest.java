@@ -70,7 +70,7 @@ class CommittedStateCheckTest {
         leader.deliver(new NodeEvent.StateDigestComputed(new CommittedDigest(index, new Digest("0".repeat(64)))));
         cluster.run(Duration.ofSeconds(1));
         List<NodeEffect.TransferLeadership> transfers = leader.wanted(NodeEffect.TransferLeadership.class);
-        assertEquals(1, transfers.size(), () -> leader.state().committed() + " " + leader.said(""));
+        assertEquals(1, transfers.size(), () -> leader.state().committed() + " " + leader.logged(""));
         assertTrue(transfers.getFirst().reason().startsWith("committed state differs"), transfers::toString);
     }
 
@@ -82,10 +82,10 @@ class CommittedStateCheckTest {
         n2.deliver(new NodeEvent.LogAdvanced(index, bitFlipped(right)));
         cluster.run(LOOKED);
         assertEquals(1, findings(n2).size());
-        String sentence = findings(n2).getFirst();
-        assertTrue(sentence.startsWith("committed state differs from the majority: at Raft index " + index), sentence);
-        assertTrue(n2.report().problems().contains(sentence), n2.report()::toString);
-        assertEquals(1, n2.said("committed state differs").size());
+        String message = findings(n2).getFirst();
+        assertTrue(message.startsWith("committed state differs from the majority: at Raft index " + index), message);
+        assertTrue(n2.report().problems().contains(message), n2.report()::toString);
+        assertEquals(1, n2.logged("committed state differs").size());
         assertEquals(List.of(), findings(cluster.node(ClusterFixture.N1)));
         assertEquals(List.of(), findings(cluster.node(ClusterFixture.N3)));
 
@@ -94,10 +94,10 @@ class CommittedStateCheckTest {
         cluster.admin("be2", AdminState.DRAINED);
         cluster.restartControllers(ClusterFixture.N1, ClusterFixture.N3);
         cluster.run(LOOKED);
-        assertEquals(List.of(sentence), findings(n2), "what cannot be compared says nothing");
-        assertEquals(List.of(), n2.said("committed state matches the majority"));
+        assertEquals(List.of(message), findings(n2), "what cannot be compared says nothing");
+        assertEquals(List.of(), n2.logged("committed state matches the majority"));
         cluster.run(Duration.ofMinutes(1).plus(LOOKED));
         assertEquals(List.of(), findings(n2));
-        assertEquals(1, n2.said("committed state matches the majority").size());
+        assertEquals(1, n2.logged("committed state matches the majority").size());
     }
 }

@@ -90,7 +90,9 @@ class ContainmentTest {
                 Duration.ofSeconds(5));
         assertEquals(
                 1,
-                cluster.node(ClusterFixture.N2).said("internal error contained").size());
+                cluster.node(ClusterFixture.N2)
+                        .logged("internal error contained")
+                        .size());
     }
 
     @Test

@@ -43,8 +43,8 @@ class DeletedWhileServingTest {
     }
 
     /** Returns the members that keep connections of a slot from before. */
-    private SortedSet<Long> elders() {
-        SortedSet<Long> elders = new TreeSet<>();
+    private SortedSet<Long> previousOwners() {
+        SortedSet<Long> previousOwners = new TreeSet<>();
         for (Flow flow : cluster.node(ClusterFixture.N2).ovs.flows.values()) {
             for (Instruction instruction : flow.instructions()) {
                 if (flow.key().table() == PipelineTable.SLOTS.id()
@@ -53,11 +53,11 @@ class DeletedWhileServingTest {
                             .filter(action ->
                                     action instanceof Action.SetField(Field field, long _, long _, long _, long _)
                                             && field == Field.REG5)
-                            .forEach(action -> elders.add(((Action.SetField) action).value()));
+                            .forEach(action -> previousOwners.add(((Action.SetField) action).value()));
                 }
             }
         }
-        return elders;
+        return previousOwners;
     }
 
     private static SortedSet<Integer> set(Integer... members) {
@@ -120,10 +120,12 @@ class DeletedWhileServingTest {
         cluster.admin("be1", AdminState.DRAINED);
         cluster.run(SETTLED);
         assertEquals(set(1, 2, 3, 4), reached());
-        assertTrue(elders().contains(1L), "before it is deleted it keeps what it has");
+        assertTrue(previousOwners().contains(1L), "before it is deleted it keeps what it has");
         delete("be1");
         assertEquals(set(2, 3, 4), reached());
-        assertFalse(elders().contains(1L), "what nobody answers would hang for minutes: who has the slot resets it");
+        assertFalse(
+                previousOwners().contains(1L),
+                "what nobody answers would hang for minutes: who has the slot resets it");
     }
 
     @Test

@@ -315,6 +315,6 @@ class DigestAgreementTest {
             cluster.run(Duration.ofSeconds(1));
         }
         assertEquals(List.of(), n1.wanted(NodeEffect.TransferLeadership.class));
-        cluster.nodes().forEach(each -> assertEquals(List.of(), each.said("diverged")));
+        cluster.nodes().forEach(each -> assertEquals(List.of(), each.logged("diverged")));
     }
 }

@@ -161,7 +161,7 @@ class DirectProbesTest {
         n1.ovs.ports.remove(ProbeNetwork.INTERFACE);
         converge();
         assertEquals(List.of(), probes());
-        cluster.until(() -> !n1.said("the switch has no port lb-probe").isEmpty(), Duration.ofMinutes(1));
+        cluster.until(() -> !n1.logged("the switch has no port lb-probe").isEmpty(), Duration.ofMinutes(1));
     }
 
     @Test

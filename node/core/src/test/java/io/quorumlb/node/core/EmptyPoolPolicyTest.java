@@ -128,14 +128,14 @@ class EmptyPoolPolicyTest {
         assertEquals(
                 1,
                 cluster.node(ClusterFixture.N2)
-                        .said("pool has no eligible members")
+                        .logged("pool has no eligible members")
                         .size());
         comesBack(3);
         assertFalse(cluster.log.state().empty(ClusterFixture.WEB));
         assertEquals(
                 1,
                 cluster.node(ClusterFixture.N2)
-                        .said("pool has eligible members")
+                        .logged("pool has eligible members")
                         .size());
     }
 

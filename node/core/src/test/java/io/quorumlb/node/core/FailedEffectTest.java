@@ -17,7 +17,7 @@ class FailedEffectTest {
         n1.deliver(new NodeEvent.EffectFailed("JoinGroups", "broken"));
         n1.deliver(new NodeEvent.EffectFailed("JoinGroups", "broken"));
         cluster.run(Duration.ofSeconds(1));
-        assertEquals(1, n1.said("JoinGroups").size());
+        assertEquals(1, n1.logged("JoinGroups").size());
         assertEquals(1, n1.state().defects().all().size());
         cluster.run(Duration.ofSeconds(61));
         assertEquals(0, n1.state().defects().all().size());

@@ -49,7 +49,7 @@ class FailedMemberClusterTest {
     }
 
     private void respondsToArp(IpAddress address, MacAddress mac) {
-        cluster.nodes().forEach(node -> node.stations.put(address, List.of(mac)));
+        cluster.nodes().forEach(node -> node.hosts.put(address, List.of(mac)));
     }
 
     private boolean checkedHost() {
@@ -70,7 +70,7 @@ class FailedMemberClusterTest {
         assertTrue(released.toMillis() > 2_500 && released.toMillis() <= 5_500, released::toString);
         assertTrue(checkedHost());
         assertTrue(cluster.nodes().stream()
-                .anyMatch(node -> node.said("to=UNREACHABLE").size() == 1));
+                .anyMatch(node -> node.logged("to=UNREACHABLE").size() == 1));
     }
 
     @Test

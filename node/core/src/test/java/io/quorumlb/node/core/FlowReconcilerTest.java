@@ -179,7 +179,7 @@ class FlowReconcilerTest {
         assertEquals(1, n2.report().datapath().repaired().total());
         assertEquals(
                 1,
-                n2.said("another program changed quorumlb flows; repairing 1").size());
+                n2.logged("another program changed quorumlb flows; repairing 1").size());
         assertEquals(InstallState.CONVERGED, n2.web().state());
     }
 
@@ -212,7 +212,7 @@ class FlowReconcilerTest {
         assertEquals(0, n2.report().datapath().repaired().total());
         assertTrue(n2.report().problems().getFirst().contains("cookie=0xbad"), n2.report()::toString);
         assertEquals(0, changes(n2));
-        assertEquals(1, n2.said("foreign flow").size(), "said once");
+        assertEquals(1, n2.logged("foreign flow").size(), "said once");
     }
 
     @Test
@@ -313,7 +313,7 @@ class FlowReconcilerTest {
         assertEquals("br-lb.mgmt: connection refused", n2.report().datapath().detail());
         assertEquals(Optional.empty(), n2.web().installed(), "what it held is not known any more");
         cluster.run(Duration.ofSeconds(5));
-        assertEquals(1, n2.said("switch unavailable").size(), "said once");
+        assertEquals(1, n2.logged("switch unavailable").size(), "said once");
         n2.ovs.reachable = true;
         cluster.until(
                 () -> cluster.verified(ClusterFixture.FOUR_UP, ClusterFixture.N2)
@@ -332,7 +332,7 @@ class FlowReconcilerTest {
         assertTrue(changes(n2) >= 3 && changes(n2) <= 6, "changes in 10 s: " + changes(n2));
         assertEquals(
                 1,
-                n2.said("switch does not hold the flows that were sent; 1 flows differ")
+                n2.logged("switch does not hold the flows that were sent; 1 flows differ")
                         .size());
         assertEquals(InstallState.INSTALLING, n2.web().state());
         n2.ovs.refusesSilently.clear();
@@ -345,10 +345,10 @@ class FlowReconcilerTest {
         cluster.admin("be4", AdminState.DRAINED);
         cluster.until(() -> n2.web().state() == InstallState.CONVERGED && changes(n2) == 1, SECOND);
         assertEquals(n2.web().expected(), n2.web().installed());
-        assertEquals(1, n2.said("not verified active").size());
+        assertEquals(1, n2.logged("not verified active").size());
         cluster.run(Duration.ofSeconds(5));
         assertEquals(List.of(), n2.wanted(NodeEffect.Withdraw.class));
-        assertEquals(List.of(), n2.said("switch unavailable"));
+        assertEquals(List.of(), n2.logged("switch unavailable"));
     }
 
     @Test

@@ -71,9 +71,9 @@ class FlowRepairTest {
         n2.deliver(new NodeEvent.FlowsModified());
         cluster.run(Duration.ofSeconds(1));
         assertEquals(new RepairCounts(1, 1, 1), datapath().repaired());
-        assertEquals(1, n2.said("repairing 1: deleted cookie=").size());
-        assertEquals(1, n2.said("repairing 1: added cookie=").size());
-        assertEquals(1, n2.said("repairing 1: altered cookie=").size());
+        assertEquals(1, n2.logged("repairing 1: deleted cookie=").size());
+        assertEquals(1, n2.logged("repairing 1: added cookie=").size());
+        assertEquals(1, n2.logged("repairing 1: altered cookie=").size());
         assertFalse(datapath().contested());
         assertEquals(InstallState.CONVERGED, n2.web().state());
     }
@@ -91,8 +91,8 @@ class FlowRepairTest {
                     .flows
                     .values()
                     .removeIf(flow -> flow.key().table() == table && Cookie.isKind(flow.cookie(), Cookie.Kind.COPY));
-            tagged.until(() -> !repairing.said("nsh_c1").isEmpty(), Duration.ofSeconds(5));
-            String published = repairing.said("nsh_c1") + " " + repairing.report();
+            tagged.until(() -> !repairing.logged("nsh_c1").isEmpty(), Duration.ofSeconds(5));
+            String published = repairing.logged("nsh_c1") + " " + repairing.report();
             assertFalse(published.contains("76543210") || published.contains("fedcba98"), published);
         }
     }
@@ -119,17 +119,18 @@ class FlowRepairTest {
         int changes = n2.wanted(NodeEffect.ChangeSwitch.class).size();
         assertTrue(changes <= RepairState.BURST + 30 / 2 + 1, "changes in 30 s: " + changes);
         assertTrue(changes >= 10, "changes in 30 s: " + changes);
-        assertEquals(1, n2.said("another program keeps changing quorumlb flows").size());
+        assertEquals(
+                1, n2.logged("another program keeps changing quorumlb flows").size());
         assertEquals(
                 RepairState.SAME_FLOW_MAX,
-                n2.said("another program changed quorumlb flows; repairing").size());
+                n2.logged("another program changed quorumlb flows; repairing").size());
         assertTrue(datapath().contested());
         assertTrue(
                 n2.report().problems().stream().anyMatch(problem -> problem.contains("reg1=0x11")),
                 n2.report()::toString);
         cluster.run(Duration.ofSeconds(70));
         assertFalse(datapath().contested());
-        assertEquals(1, n2.said("external flow changes have stopped").size());
+        assertEquals(1, n2.logged("external flow changes have stopped").size());
         assertEquals(List.of(), n2.report().problems());
         assertEquals(InstallState.CONVERGED, n2.web().state());
     }
@@ -161,10 +162,10 @@ class FlowRepairTest {
         assertEquals(1, datapath().restarts());
         assertTrue(datapath().lastOutage().compareTo(Duration.ofMillis(200)) >= 0, datapath()::toString);
         assertTrue(datapath().lastOutage().compareTo(Duration.ofMillis(400)) < 0, datapath()::toString);
-        assertEquals(1, n2.said("Open vSwitch restarted").size());
+        assertEquals(1, n2.logged("Open vSwitch restarted").size());
         assertEquals(
                 1,
-                n2.said("switch is forwarding again and its flows are verified down_ms=")
+                n2.logged("switch is forwarding again and its flows are verified down_ms=")
                         .size());
         assertEquals(RepairCounts.NONE, datapath().repaired(), "a new switch is no repair");
         assertEquals(1, n2.state().datapath().outage().losses());
@@ -185,7 +186,7 @@ class FlowRepairTest {
         n2.deliver(late);
         cluster.run(Duration.ofMillis(200));
         assertEquals(InstallState.NO_SWITCH, n2.web().state());
-        assertEquals(List.of(), n2.said("kept its flows"));
+        assertEquals(List.of(), n2.logged("kept its flows"));
         n2.ovs.reachable = true;
         cluster.until(() -> n2.ovs.flows.equals(before), Duration.ofMillis(200));
         assertEquals(1, datapath().restarts());
@@ -211,7 +212,7 @@ class FlowRepairTest {
         cluster.run(TICK);
         assertEquals(0, datapath().restarts());
         assertEquals(Duration.ZERO, datapath().lastOutage());
-        assertEquals(1, n2.said("kept its flows").size());
+        assertEquals(1, n2.logged("kept its flows").size());
     }
 
     private static SwitchDatabase database(String version, String failMode, List<String> controllers) {
@@ -234,15 +235,15 @@ class FlowRepairTest {
             n2.deliver(new NodeEvent.DatabaseRead(database("3.1.0", "", List.of("tcp:10.0.0.9:6653"))));
             cluster.run(TICK);
         }
-        assertEquals(1, n2.said("fail_mode must be secure but is not set").size());
+        assertEquals(1, n2.logged("fail_mode must be secure but is not set").size());
         assertEquals(
                 1,
-                n2.said("has the OpenFlow controller tcp:10.0.0.9:6653 configured")
+                n2.logged("has the OpenFlow controller tcp:10.0.0.9:6653 configured")
                         .size());
         assertEquals(2, n2.report().problems().size());
         n2.deliver(new NodeEvent.DatabaseRead(database("3.1.0", "secure", List.of())));
         cluster.run(TICK);
-        assertEquals(2, n2.said("resolved: bridge br-lb").size());
+        assertEquals(2, n2.logged("resolved: bridge br-lb").size());
         assertEquals(List.of(), n2.report().problems());
         n2.deliver(new NodeEvent.DatabaseFailed("db.sock: no such file"));
         cluster.run(TICK);
@@ -259,7 +260,7 @@ class FlowRepairTest {
         n2.deliver(new NodeEvent.DatabaseRead(database("3.5.0", "secure", List.of())));
         cluster.run(TICK.multipliedBy(2));
         assertEquals(1, n2.wanted(NodeEffect.ReadSwitch.class).size());
-        assertEquals(1, n2.said("version from=3.1.0 to=3.5.0").size());
+        assertEquals(1, n2.logged("version from=3.1.0 to=3.5.0").size());
         cluster.run(Duration.ofSeconds(1));
         assertEquals(InstallState.CONVERGED, n2.web().state());
         assertEquals(0, n2.wanted(NodeEffect.ChangeSwitch.class).size());

@@ -41,7 +41,7 @@ class GatewayFailoverTest {
     /** The node's machine stands still: nothing of it answers. */
     private void freeze(NodeId node) {
         cluster.node(node).frozen = true;
-        cluster.nodes().forEach(other -> other.pathAnswers = asked -> !asked.equals(node));
+        cluster.nodes().forEach(other -> other.pathAnswers = requested -> !requested.equals(node));
     }
 
     private void thaw(NodeId node) {
@@ -73,16 +73,16 @@ class GatewayFailoverTest {
     }
 
     /** Returns the addresses that the nodes have told everybody about. */
-    private SortedSet<String> told(NodeId... nodes) {
-        SortedSet<String> told = new TreeSet<>();
+    private SortedSet<String> reported(NodeId... nodes) {
+        SortedSet<String> reported = new TreeSet<>();
         for (NodeId node : nodes) {
             cluster.node(node)
                     .wanted(NodeEffect.SendFrames.class)
                     .forEach(send -> send.frames()
                             .forEach(frame ->
-                                    told.add(((ArpFrame) frame).sender().toString())));
+                                    reported.add(((ArpFrame) frame).sender().toString())));
         }
-        return told;
+        return reported;
     }
 
     @Test
@@ -91,18 +91,18 @@ class GatewayFailoverTest {
         Duration took = cluster.until(() -> answersFor(N1, N2).containsAll(OF_N3), Duration.ofSeconds(3));
         assertTrue(took.compareTo(Duration.ofMillis(1500)) < 0, took.toString());
         cluster.run(Duration.ofMillis(500));
-        SortedSet<String> told = told(N1);
-        told.addAll(told(N2));
-        assertEquals(new TreeSet<>(OF_N3), told);
+        SortedSet<String> reported = reported(N1);
+        reported.addAll(reported(N2));
+        assertEquals(new TreeSet<>(OF_N3), reported);
         assertEquals(
                 1,
                 cluster.node(N1)
-                        .said("addresses=[10.20.0.253] home=n3 from=n3 to=n1")
+                        .logged("addresses=[10.20.0.253] home=n3 from=n3 to=n1")
                         .size());
         assertEquals(
                 1,
                 cluster.node(N2)
-                        .said("addresses=[10.30.0.253] home=n3 from=n3 to=n2")
+                        .logged("addresses=[10.30.0.253] home=n3 from=n3 to=n2")
                         .size());
     }
 
@@ -136,8 +136,8 @@ class GatewayFailoverTest {
         successor.muted.add(NodeEffect.ReadSwitch.class);
         cluster.run(Duration.ofSeconds(4));
         assertTrue(successor.state().datapath().snapshot().isEmpty());
-        assertEquals(List.of(), cluster.node(N1).said("gateway assignment proposed"));
-        assertEquals(List.of(), cluster.node(N1).said("gateway owner changed"));
+        assertEquals(List.of(), cluster.node(N1).logged("gateway assignment proposed"));
+        assertEquals(List.of(), cluster.node(N1).logged("gateway owner changed"));
     }
 
     @Test
@@ -176,7 +176,7 @@ class GatewayFailoverTest {
     @Test
     void nodeThatCannotProbeReportsNoPathState() {
         cluster.node(N3).frozen = true;
-        cluster.nodes().forEach(node -> node.trouble = Optional.of("too many open files"));
+        cluster.nodes().forEach(node -> node.error = Optional.of("too many open files"));
         cluster.run(Duration.ofSeconds(5));
         assertFalse(away());
     }
@@ -214,10 +214,10 @@ class GatewayFailoverTest {
         assertEquals(new TreeSet<>(), answersFor(N3));
         cluster.run(Duration.ofSeconds(8));
         assertTrue(away());
-        assertEquals(new TreeSet<>(), told(N3));
+        assertEquals(new TreeSet<>(), reported(N3));
         cluster.until(() -> answersFor(N3).containsAll(OF_N3), Duration.ofSeconds(4));
         cluster.run(SECOND);
-        assertEquals(new TreeSet<>(OF_N3), told(N3));
+        assertEquals(new TreeSet<>(OF_N3), reported(N3));
         assertFalse(away());
         assertEquals(2, answersFor(N1).size());
     }
@@ -229,10 +229,10 @@ class GatewayFailoverTest {
         cluster.run(Duration.ofSeconds(5));
         cluster.forget();
         cluster.run(SECOND);
-        assertEquals(new TreeSet<>(), told(N1, N2), "told enough for now");
+        assertEquals(new TreeSet<>(), reported(N1, N2), "told enough for now");
         thaw(N3);
         cluster.run(Duration.ofSeconds(2));
-        assertTrue(told(N1, N2).containsAll(OF_N3), () -> told(N1, N2).toString());
+        assertTrue(reported(N1, N2).containsAll(OF_N3), () -> reported(N1, N2).toString());
     }
 
     @Test

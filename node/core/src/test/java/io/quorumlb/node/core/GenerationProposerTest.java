@@ -53,7 +53,7 @@ class GenerationProposerTest {
         assertEquals(before + 1, cluster.generation());
         assertEquals(1, proposals(ClusterFixture.N1));
         assertEquals(0, proposals(ClusterFixture.N2) + proposals(ClusterFixture.N3), "followers propose nothing");
-        assertEquals(1, leader.said("moved=264 collateral=8").size());
+        assertEquals(1, leader.logged("moved=264 collateral=8").size());
         cluster.answers(ClusterFixture.BE1, true);
         cluster.until(
                 () -> cluster.verified(ClusterFixture.FOUR_UP, ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3),
@@ -160,7 +160,7 @@ class GenerationProposerTest {
         leader.deliver(refused);
         cluster.run(Duration.ofSeconds(1));
         assertEquals(0, proposals(ClusterFixture.N1));
-        assertEquals(1, leader.said("generation rejected").size());
+        assertEquals(1, leader.logged("generation rejected").size());
     }
 
     /** Returns the leader's last proposal. */

@@ -53,7 +53,7 @@ class HashFingerprintTest {
         assertEquals(
                 1,
                 differs.wanted(NodeEffect.LogEvent.class).stream()
-                        .filter(say -> say.code().equals("fingerprint-differs"))
+                        .filter(report -> report.code().equals("fingerprint-differs"))
                         .count(),
                 "said once");
     }

@@ -55,8 +55,8 @@ class MaintenanceTest {
         return cluster.node(node).state().leadership() instanceof Leadership.Leading;
     }
 
-    private Optional<String> objection(NodeId asked, NodeId node) {
-        return RemainingNodes.without(cluster.node(asked).state(), node, cluster.now())
+    private Optional<String> objection(NodeId queried, NodeId node) {
+        return RemainingNodes.without(cluster.node(queried).state(), node, cluster.now())
                 .quorumProblem(node);
     }
 

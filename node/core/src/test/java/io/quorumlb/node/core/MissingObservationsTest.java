@@ -76,7 +76,7 @@ class MissingObservationsTest {
             node.ovs.ports.put(port, new SwitchPort(number, port, new MacAddress(number)));
         }
         setAddress(node, address);
-        node.stations.put(IpAddress.parse("10.50.0.2"), List.of(ClusterFixture.mac(NEW_MEMBER)));
+        node.hosts.put(IpAddress.parse("10.50.0.2"), List.of(ClusterFixture.mac(NEW_MEMBER)));
         var segments = new TreeMap<>(node.state().settings().segments());
         segments.put("dmz", new Attachment("x-dmz", "dmz"));
         node.deliver(new NodeEvent.AttachmentsChanged(segments));
@@ -146,7 +146,7 @@ class MissingObservationsTest {
     @Test
     void staleObservationIsExplainedByTheSwitchOrALocalError() {
         cluster.node(N2).ovs.reachable = false;
-        cluster.node(N3).trouble = Optional.of("too many open files");
+        cluster.node(N3).error = Optional.of("too many open files");
         cluster.run(PAST_GRACE);
 
         assertTrue(obstacle(N2, ClusterFixture.BE1).orElseThrow().startsWith("the switch is unavailable: "));

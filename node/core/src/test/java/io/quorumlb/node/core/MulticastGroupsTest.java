@@ -68,7 +68,7 @@ class MulticastGroupsTest {
         cluster.forget();
         assertEquals("[ff02::1:ff00:251]", groups(N1));
         cluster.node(N3).frozen = true;
-        cluster.nodes().forEach(other -> other.pathAnswers = asked -> !asked.equals(N3));
+        cluster.nodes().forEach(other -> other.pathAnswers = requested -> !requested.equals(N3));
         cluster.until(() -> groups(N1).equals("[ff02::1:ff00:251, ff02::1:ff00:253]"), Duration.ofSeconds(4));
         assertEquals(4, cluster.node(N1).report().gateways().servedGateways().size(), "two of each version of IP");
         cluster.node(N3).frozen = false;

@@ -60,7 +60,7 @@ public final class NodeDriver {
     NetworkView network;
 
     /** Stations that answer questions for an address, in the order of their answers; nobody answers for others. */
-    final SortedMap<IpAddress, List<MacAddress>> stations = new TreeMap<>();
+    final SortedMap<IpAddress, List<MacAddress>> hosts = new TreeMap<>();
 
     /** Takes what this node sends to its peers. */
     public BiConsumer<NodeId, GossipMessage> gossip = (_, _) -> {};
@@ -77,7 +77,7 @@ public final class NodeDriver {
     Predicate<NodeId> pathAnswers = _ -> true;
 
     /** What keeps this node from asking anybody; empty if nothing does. */
-    Optional<String> trouble = Optional.empty();
+    Optional<String> error = Optional.empty();
 
     /** Returns the result of a transfer of a peer's connection table. */
     Function<NodeEffect.PullTable, NodeEvent> transfers =
@@ -99,7 +99,7 @@ public final class NodeDriver {
 
     private final List<Later> later = new ArrayList<>();
 
-    private static final Duration LOOK_TIMEOUT = Duration.ofMillis(300);
+    private static final Duration CHECK_TIMEOUT = Duration.ofMillis(300);
 
     /** With more pools, a full computation after each step would dominate tests and benchmarks. */
     private static final int CHECKED_POOLS_MAX = 30;
@@ -237,14 +237,14 @@ public final class NodeDriver {
                 // Kept with the others.
             }
             case NodeEffect.ProbePeerPath _
-            when trouble.isPresent() -> deliver(new NodeEvent.PeerProbeNotSent(trouble.get()));
+            when error.isPresent() -> deliver(new NodeEvent.PeerProbeNotSent(error.get()));
             case NodeEffect.ProbePeerPath(var node, var _, var _, var _) ->
                 later.add(new Later(
-                        now.plus(pathAnswers.test(node) ? Duration.ofMillis(2) : LOOK_TIMEOUT),
+                        now.plus(pathAnswers.test(node) ? Duration.ofMillis(2) : CHECK_TIMEOUT),
                         new NodeEvent.PeerPathProbed(node, pathAnswers.test(node))));
             case NodeEffect.ReadNetwork _ -> deliver(new NodeEvent.NetworkRead(network));
             case NodeEffect.ResolveNeighbours(var questions)
-            when trouble.isPresent() -> deliver(new NodeEvent.NeighbourRequestsNotSent(questions));
+            when error.isPresent() -> deliver(new NodeEvent.NeighbourRequestsNotSent(questions));
             case NodeEffect.ResolveNeighbours(var questions) -> ask(questions);
             case NodeEffect.CorrectNeighbour(var entry) ->
                 neighbours(entry.interfaceName(), macs -> macs.put(entry.address(), entry.mac()));
@@ -266,7 +266,7 @@ public final class NodeDriver {
     private void ask(List<NeighbourRequest> questions) {
         List<NeighbourUpdate> answers = new ArrayList<>();
         for (NeighbourRequest question : questions) {
-            for (MacAddress mac : stations.getOrDefault(question.target(), List.of())) {
+            for (MacAddress mac : hosts.getOrDefault(question.target(), List.of())) {
                 answers.add(new NeighbourUpdate(
                         question.interfaceName(), question.target(), mac, NeighbourUpdate.Origin.NETWORK));
             }
@@ -278,8 +278,8 @@ public final class NodeDriver {
 
     private void probe(ProbeTarget target, MonotonicTime now) {
         int member = target.memberId();
-        if (trouble.isPresent()) {
-            deliver(new NodeEvent.ProbeNotSent(member, target.number(), trouble.get()));
+        if (error.isPresent()) {
+            deliver(new NodeEvent.ProbeNotSent(member, target.number(), error.get()));
             return;
         }
         boolean answers = answering.contains(member) && !silent.contains(member);
@@ -327,7 +327,7 @@ public final class NodeDriver {
     }
 
     /** Returns everything said since the last {@link #forget()} that contains the text. */
-    public List<String> said(String text) {
+    public List<String> logged(String text) {
         return wanted(NodeEffect.LogEvent.class).stream()
                 .map(NodeEffect.LogEvent::message)
                 .filter(message -> message.contains(text))

@@ -78,18 +78,18 @@ class PlanningScopeTest {
         cluster.run(TICK);
         assertEquals(0, drainAndCountProposals("p1"));
         assertEquals(0, drainAndCountProposals("p2"));
-        cluster.until(() -> !leader.said("generation proposed").isEmpty(), Duration.ofMillis(100));
-        assertEquals(2, leader.said("generation proposed").size());
+        cluster.until(() -> !leader.logged("generation proposed").isEmpty(), Duration.ofMillis(100));
+        assertEquals(2, leader.logged("generation proposed").size());
     }
 
     @Test
     void aBulkChangeProceedsFourPoolsAtATime() {
         cluster.forget();
         drainInEveryPool();
-        cluster.until(() -> !leader.said("generation proposed").isEmpty(), Duration.ofMillis(200));
-        assertEquals(4, leader.said("generation proposed").size());
+        cluster.until(() -> !leader.logged("generation proposed").isEmpty(), Duration.ofMillis(200));
+        assertEquals(4, leader.logged("generation proposed").size());
 
-        cluster.until(() -> leader.said("generation committed").size() == POOLS, Duration.ofSeconds(1));
+        cluster.until(() -> leader.logged("generation committed").size() == POOLS, Duration.ofSeconds(1));
         assertTrue(leader.state().planning().deferred().isEmpty());
     }
 
@@ -100,7 +100,7 @@ class PlanningScopeTest {
         cluster.until(() -> !leader.state().planning().deferred().isEmpty(), Duration.ofMillis(200));
         cluster.log.elect(ClusterFixture.N2);
 
-        cluster.until(() -> leader.said("generation committed").size() == POOLS, Duration.ofSeconds(10));
+        cluster.until(() -> leader.logged("generation committed").size() == POOLS, Duration.ofSeconds(10));
         assertTrue(leader.state().planning().deferred().isEmpty());
     }
 
@@ -109,10 +109,10 @@ class PlanningScopeTest {
         cluster.forget();
         drainInEveryPool();
         cluster.log.operator(new Command.HoldMember("p10", "m1", Health.DOWN, 60_000, "broken"));
-        cluster.until(() -> !leader.said("generation proposed").isEmpty(), Duration.ofMillis(200));
+        cluster.until(() -> !leader.logged("generation proposed").isEmpty(), Duration.ofMillis(200));
 
-        assertEquals(1, leader.said("generation proposed pool=p10 ").size());
-        assertEquals(0, leader.said("generation proposed pool=p9 ").size());
+        assertEquals(1, leader.logged("generation proposed pool=p10 ").size());
+        assertEquals(0, leader.logged("generation proposed pool=p9 ").size());
     }
 
     private void drainInEveryPool() {
@@ -125,7 +125,7 @@ class PlanningScopeTest {
         cluster.forget();
         cluster.log.operator(Command.setMemberAdmin(pool, "m0", AdminState.DRAINED));
         cluster.run(TICK);
-        return leader.said("generation proposed").size();
+        return leader.logged("generation proposed").size();
     }
 
     @Test

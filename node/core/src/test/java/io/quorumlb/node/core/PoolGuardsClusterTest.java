@@ -96,7 +96,7 @@ class PoolGuardsClusterTest {
         assertEquals(
                 1,
                 leader.wanted(NodeEffect.LogEvent.class).stream()
-                        .filter(say -> say.code().equals("mass-failure-held"))
+                        .filter(report -> report.code().equals("mass-failure-held"))
                         .count(),
                 "said once");
         sees(ClusterFixture.N1);
@@ -104,7 +104,7 @@ class PoolGuardsClusterTest {
         cluster.run(Duration.ofSeconds(5));
         assertEquals(before, cluster.generation());
         assertEquals(List.of(), holds(ClusterFixture.N1));
-        assertEquals(1, leader.said("mass-failure-held has ended").size());
+        assertEquals(1, leader.logged("mass-failure-held has ended").size());
         assertEquals(List.of(), heldChangeFindings());
     }
 

@@ -59,8 +59,8 @@ class PoolUpgradesTest {
                         .orElse(state));
     }
 
-    private List<String> blockers(NodeId asked) {
-        return PoolUpgrades.nodes(cluster.node(asked).state(), pool(), cluster.now()).stream()
+    private List<String> blockers(NodeId queried) {
+        return PoolUpgrades.nodes(cluster.node(queried).state(), pool(), cluster.now()).stream()
                 .filter(node -> !node.agrees())
                 .map(node -> node.node() + " " + node.reason())
                 .toList();

@@ -109,7 +109,8 @@ class ProbeSchedulerTest {
         assertEquals(4, healths(ClusterFixture.N1, Health.UP));
         assertEquals(
                 1,
-                n1.said("member=be1 address=10.20.0.2:8080 from=UNKNOWN to=UP").size());
+                n1.logged("member=be1 address=10.20.0.2:8080 from=UNKNOWN to=UP")
+                        .size());
     }
 
     @Test
@@ -125,22 +126,22 @@ class ProbeSchedulerTest {
         serve();
         cluster.run(Duration.ofSeconds(3));
         cluster.forget();
-        n1.trouble = Optional.of("too many open files");
+        n1.error = Optional.of("too many open files");
         cluster.run(Duration.ofSeconds(10));
         assertTrue(n1.probesOf(ClusterFixture.BE1).size() >= 9, "it goes on trying in its rhythm");
-        assertEquals(List.of(), n1.said("from=UP"));
+        assertEquals(List.of(), n1.logged("from=UP"));
         assertEquals(0, healths(ClusterFixture.N1, Health.DOWN));
         assertEquals(List.of(), fresh(ClusterFixture.N1), "what was seen before grows old");
         assertEquals(4, fresh(ClusterFixture.N2).size());
-        String sentence = "this node cannot send probes because of a local error: too many open files";
-        assertEquals(List.of(sentence), n1.said("cannot send probes"), "once");
-        assertEquals(List.of(sentence), n1.report().problems());
+        String message = "this node cannot send probes because of a local error: too many open files";
+        assertEquals(List.of(message), n1.logged("cannot send probes"), "once");
+        assertEquals(List.of(message), n1.report().problems());
         assertEquals(
-                List.of(Condition.ofNode(ClusterFixture.N1.value(), FindingCode.CANNOT_ASK, sentence)),
+                List.of(Condition.ofNode(ClusterFixture.N1.value(), FindingCode.CANNOT_ASK, message)),
                 StateFindings.of(n1.state(), cluster.now()).stream()
                         .filter(finding -> finding.code() == FindingCode.CANNOT_ASK)
                         .toList());
-        n1.trouble = Optional.empty();
+        n1.error = Optional.empty();
         cluster.run(Duration.ofSeconds(3));
         assertEquals(4, fresh(ClusterFixture.N1).size());
         cluster.run(Duration.ofSeconds(60));
@@ -150,9 +151,9 @@ class ProbeSchedulerTest {
     @Test
     void pastReasonDoesNotHideThePresentOne() {
         serve();
-        n1.trouble = Optional.of("too many open files");
+        n1.error = Optional.of("too many open files");
         cluster.run(Duration.ofSeconds(2));
-        n1.trouble = Optional.of("internal error");
+        n1.error = Optional.of("internal error");
         cluster.run(Duration.ofSeconds(17));
         assertEquals(
                 List.of("this node cannot send probes because of a local error: internal error"),

@@ -34,7 +34,7 @@ class ProcessPauseTest {
         cluster.run(Duration.ofSeconds(3));
         assertEquals(List.of(), n3.wanted(NodeEffect.Announce.class), "the supervisor will take the routes away");
         assertEquals(InstallState.LAGGING, n3.web().state());
-        assertEquals(1, n3.said("process paused for").size());
+        assertEquals(1, n3.logged("process paused for").size());
         n3.muted.clear();
         cluster.until(() -> n3.wanted(NodeEffect.Announce.class).size() == 1, Duration.ofSeconds(4));
         assertEquals(InstallState.CONVERGED, n3.web().state());
@@ -67,8 +67,8 @@ class ProcessPauseTest {
         cluster.restartControllers(ClusterFixture.N3);
         NodeDriver successor = cluster.node(ClusterFixture.N3);
         cluster.until(() -> successor.state().log().caughtUp(), Duration.ofSeconds(5));
-        assertEquals(List.of(), successor.said("generation committed"));
-        List<String> caughtUp = successor.said("caught up with the Raft log");
+        assertEquals(List.of(), successor.logged("generation committed"));
+        List<String> caughtUp = successor.logged("caught up with the Raft log");
         assertEquals(1, caughtUp.size(), caughtUp::toString);
         assertTrue(caughtUp.getFirst().contains("generations=[web="), caughtUp::toString);
     }
@@ -80,7 +80,7 @@ class ProcessPauseTest {
         n3.silent.clear();
         freeze(n3, Duration.ofSeconds(2));
         cluster.run(Duration.ofSeconds(3));
-        assertEquals(List.of(), n3.said("member=be1"));
+        assertEquals(List.of(), n3.logged("member=be1"));
         assertTrue(n3.probesOf(ClusterFixture.BE1).size() >= 2, "and it is asked again");
     }
 

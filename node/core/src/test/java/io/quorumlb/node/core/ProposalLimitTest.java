@@ -24,11 +24,11 @@ class ProposalLimitTest {
         for (int i = 0; i < 32; i++) {
             addPool(i);
         }
-        cluster.until(() -> leader.said("generation proposed pool=p").size() >= 32, Duration.ofSeconds(5));
+        cluster.until(() -> leader.logged("generation proposed pool=p").size() >= 32, Duration.ofSeconds(5));
 
         addPool(32);
         cluster.run(Duration.ofSeconds(3));
-        assertEquals(0, leader.said("generation proposed pool=p32 ").size());
+        assertEquals(0, leader.logged("generation proposed pool=p32 ").size());
 
         leader.muted.clear();
         int last = cluster.log.state().model().pool("p32").orElseThrow().id();

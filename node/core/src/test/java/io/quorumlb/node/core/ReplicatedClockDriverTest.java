@@ -75,7 +75,7 @@ class ReplicatedClockDriverTest {
         assertEquals(
                 1,
                 cluster.node(ClusterFixture.N1)
-                        .said("member hold expired member=be1")
+                        .logged("member hold expired member=be1")
                         .size());
     }
 

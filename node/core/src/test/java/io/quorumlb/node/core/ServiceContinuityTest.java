@@ -22,8 +22,8 @@ class ServiceContinuityTest {
 
     private final SimCluster cluster = SimCluster.converged();
 
-    private ServiceHealth web(NodeId asked) {
-        return ServiceHealthEvaluator.of(cluster.node(asked).state(), cluster.now())
+    private ServiceHealth web(NodeId queried) {
+        return ServiceHealthEvaluator.of(cluster.node(queried).state(), cluster.now())
                 .getFirst();
     }
 

@@ -60,8 +60,8 @@ class ServiceReadinessTest {
         assertTrue(n3.report().problems().contains(blind), n3.report()::toString);
         assertTrue(n1.report().problems().contains(blind), "the leader names it too");
         assertFalse(n2.report().problems().contains(blind));
-        assertEquals(1, n1.said(blind).size());
-        assertEquals(1, n3.said(blind).size());
+        assertEquals(1, n1.logged(blind).size());
+        assertEquals(1, n3.logged(blind).size());
         assertTrue(n1.report().announced() && n2.report().announced());
 
         cluster.admin("be1", AdminState.DRAINED);
@@ -84,8 +84,8 @@ class ServiceReadinessTest {
         Duration back = cluster.until(() -> n3.report().announced(), Duration.ofSeconds(10));
         assertTrue(back.compareTo(Duration.ofSeconds(2)) > 0, "rise rounds: " + back);
         assertTrue(in(ClusterFixture.N3));
-        assertEquals(1, n3.said("node left service node=n3").size());
-        assertEquals(1, n3.said("node is back in service node=n3").size());
+        assertEquals(1, n3.logged("node left service node=n3").size());
+        assertEquals(1, n3.logged("node is back in service node=n3").size());
     }
 
     @Test
@@ -97,12 +97,12 @@ class ServiceReadinessTest {
         cluster.run(Duration.ofSeconds(10));
         assertTrue(n1.report().problems().contains(named), n1.report()::toString);
         assertTrue(n3.report().problems().contains(named), n3.report()::toString);
-        assertEquals(List.of(), n1.said("reaches members again"));
+        assertEquals(List.of(), n1.logged("reaches members again"));
 
         blind(n3, false);
         cluster.until(() -> !n1.report().problems().contains(named), Duration.ofSeconds(10));
-        assertEquals(1, n1.said("node n3 reaches members again").size());
-        assertEquals(1, n3.said("node n3 reaches members again").size());
+        assertEquals(1, n1.logged("node n3 reaches members again").size());
+        assertEquals(1, n3.logged("node n3 reaches members again").size());
     }
 
     @Test
@@ -112,8 +112,8 @@ class ServiceReadinessTest {
         blind(n1, true);
         blind(n2, true);
         cluster.run(Duration.ofSeconds(10));
-        assertEquals(List.of(), n1.said("reaches members again"));
-        assertEquals(1, n1.said("which confirms the observations of node").size(), n1.said("observer")::toString);
+        assertEquals(List.of(), n1.logged("reaches members again"));
+        assertEquals(1, n1.logged("which confirms the observations of node").size(), n1.logged("observer")::toString);
         assertFalse(n1.report().problems().toString().contains("n3 cannot reach"), n1.report()::toString);
     }
 
@@ -136,7 +136,7 @@ class ServiceReadinessTest {
             cluster.run(Duration.ofSeconds(4));
         }
         assertTrue(in(ClusterFixture.N3));
-        assertEquals(List.of(), n3.said("requesting to leave service"));
+        assertEquals(List.of(), n3.logged("requesting to leave service"));
     }
 
     @Test
@@ -237,17 +237,17 @@ class ServiceReadinessTest {
     @Test
     void aNodeWhoseRouterFallsSilentLeavesSoThatMembersReplyByOthers() {
         List<NodeDriver> all = List.of(n1, n2, n3);
-        all.forEach(node -> node.stations.put(ClusterFixture.ROUTER, List.of(ClusterFixture.ROUTER_MAC)));
+        all.forEach(node -> node.hosts.put(ClusterFixture.ROUTER, List.of(ClusterFixture.ROUTER_MAC)));
         cluster.run(Duration.ofSeconds(5));
-        n3.stations.remove(ClusterFixture.ROUTER);
+        n3.hosts.remove(ClusterFixture.ROUTER);
         cluster.until(() -> !in(ClusterFixture.N3), Duration.ofSeconds(10));
         assertEquals(
                 "no router responds on uplink",
                 cluster.log.state().outOfService().get(ClusterFixture.N3));
-        n3.stations.put(ClusterFixture.ROUTER, List.of(ClusterFixture.ROUTER_MAC));
+        n3.hosts.put(ClusterFixture.ROUTER, List.of(ClusterFixture.ROUTER_MAC));
         cluster.until(() -> n3.report().announced(), Duration.ofSeconds(10));
 
-        all.forEach(node -> node.stations.remove(ClusterFixture.ROUTER));
+        all.forEach(node -> node.hosts.remove(ClusterFixture.ROUTER));
         cluster.run(Duration.ofSeconds(20));
         assertTrue(all.stream().anyMatch(node -> node.report().announced()), "somebody stays");
     }

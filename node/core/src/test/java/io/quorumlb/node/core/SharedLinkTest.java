@@ -85,7 +85,7 @@ class SharedLinkTest {
         var driver = new NodeDriver(settings, ovs, log, now);
         SortedMap<IpAddress, MacAddress> neighbours =
                 new TreeMap<>(Map.of(MEMBER, ClusterFixture.mac(1), ROUTER, ClusterFixture.ROUTER_MAC));
-        neighbours.forEach((address, mac) -> driver.stations.put(address, List.of(mac)));
+        neighbours.forEach((address, mac) -> driver.hosts.put(address, List.of(mac)));
         driver.network = new NetworkView(
                         new TreeMap<>(
                                 Map.of("eth0", new InterfaceAddress(HOST, MacAddress.parse("02:00:00:00:00:11")))),
@@ -132,13 +132,13 @@ class SharedLinkTest {
     void repliesFollowTheHostsRoutesAndTheirRouters() {
         serve();
         IpAddress vpn = IpAddress.parse("192.0.2.2");
-        node.stations.put(vpn, List.of(MacAddress.parse("02:00:00:00:02:01")));
+        node.hosts.put(vpn, List.of(MacAddress.parse("02:00:00:00:02:01")));
         Map<String, String> routes = Map.of(
                 "10.8.0.0/16", "192.0.2.2", "10.8.1.0/24", "", "192.0.2.0/24", "", "10.9.0.0/16", GATEWAY.toString());
         route(routes);
         until(() -> clientRoutes().equals(List.of("10.8.0.0/16 02:00:00:00:02:01", "10.8.1.0/24 -")));
 
-        node.stations.put(vpn, List.of(MacAddress.parse("02:00:00:00:02:02")));
+        node.hosts.put(vpn, List.of(MacAddress.parse("02:00:00:00:02:02")));
         List<String> moved = List.of("10.8.0.0/16 02:00:00:00:02:02", "10.8.1.0/24 -");
         until(() -> clientRoutes().equals(moved));
 
@@ -155,8 +155,7 @@ class SharedLinkTest {
     @Test
     void hostWithAGatewayAddressIsReportedUntilItStops() {
         serve();
-        node.stations.put(
-                GATEWAY, List.of(MacAddress.parse("02:00:00:00:00:11"), MacAddress.parse("02:00:00:00:77:01")));
+        node.hosts.put(GATEWAY, List.of(MacAddress.parse("02:00:00:00:00:11"), MacAddress.parse("02:00:00:00:77:01")));
         until(() -> service(VIP).state() == ServiceHealth.State.DEGRADED);
 
         String message = "host 02:00:00:00:77:01 also answers for gateway or source address 192.0.2.251";
@@ -166,7 +165,7 @@ class SharedLinkTest {
                         .about(Condition.Kind.ADDRESS, GATEWAY.toString())),
                 NodeConditions.of(node.state()));
 
-        node.stations.remove(GATEWAY);
+        node.hosts.remove(GATEWAY);
         run(1);
         until(() -> service(VIP).state() == ServiceHealth.State.SERVING);
     }
@@ -175,7 +174,7 @@ class SharedLinkTest {
     void routedVipIsWatchedInsideTheUplinksNetwork() {
         node = driver(1, true);
         route(Map.of("198.51.100.0/24", ""));
-        node.stations.put(ROUTED, List.of(MacAddress.parse("02:00:00:00:77:01")));
+        node.hosts.put(ROUTED, List.of(MacAddress.parse("02:00:00:00:77:01")));
         serve();
         log.operator(listener(ROUTED));
 
@@ -226,11 +225,12 @@ class SharedLinkTest {
         createPoolAfterStart();
         run(40);
 
-        assertEquals(1, node.said("new pool has no eligible members yet pool=2").size());
+        assertEquals(
+                1, node.logged("new pool has no eligible members yet pool=2").size());
         assertEquals(List.of(), warnings());
         assertEquals(
                 List.of(),
-                node.said("").stream()
+                node.logged("").stream()
                         .filter(message -> message.matches("(?i).*(\\broutes?\\b|announc|bgp|bird).*"))
                         .toList());
     }
@@ -312,7 +312,7 @@ class SharedLinkTest {
         until(() -> !node.state().ready());
         assertEquals(set(GATEWAY), redirected());
         assertTrue(findings().contains(FindingCode.ADDRESS_ON_HOST));
-        assertEquals(1, node.said("but this host has it on an interface").size());
+        assertEquals(1, node.logged("but this host has it on an interface").size());
 
         setHostAddresses(HOST, GATEWAY);
         until(() -> redirected().equals(set(VIP)));
@@ -339,7 +339,7 @@ class SharedLinkTest {
         node.muted.clear();
         until(() -> node.state().ready());
         assertEquals(set(VIP, GATEWAY), redirected());
-        assertEquals(1, node.said("are in place again").size());
+        assertEquals(1, node.logged("are in place again").size());
     }
 
     @Test

@@ -57,7 +57,7 @@ class SourceNatClusterTest {
     }
 
     private void routerAt(MacAddress mac) {
-        cluster.nodes().forEach(node -> node.stations.put(ROUTER, List.of(mac)));
+        cluster.nodes().forEach(node -> node.hosts.put(ROUTER, List.of(mac)));
     }
 
     private Collection<Flow> flows() {

@@ -106,11 +106,11 @@ class StateFindingsTest {
         cluster.run(Duration.ofSeconds(10));
         List<Condition> found = findings(ClusterFixture.N2);
         assertEquals(List.of(FindingCode.FLOWS_ALTERED), codes(ClusterFixture.N2));
-        String sentence = found.getFirst().text();
+        String message = found.getFirst().text();
         assertTrue(
-                sentence.matches("another program changed quorumlb flows, last \\d s ago: altered .* was .*;"
+                message.matches("another program changed quorumlb flows, last \\d s ago: altered .* was .*;"
                         + " repaired since the controller started: 0 deleted, 0 added, 1 altered"),
-                sentence);
+                message);
         assertEquals(List.of(), codes(ClusterFixture.N1));
         MonotonicTime later = cluster.now().plus(Duration.ofHours(1));
         assertEquals(List.of(), StateFindings.of(n2.state(), later));
@@ -136,8 +136,8 @@ class StateFindingsTest {
         n2.ovs.flows.put(key, new Flow(key, 0xdeadbeefL, List.of()));
         cluster.run(Duration.ofSeconds(5));
         assertEquals(List.of(FindingCode.FOREIGN_FLOWS), codes(ClusterFixture.N2));
-        String sentence = findings(ClusterFixture.N2).getFirst().text();
-        assertTrue(sentence.startsWith("1 foreign flows in the bridge, first: "), sentence);
+        String message = findings(ClusterFixture.N2).getFirst().text();
+        assertTrue(message.startsWith("1 foreign flows in the bridge, first: "), message);
         n2.ovs.flows.remove(key);
         cluster.run(Duration.ofSeconds(5));
         assertEquals(List.of(), codes(ClusterFixture.N2));

@@ -72,10 +72,10 @@ class StopAllUpgradeTest {
             return new InterfaceAddress(new TreeSet<>(List.of(link.primary(), ipv6)), link.mac());
         });
         node.network = new NetworkView(interfaces, node.network.neighbours());
-        node.stations.put(ROUTER6, List.of(ClusterFixture.ROUTER_MAC));
+        node.hosts.put(ROUTER6, List.of(ClusterFixture.ROUTER_MAC));
         state().model().members().forEach((id, member) -> {
             node.answering.add(id);
-            node.stations.putIfAbsent(member.key().address(), List.of(ClusterFixture.mac(id)));
+            node.hosts.putIfAbsent(member.key().address(), List.of(ClusterFixture.mac(id)));
         });
     }
 

@@ -50,7 +50,8 @@ class SuspicionHandlerTest {
         assertEquals(Health.UP, own(n2).health());
         assertEquals(
                 1,
-                n2.said("member=be1 address=10.20.0.2:8080 from=UP to=SUSPECT").size());
+                n2.logged("member=be1 address=10.20.0.2:8080 from=UP to=SUSPECT")
+                        .size());
         RecordEntry published = n2.wanted(NodeEffect.Gossip.class)
                 .getLast()
                 .message()
@@ -111,7 +112,7 @@ class SuspicionHandlerTest {
         for (NodeDriver node : cluster.nodes()) {
             int probes = node.probesOf(ClusterFixture.BE1).size();
             assertTrue(probes <= 2 * seconds + FALL + 1, node.self + " in 200 s: " + probes);
-            assertTrue(node.said("to=SUSPECT").size() <= seconds / 2, "not said each time");
+            assertTrue(node.logged("to=SUSPECT").size() <= seconds / 2, "not said each time");
         }
     }
 

@@ -129,7 +129,7 @@ class TableCompletenessTest {
         sim.run(SECOND);
 
         assertEquals(COMPLETE, status(N3));
-        assertEquals(1, n3().said("another program changed quorumlb flows").size());
+        assertEquals(1, n3().logged("another program changed quorumlb flows").size());
     }
 
     @Test
@@ -170,7 +170,7 @@ class TableCompletenessTest {
         assertEquals(COMPLETE, node.report().datapath().table().status());
         assertTrue(node.report().announced());
         assertEquals(List.of(), node.wanted(NodeEffect.PullTable.class));
-        assertEquals(List.of(), node.said("connection table"));
+        assertEquals(List.of(), node.logged("connection table"));
         assertTrue(node.wanted(NodeEffect.ChangeSwitch.class).stream()
                 .noneMatch(change -> has(change.delta().add(), Cookie.Kind.FILLING)));
     }
@@ -516,7 +516,7 @@ class TableCompletenessTest {
 
         sim.until(() -> exports(N3), LIMIT);
         assertEquals(INCOMPLETE, status(N3));
-        assertEquals(1, n3().said("forwarding without it").size());
+        assertEquals(1, n3().logged("forwarding without it").size());
 
         n3().transfers = pull -> new NodeEvent.TableTransferred(pull.number(), 0, true);
         sim.until(() -> status(N3) == COMPLETE, Duration.ofSeconds(31));

@@ -166,7 +166,7 @@ class TrackedHandoverTest {
         cluster.node(N3).ovs.refuses = true;
         assertTrue(drain("be1").compareTo(Duration.ofSeconds(2)) >= 0);
         assertEquals(Set.of(N3), cluster.log.state().handovers().unconfirmed().keySet());
-        assertEquals(1, cluster.node(N1).said("nodes=n3").size());
+        assertEquals(1, cluster.node(N1).logged("nodes=n3").size());
     }
 
     @Test

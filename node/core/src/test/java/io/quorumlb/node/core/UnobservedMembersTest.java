@@ -31,11 +31,11 @@ class UnobservedMembersTest {
     @Test
     void serviceIsDegradedWhileAMajorityCannotProbe() {
         cluster.admin("be4", AdminState.DRAINED);
-        cluster.node(ClusterFixture.N1).trouble = Optional.of("internal error");
+        cluster.node(ClusterFixture.N1).error = Optional.of("internal error");
         cluster.run(LONG_ENOUGH);
         assertEquals(List.of(), findings(), "two nodes still decide");
 
-        cluster.node(ClusterFixture.N2).trouble = Optional.of("internal error");
+        cluster.node(ClusterFixture.N2).error = Optional.of("internal error");
         cluster.run(LONG_ENOUGH);
         String reason = "be1, be2, be3: health unknown, no fresh check results from a majority of the nodes";
         assertEquals(ServiceHealth.State.DEGRADED, service().state());
@@ -47,7 +47,7 @@ class UnobservedMembersTest {
                         .getFirst()
                         .unobserved());
 
-        cluster.node(ClusterFixture.N2).trouble = Optional.empty();
+        cluster.node(ClusterFixture.N2).error = Optional.empty();
         cluster.run(Duration.ofSeconds(3));
         assertEquals(ServiceHealth.State.SERVING, service().state());
     }

@@ -29,7 +29,7 @@ class UnprobedMembersTest {
     private void respondsToArp(int member) {
         cluster.nodes()
                 .forEach(node ->
-                        node.stations.put(ClusterFixture.key(member).address(), List.of(ClusterFixture.mac(member))));
+                        node.hosts.put(ClusterFixture.key(member).address(), List.of(ClusterFixture.mac(member))));
     }
 
     @Test
@@ -47,7 +47,7 @@ class UnprobedMembersTest {
         cluster.run(LONG);
         assertFalse(serves(5));
         cluster.nodes()
-                .forEach(node -> node.stations.remove(ClusterFixture.key(BE1).address()));
+                .forEach(node -> node.hosts.remove(ClusterFixture.key(BE1).address()));
         cluster.until(() -> !serves(BE1), LONG);
         respondsToArp(BE1);
         cluster.until(() -> serves(BE1), LONG);

@@ -72,7 +72,7 @@ class VipFailoverTest {
         assertEquals(Optional.empty(), owner.previousOwner());
         assertEquals(List.of(owner.node()), cluster.announcers(OF_N3));
         assertEquals(
-                1, sim.node(N2).said("VIP failed over vip=10.30.0.53 from=n3").size());
+                1, sim.node(N2).logged("VIP failed over vip=10.30.0.53 from=n3").size());
 
         cluster.healNetwork();
         sim.node(N3).frozen = false;
@@ -101,7 +101,7 @@ class VipFailoverTest {
 
         sim.run(Duration.ofSeconds(4));
 
-        assertEquals(List.of(), sim.node(N1).said("VIP assignment proposed"));
+        assertEquals(List.of(), sim.node(N1).logged("VIP assignment proposed"));
         assertTrue(cluster.port(N1).answers(OF_N1));
         assertFalse(cluster.port(N1).answers(OF_N2));
     }

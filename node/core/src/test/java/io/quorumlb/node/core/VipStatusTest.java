@@ -97,7 +97,7 @@ class VipStatusTest {
     @Test
     void foreignHostIsReportedAndNeverObeyed() {
         VipOwner owner = cluster.owner(OF_N3);
-        sim.node(N3).stations.put(OF_N3, List.of(cluster.mac(N3), cluster.mac(N1), FOREIGN));
+        sim.node(N3).hosts.put(OF_N3, List.of(cluster.mac(N3), cluster.mac(N1), FOREIGN));
 
         sim.run(Duration.ofSeconds(16));
 
@@ -107,19 +107,19 @@ class VipStatusTest {
                 List.of(Condition.ofNode("n3", FindingCode.VIP_CONFLICT, message)
                         .about(Condition.Kind.ADDRESS, OF_N3.toString())),
                 NodeConditions.of(sim.node(N3).state()));
-        assertEquals(1, sim.node(N3).said("another host answers").size());
+        assertEquals(1, sim.node(N3).logged("another host answers").size());
         assertEquals(owner, cluster.owner(OF_N3));
         assertEquals(List.of(), sim.node(N3).wanted(NodeEffect.ChangeSwitch.class));
         assertEquals(List.of(), cluster.announcers(OF_N3));
 
-        sim.node(N3).stations.clear();
+        sim.node(N3).hosts.clear();
         sim.until(() -> cluster.service(N1, OF_N3).state() == ServiceHealth.State.SERVING, Duration.ofSeconds(16));
         assertEquals(List.of(N3), cluster.announcers(OF_N3));
     }
 
     @Test
     void memberThatRespondsIsNamedWithTheRemedy() {
-        sim.node(N3).stations.put(OF_N3, List.of(ClusterFixture.mac(2)));
+        sim.node(N3).hosts.put(OF_N3, List.of(ClusterFixture.mac(2)));
 
         sim.until(() -> !cluster.health(N1, OF_N3).conflicts().isEmpty(), LIMIT);
 
@@ -130,7 +130,7 @@ class VipStatusTest {
     @Test
     void floodOfForgedResponsesKeepsTheReportSmall() {
         sim.node(N3)
-                .stations
+                .hosts
                 .put(
                         OF_N3,
                         IntStream.range(0, 1000)

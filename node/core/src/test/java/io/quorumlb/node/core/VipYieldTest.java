@@ -163,7 +163,7 @@ class VipYieldTest {
         sim.run(SECOND);
         assertFalse(sim.node(N3).ovs.flows.containsKey(learned.key()));
         assertFalse(cluster.port(N3).answers(OF_N3));
-        assertEquals(List.of(), sim.node(N3).said("another program changed"));
+        assertEquals(List.of(), sim.node(N3).logged("another program changed"));
         sim.forget();
         sim.run(SECOND);
         assertEquals(List.of(), claims(OF_N3));
@@ -179,7 +179,7 @@ class VipYieldTest {
         assertTrue(cluster.owner(OF_N3).revision() > before.revision());
         cluster.awaitAnswered(OF_N3);
         assertEquals(N3, cluster.owner(OF_N3).node());
-        assertEquals(List.of(), sim.node(N3).said("another program changed"));
+        assertEquals(List.of(), sim.node(N3).logged("another program changed"));
     }
 
     @Test

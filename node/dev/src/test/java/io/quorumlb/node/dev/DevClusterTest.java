@@ -70,7 +70,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DevClusterTest {
-    private static final Duration PATIENCE = Await.HANG;
+    private static final Duration TIMEOUT = Await.HANG;
 
     private final DevPorts ports =
             new DevPorts(new DevPorts(21_000).nextFreeRange().orElseThrow());
@@ -79,8 +79,8 @@ class DevClusterTest {
     @BeforeAll
     void start() throws Exception {
         cluster = DevCluster.start(ports);
-        assertTrue(cluster.await(DevCluster::isReady, PATIENCE));
-        ExampleManifest.apply(ports.api(1), new StartupWait(System.out, PATIENCE));
+        assertTrue(cluster.await(DevCluster::isReady, TIMEOUT));
+        ExampleManifest.apply(ports.api(1), new StartupWait(System.out, TIMEOUT));
     }
 
     @AfterAll
@@ -115,7 +115,7 @@ class DevClusterTest {
     }
 
     private static void eventually(String what, BooleanSupplier so) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!so.getAsBoolean()) {
             assertTrue(System.nanoTime() < end, what);
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
@@ -144,13 +144,13 @@ class DevClusterTest {
         }
     }
 
-    private Fault fail(int asked, FaultKind kind, String name, String... seenBy) {
+    private Fault fail(int queried, FaultKind kind, String name, String... seenBy) {
         Fault.Builder fault = Fault.newBuilder().setKind(kind).setName(name);
         for (String node : seenBy) {
             fault.addSeenBy(node);
         }
         return at(
-                        asked,
+                        queried,
                         (_, dev) -> dev.fail(
                                 FailRequest.newBuilder().setFault(fault).build()))
                 .getFault();

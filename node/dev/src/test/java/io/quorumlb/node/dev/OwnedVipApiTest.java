@@ -53,7 +53,7 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OwnedVipApiTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String VIP = "10.30.0.50";
     private static final String VIP6 = "fd00:30::50";
     private static final String MANIFEST =
@@ -86,8 +86,7 @@ class OwnedVipApiTest {
     @BeforeAll
     void start() throws Exception {
         cluster = DevCluster.start(ports);
-        assertTrue(
-                cluster.await(state -> state.ready() && state.cluster().featureLevel() >= Ownership.SINCE, PATIENCE));
+        assertTrue(cluster.await(state -> state.ready() && state.cluster().featureLevel() >= Ownership.SINCE, TIMEOUT));
         for (int node = 1; node <= 3; node++) {
             channels.put(
                     "n" + node,
@@ -107,7 +106,7 @@ class OwnedVipApiTest {
     @BeforeEach
     void awaitAllAnswered() throws InterruptedException {
         cluster.faults().forEach(cluster::heal);
-        assertTrue(cluster.await(state -> state.cluster().vipOwners().size() == 3, PATIENCE));
+        assertTrue(cluster.await(state -> state.cluster().vipOwners().size() == 3, TIMEOUT));
         var _ = awaitVips("n1", vips -> vips.stream().allMatch(vip -> vip.getState() == VipState.VIP_STATE_ANSWERED));
     }
 
@@ -117,7 +116,7 @@ class OwnedVipApiTest {
 
     /** On a busy host an election, or a node whose report is late, may reject a request. */
     private static <R> R retried(Supplier<R> call) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try {
                 return call.get();
@@ -263,7 +262,7 @@ class OwnedVipApiTest {
 
             assertEquals("its load balancer is disabled", withdrawn.getReason());
             assertTrue(cluster.await(
-                    state -> !state.gateways().vips().answered().containsKey(IpAddress.parse(VIP)), PATIENCE));
+                    state -> !state.gateways().vips().answered().containsKey(IpAddress.parse(VIP)), TIMEOUT));
         } finally {
             var _ = retried(() -> api("n1")
                     .setLoadBalancer(request.setState(LoadBalancerState.LOAD_BALANCER_STATE_ENABLED)

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class WebhookClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final DevPorts ports =
             new DevPorts(new DevPorts(24_600).nextFreeRange().orElseThrow());
@@ -44,7 +44,7 @@ class WebhookClusterTest {
         ManagedChannel channel = Grpc.newChannelBuilderForAddress(
                         "127.0.0.1", ports.api(1), InsecureChannelCredentials.create())
                 .build();
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         try {
             while (true) {
                 try {
@@ -78,8 +78,8 @@ class WebhookClusterTest {
         try (var receiver = LoopbackReceiver.plain();
                 var hanging = new ServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.1"));
                 var cluster = DevCluster.start(ports)) {
-            assertTrue(cluster.await(DevCluster::isReady, PATIENCE));
-            ExampleManifest.apply(ports.api(1), new StartupWait(System.out, PATIENCE));
+            assertTrue(cluster.await(DevCluster::isReady, TIMEOUT));
+            ExampleManifest.apply(ports.api(1), new StartupWait(System.out, TIMEOUT));
             receiver.status = 503;
             create("hanging", hanging.getLocalPort());
             create("ops", receiver.port());
@@ -90,7 +90,7 @@ class WebhookClusterTest {
                             .generation(pool.id())
                             .filter(table -> table.serves(member.id()))
                             .isPresent(),
-                    PATIENCE));
+                    TIMEOUT));
             NodeId first = cluster.names().getFirst();
             cluster.fail(new Fault(Fault.Kind.MEMBER, "web/" + member.name(), new TreeSet<>()), first);
             String rejected = receiver.next().body();

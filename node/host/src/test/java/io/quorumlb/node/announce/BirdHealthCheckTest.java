@@ -24,7 +24,7 @@ class BirdHealthCheckTest {
             socket = bird.socket;
             assertEquals(Optional.empty(), BirdHealthCheck.error(socket, LIMIT));
         }
-        String trouble = BirdHealthCheck.error(socket, LIMIT).orElse("");
-        assertTrue(trouble.startsWith("cannot reach BIRD at " + socket), trouble);
+        String problem = BirdHealthCheck.error(socket, LIMIT).orElse("");
+        assertTrue(problem.startsWith("cannot reach BIRD at " + socket), problem);
     }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class WatchdogTest {
     private static final Path PROGRAM = Repository.path("node/src/main/libexec/lbnode-watchdog");
     private static final TreeSet<IpAddress> VIPS = new TreeSet<>(List.of(IpAddress.parse("10.99.0.10")));
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     @TempDir
     private Path directory;
@@ -41,7 +41,7 @@ class WatchdogTest {
     }
 
     /** It counts from its first look on. */
-    private static void awaitFirstLook(RealBird bird) {
+    private static void awaitFirstCheck(RealBird bird) {
         Await.until("the watchdog's first check", () -> Files.exists(notes(bird)));
     }
 
@@ -92,7 +92,7 @@ class WatchdogTest {
             try {
                 assertTrue(bird.announcer().announce(VIPS).announced());
                 waited = await(bird, "down");
-                assertTrue(waited.compareTo(PATIENCE.minusSeconds(2)) > 0, "too early: " + waited);
+                assertTrue(waited.compareTo(TIMEOUT.minusSeconds(2)) > 0, "too early: " + waited);
                 assertTrue(bird.announcer().restore().announced(), "a controller that starts brings them back");
                 await(bird, "up");
             } finally {
@@ -165,7 +165,7 @@ class WatchdogTest {
             Process watchdog = watchdog(bird);
             try {
                 assertTrue(bird.announcer().announce(VIPS).announced());
-                awaitFirstLook(bird);
+                awaitFirstCheck(bird);
                 signal(watchdog, "STOP");
                 pass(Duration.ofSeconds(5));
                 assertEquals("up", state(bird));
@@ -188,7 +188,7 @@ class WatchdogTest {
             Process watchdog = watchdog(bird);
             try {
                 assertTrue(bird.announcer().announce(VIPS).announced());
-                awaitFirstLook(bird);
+                awaitFirstCheck(bird);
                 signal(watchdog, "STOP");
                 signal(bird.pid(), "STOP");
                 pass(Duration.ofSeconds(5));

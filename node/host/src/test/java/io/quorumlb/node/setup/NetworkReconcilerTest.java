@@ -63,7 +63,7 @@ class NetworkReconcilerTest {
     @TempDir
     private Path directory;
 
-    private static String look(Namespace machine) {
+    private static String check(Namespace machine) {
         return String.join(
                 "\n",
                 machine.ip("-brief", "address", "show", "dev", "uplink").replaceFirst("(UNKNOWN|UP) +", ""),
@@ -83,12 +83,12 @@ class NetworkReconcilerTest {
                 + (machine.ip("link", "show", "dev", "lb-probe").contains("NOARP") ? "without ARP" : "with ARP");
     }
 
-    private static void awaitLook(Namespace machine, String wanted) {
+    private static void awaitCheck(Namespace machine, String wanted) {
         long start = System.nanoTime();
-        String found = look(machine);
+        String found = check(machine);
         while (!found.equals(wanted) && System.nanoTime() - start < SOON.toNanos()) {
             LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-            found = look(machine);
+            found = check(machine);
         }
         assertEquals(wanted, found);
     }
@@ -102,9 +102,9 @@ class NetworkReconcilerTest {
             machine.connect("eno2", others, "to-eno2");
             try (var ovs = PrivateSwitch.inNamespace(directory, machine)) {
                 Process node = start(machine);
-                try (BufferedReader said = node.inputReader(StandardCharsets.UTF_8)) {
-                    assertTrue(said.lines().anyMatch("ready"::equals));
-                    String good = look(machine);
+                try (BufferedReader output = node.inputReader(StandardCharsets.UTF_8)) {
+                    assertTrue(output.lines().anyMatch("ready"::equals));
+                    String good = check(machine);
                     assertTrue(good.contains("10.10.0.11/24") && good.contains("quorumlb_guard"), good);
 
                     assertTrue(
@@ -114,12 +114,12 @@ class NetworkReconcilerTest {
                     machine.ip("link", "set", "lb-probe", "arp", "on");
                     machine.run("nft", "flush", "ruleset");
                     machine.ip("address", "flush", "dev", "uplink", "scope", "global");
-                    awaitLook(machine, good);
+                    awaitCheck(machine, good);
 
                     ovs.vsctl("set", "Open_vSwitch", ".", "ovs_version=0.1");
                     ovs.kill();
                     ovs.restart("uplink");
-                    awaitLook(machine, good);
+                    awaitCheck(machine, good);
                     ovs.vsctl("wait-until", "Open_vSwitch", ".", "ovs_version!=\"0.1\"");
                 } finally {
                     node.destroy();

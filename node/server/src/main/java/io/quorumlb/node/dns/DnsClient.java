@@ -45,7 +45,7 @@ final class DnsClient {
     /** The servers at which TCP has failed, so that a filtered port delays only one query. */
     private final SortedSet<MemberKey> udpOnly = new TreeSet<>();
 
-    private Optional<String> doubt = Optional.empty();
+    private Optional<String> incompleteReason = Optional.empty();
 
     /** The part of a name's records that the caller depends on. */
     enum Need {
@@ -54,7 +54,7 @@ final class DnsClient {
     }
 
     /** A usable response, and the reason why it may lack records. */
-    private record Response(Message message, Optional<String> doubt) {}
+    private record Response(Message message, Optional<String> incompleteReason) {}
 
     /**
      * The records of a name, after its aliases.
@@ -140,8 +140,8 @@ final class DnsClient {
     }
 
     /** Returns the reason why one of the answers so far may lack records. */
-    Optional<String> doubt() {
-        return doubt;
+    Optional<String> incompleteReason() {
+        return incompleteReason;
     }
 
     /** Follows aliases, with another query if the server has not. Records of unrelated names are ignored. */
@@ -182,7 +182,7 @@ final class DnsClient {
             MemberKey server = servers.getFirst();
             try {
                 Response response = query(server, name, type);
-                if (response.doubt().isEmpty()) {
+                if (response.incompleteReason().isEmpty()) {
                     return response.message();
                 }
                 partial = partial.or(() -> Optional.of(response));
@@ -192,7 +192,7 @@ final class DnsClient {
             servers.add(servers.removeFirst());
         }
         if (partial.isPresent()) {
-            doubt = doubt.or(partial.get()::doubt);
+            incompleteReason = incompleteReason.or(partial.get()::incompleteReason);
             return partial.get().message();
         }
         throw new IOException(errors.entrySet().stream()

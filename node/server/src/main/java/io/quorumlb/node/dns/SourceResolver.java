@@ -69,8 +69,8 @@ public final class SourceResolver {
         if (targets.isEmpty()) {
             return new DnsResult.Failed(warning.isEmpty() ? "the name has no usable records" : warning);
         }
-        return client.doubt()
-                .<DnsResult>map(doubt -> new DnsResult.Partial(targets, doubt))
+        return client.incompleteReason()
+                .<DnsResult>map(incompleteReason -> new DnsResult.Partial(targets, incompleteReason))
                 .orElseGet(() -> new DnsResult.Resolved(targets, Duration.ofSeconds(ttlSeconds), warning));
     }
 

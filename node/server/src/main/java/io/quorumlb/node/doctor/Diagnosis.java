@@ -260,18 +260,18 @@ public final class Diagnosis {
     }
 
     /** Unknown values are not compared. */
-    private static void group(SortedMap<String, SortedSet<NodeId>> nodesByValue, String what, NodeId node) {
-        if (!what.isEmpty()) {
-            nodesByValue.computeIfAbsent(what, _ -> new TreeSet<>()).add(node);
+    private static void group(SortedMap<String, SortedSet<NodeId>> nodesByValue, String description, NodeId node) {
+        if (!description.isEmpty()) {
+            nodesByValue.computeIfAbsent(description, _ -> new TreeSet<>()).add(node);
         }
     }
 
-    private void addIfMixed(FindingCode code, String what, SortedMap<String, SortedSet<NodeId>> nodesByValue) {
+    private void addIfMixed(FindingCode code, String description, SortedMap<String, SortedSet<NodeId>> nodesByValue) {
         if (nodesByValue.size() > 1) {
             String all = nodesByValue.entrySet().stream()
                     .map(entry -> "%s on %s".formatted(shortened(entry.getKey()), names(entry.getValue())))
                     .collect(Collectors.joining(", "));
-            add("", code, what + ": " + all);
+            add("", code, description + ": " + all);
         }
     }
 

@@ -455,9 +455,9 @@ public final class Node {
 
     /** Connects to the membership in the current state, which may be newer than that of the effect. */
     private void connect(PeerLinks links, PeerAccess peers) {
-        ClusterMembership roster = controller.state().settings().membership();
-        peers.setNodes(configuration.raftAddresses(roster));
-        links.updatePeers(configuration.peerAddresses(roster));
+        ClusterMembership members = controller.state().settings().membership();
+        peers.setNodes(configuration.raftAddresses(members));
+        links.updatePeers(configuration.peerAddresses(members));
     }
 
     /** Stops a node that was removed. After a restart it waits to be added again. */

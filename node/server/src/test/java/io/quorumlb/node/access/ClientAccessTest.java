@@ -87,7 +87,7 @@ class ClientAccessTest {
     void unauthenticatedCallIsRejectedAndAuditedOnBothPorts() throws Exception {
         String message = String.valueOf(failed(
                         Code.UNAUTHENTICATED,
-                        () -> site.node.api(site.nobody()).listSegments(ListSegmentsRequest.getDefaultInstance()))
+                        () -> site.node.api(site.anonymous()).listSegments(ListSegmentsRequest.getDefaultInstance()))
                 .getMessage());
         assertTrue(message.contains("neither a client certificate nor a token; authenticate with"), message);
         HttpResponse<String> refused = site.post("CreateSegment", "not even looked at");
@@ -137,7 +137,8 @@ class ClientAccessTest {
 
     @Test
     void healthServiceNeedsNoAuthentication() throws IOException {
-        var health = HealthGrpc.newBlockingStub(site.node.channel(site.nobody().build()))
+        var health = HealthGrpc.newBlockingStub(
+                        site.node.channel(site.anonymous().build()))
                 .withDeadlineAfter(Await.HANG)
                 .check(HealthCheckRequest.getDefaultInstance());
         assertNotEquals(ServingStatus.UNKNOWN, health.getStatus());
@@ -145,7 +146,7 @@ class ClientAccessTest {
 
     @Test
     void viewerCanReadButNotWriteOnBothPorts() throws Exception {
-        for (var api : List.of(site.as("viewer"), site.node.api(site.nobody(), NodeWithRoles.TOKEN))) {
+        for (var api : List.of(site.as("viewer"), site.node.api(site.anonymous(), NodeWithRoles.TOKEN))) {
             assertEquals(
                     0,
                     api.listSegments(ListSegmentsRequest.getDefaultInstance()).getSegmentsCount());

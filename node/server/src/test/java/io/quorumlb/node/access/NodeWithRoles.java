@@ -97,14 +97,15 @@ final class NodeWithRoles implements AutoCloseable {
     }
 
     /** Returns the credentials of who trusts the node and does not say who it is. */
-    TlsChannelCredentials.Builder nobody() throws IOException {
+    TlsChannelCredentials.Builder anonymous() throws IOException {
         return TlsChannelCredentials.newBuilder()
                 .trustManager(ca.certificate("ca").toFile());
     }
 
     /** Returns the credentials of a certificate, which another authority may have signed. */
     TlsChannelCredentials.Builder as(TestCa authority, String alias) throws IOException {
-        return nobody().keyManager(
+        return anonymous()
+                .keyManager(
                         authority.certificate(alias).toFile(),
                         authority.key(alias).toFile());
     }

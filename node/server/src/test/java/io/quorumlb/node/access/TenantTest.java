@@ -71,7 +71,7 @@ class TenantTest {
     void start(@TempDir Path directory) throws IOException, GeneralSecurityException {
         site = new NodeWithRoles(directory);
         admin = site.as("admin").getChannel();
-        tenant = site.node.api(site.nobody(), NodeWithRoles.TENANT_TOKEN).getChannel();
+        tenant = site.node.api(site.anonymous(), NodeWithRoles.TENANT_TOKEN).getChannel();
         site.node.raiseFeatureLevel(3);
         write(admin, "Apply", OBJECTS);
     }

@@ -81,7 +81,7 @@ class TlsPortTest {
                     200,
                     site.post("ListSegments", "", "Authorization", "Bearer " + NodeWithRoles.TOKEN)
                             .statusCode());
-            site.node.api(site.nobody(), NodeWithRoles.TOKEN).listSegments(ListSegmentsRequest.getDefaultInstance());
+            site.node.api(site.anonymous(), NodeWithRoles.TOKEN).listSegments(ListSegmentsRequest.getDefaultInstance());
             calls++;
             now = shown();
         }

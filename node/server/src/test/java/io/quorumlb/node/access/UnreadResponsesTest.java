@@ -127,11 +127,11 @@ class UnreadResponsesTest {
     void unreadResponseBytesAreBounded() throws Exception {
         Server server = serve(Duration.ofMinutes(10));
         ManagedChannel lazy = connect(server);
-        List<CompletableFuture<Status>> asked = new ArrayList<>();
+        List<CompletableFuture<Status>> requested = new ArrayList<>();
         for (int i = 0; i < 16; i++) {
-            asked.add(ask(lazy));
+            requested.add(ask(lazy));
         }
-        var refused = (Status) CompletableFuture.anyOf(asked.toArray(CompletableFuture[]::new))
+        var refused = (Status) CompletableFuture.anyOf(requested.toArray(CompletableFuture[]::new))
                 .get(Await.HANG.toSeconds(), TimeUnit.SECONDS);
         assertEquals(Code.RESOURCE_EXHAUSTED, refused.getCode(), refused::toString);
         assertTrue(String.valueOf(refused.getDescription()).contains("too many unread responses"), refused::toString);

@@ -3,7 +3,7 @@ package io.quorumlb.node.api;
 import static io.quorumlb.node.api.CallAssertions.refused;
 import static io.quorumlb.node.api.StandaloneCluster.SITE;
 import static io.quorumlb.node.api.StandaloneCluster.changed;
-import static io.quorumlb.node.api.StandaloneCluster.said;
+import static io.quorumlb.node.api.StandaloneCluster.describe;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.grpc.Status.Code;
@@ -65,14 +65,14 @@ class ApplyConflictsTest {
                 "the configuration is at revision 2, but 1 was expected",
                 () -> site.apply(weighing(second, 70)));
         assertEquals(50, site.exported().getMembers(0).getWeight());
-        assertEquals(List.of(), said(site.apply(weighing(first, 50))), "what is so already is no change");
+        assertEquals(List.of(), describe(site.apply(weighing(first, 50))), "what is so already is no change");
         ApplyRequest known = ApplyRequest.newBuilder()
                 .setSite(weighing(second, 70))
                 .setOptions(expecting(2))
                 .build();
         assertEquals(
                 List.of("SET MEMBER web/be1 weight 50 -> 70"),
-                said(site.api().apply(known.toBuilder().setDryRun(true).build())));
+                describe(site.api().apply(known.toBuilder().setDryRun(true).build())));
         assertEquals(3, site.api().apply(known).getRevision());
     }
 
@@ -123,7 +123,8 @@ class ApplyConflictsTest {
                 site.apply(changed(wanted -> wanted.getMembersBuilder(0).setWeight(50)));
         assertEquals(2, proposals.get());
         assertEquals(
-                List.of("SET MEMBER web/be1 weight 100 -> 50", "SET MEMBER web/be2 weight 7 -> 100"), said(response));
+                List.of("SET MEMBER web/be1 weight 100 -> 50", "SET MEMBER web/be2 weight 7 -> 100"),
+                describe(response));
         assertEquals(3, response.getRevision());
     }
 
@@ -138,7 +139,7 @@ class ApplyConflictsTest {
             }
             return site.node.commit(command);
         });
-        assertEquals(List.of("SET MEMBER web/be2 weight 7 -> 100"), said(site.apply(SITE)));
+        assertEquals(List.of("SET MEMBER web/be2 weight 7 -> 100"), describe(site.apply(SITE)));
     }
 
     @Test

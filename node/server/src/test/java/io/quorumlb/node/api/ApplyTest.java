@@ -3,8 +3,8 @@ package io.quorumlb.node.api;
 import static io.quorumlb.node.api.CallAssertions.refused;
 import static io.quorumlb.node.api.StandaloneCluster.SITE;
 import static io.quorumlb.node.api.StandaloneCluster.changed;
+import static io.quorumlb.node.api.StandaloneCluster.describe;
 import static io.quorumlb.node.api.StandaloneCluster.member;
-import static io.quorumlb.node.api.StandaloneCluster.said;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -51,7 +51,7 @@ class ApplyTest {
         assertEquals(1, part.getSite().getMembersCount());
         assertEquals(0, part.getSite().getPoolsCount());
         var owned = ApplyRequest.newBuilder().setPrune(true).setLabelSelector("team=a");
-        assertEquals(List.of("DELETE MEMBER web/be3"), said(site.api().apply(owned.build())));
+        assertEquals(List.of("DELETE MEMBER web/be3"), describe(site.api().apply(owned.build())));
         var others = owned.setSite(Site.newBuilder().addMembers(member("be1", "10.20.0.2:8080")));
         refused(
                 Code.INVALID_ARGUMENT,
@@ -70,12 +70,12 @@ class ApplyTest {
                         "CREATE MEMBER web/be1",
                         "CREATE MEMBER web/be2",
                         "CREATE LISTENER www"),
-                said(response));
+                describe(response));
         Site back = site.exported();
         assertEquals(0, back.getPools(0).getId());
         assertEquals(2, back.getMembersCount());
         ApplyResponse again = site.apply(back);
-        assertEquals(List.of(), said(again));
+        assertEquals(List.of(), describe(again));
         assertEquals(1, again.getRevision());
     }
 
@@ -92,7 +92,7 @@ class ApplyTest {
                         "SET POOL web min_eligible (none) -> 2",
                         "SET MEMBER web/be1 weight 100 -> 50",
                         "SET LISTENER www port 80 -> 81"),
-                said(response));
+                describe(response));
         assertEquals(81, site.exported().getListeners(0).getPort());
     }
 
@@ -100,13 +100,13 @@ class ApplyTest {
     void onlyPruneDeletes() {
         var _ = site.apply(SITE);
         Site less = changed(wanted -> wanted.removeMembers(1).clearListeners());
-        assertEquals(List.of(), said(site.apply(less)));
+        assertEquals(List.of(), describe(site.apply(less)));
         ApplyResponse pruned = site.api()
                 .apply(ApplyRequest.newBuilder().setSite(less).setPrune(true).build());
-        assertEquals(List.of("DELETE LISTENER www", "DELETE MEMBER web/be2"), said(pruned));
+        assertEquals(List.of("DELETE LISTENER www", "DELETE MEMBER web/be2"), describe(pruned));
         ApplyResponse all =
                 site.api().apply(ApplyRequest.newBuilder().setPrune(true).build());
-        assertEquals(List.of("DELETE MEMBER web/be1", "DELETE POOL web", "DELETE SEGMENT p2"), said(all));
+        assertEquals(List.of("DELETE MEMBER web/be1", "DELETE POOL web", "DELETE SEGMENT p2"), describe(all));
         assertEquals(Site.getDefaultInstance(), site.exported());
     }
 
@@ -174,7 +174,7 @@ class ApplyTest {
                         .build());
         assertEquals(
                 List.of(),
-                said(site.apply(changed(wanted -> wanted.getPoolsBuilder(0).clearAlgorithm()))));
+                describe(site.apply(changed(wanted -> wanted.getPoolsBuilder(0).clearAlgorithm()))));
         assertEquals(
                 HashAlgorithm.HASH_ALGORITHM_V1,
                 site.api()

@@ -95,13 +95,14 @@ class CallerIsolationTest {
                 .formatHex(MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
     }
 
-    private static TlsChannelCredentials.Builder nobody() throws IOException {
+    private static TlsChannelCredentials.Builder anonymous() throws IOException {
         return TlsChannelCredentials.newBuilder()
                 .trustManager(ca.certificate("ca").toFile());
     }
 
     private static TlsChannelCredentials.Builder as(String alias) throws IOException {
-        return nobody().keyManager(ca.certificate(alias).toFile(), ca.key(alias).toFile());
+        return anonymous()
+                .keyManager(ca.certificate(alias).toFile(), ca.key(alias).toFile());
     }
 
     /** Keeps how a call begins and ends. */
@@ -138,7 +139,8 @@ class CallerIsolationTest {
     @Test
     void reflectionRequiresAuthentication() throws Exception {
         assertEquals(
-                Code.UNAUTHENTICATED, reflected(node.channel(nobody().build())).getCode());
+                Code.UNAUTHENTICATED,
+                reflected(node.channel(anonymous().build())).getCode());
         assertEquals(Code.OK, reflected(node.channel(as("viewer").build())).getCode());
     }
 
@@ -177,7 +179,7 @@ class CallerIsolationTest {
     /** Whatever waits or listens ends, and gives back what it held, though nothing happens that it would have to tell. */
     @Test
     void longCallsEndWhenTheTokenIsRevoked() throws Exception {
-        var caller = node.api(nobody(), "look").withDeadlineAfter(60, TimeUnit.SECONDS);
+        var caller = node.api(anonymous(), "look").withDeadlineAfter(60, TimeUnit.SECONDS);
         var watch = new End<WatchResponse>();
         var wait = new End<WaitForGenerationResponse>();
         var changes = new End<ListChangesResponse>();

@@ -58,7 +58,7 @@ class ClientDocExamplesTest {
                         .put("NODE", "127.0.0.1:" + json.listening().getFirst().getPort());
                 command.environment().put("API", api);
                 command.environment().merge("PATH", NodeJsProgram.LINT.toString(), (path, lint) -> lint + ":" + path);
-                assertSays(example.group(2), succeeded(command), example.group(1));
+                assertContains(example.group(2), succeeded(command), example.group(1));
             }
             Path program = Files.writeString(directory.resolve("deploy.mjs"), only(NODE, page));
             var command = new ProcessBuilder("node", program.toString()).directory(directory.toFile());
@@ -106,7 +106,7 @@ class ClientDocExamplesTest {
     }
 
     /** The page leaves fields out: those that it shows must be as it says. */
-    private static void assertSays(String page, String answer, String command) {
+    private static void assertContains(String page, String answer, String command) {
         JsonNode answered = JsonMapper.shared().readTree(answer);
         JsonMapper.shared()
                 .readTree(page)

@@ -166,8 +166,8 @@ class ControlEndpointTest {
                     .setMember(member)
                     .build());
         }
-        var asked = GetPoolPlanRequest.newBuilder().setPool("web").build();
-        var plan = api.getPoolPlan(asked);
+        var requested = GetPoolPlanRequest.newBuilder().setPool("web").build();
+        var plan = api.getPoolPlan(requested);
         assertEquals("disruption-held", plan.getHolds(0).getCode(), plan::toString);
         assertFalse(plan.hasNext());
         assertEquals(plan.getGeneration() + 1, plan.getUnguarded().getNumber());
@@ -195,8 +195,8 @@ class ControlEndpointTest {
                 .getGenerations(0);
         assertEquals(GenerationCause.GENERATION_CAUSE_OVERRIDE, newest.getCause());
         assertEquals(0, newest.getEligible());
-        assertEquals(0, api.getPoolPlan(asked).getHoldsCount());
-        assertEquals(0, api.getPoolPlan(asked).getMembers(0).getLost(), "nothing is due: all stays");
+        assertEquals(0, api.getPoolPlan(requested).getHoldsCount());
+        assertEquals(0, api.getPoolPlan(requested).getMembers(0).getLost(), "nothing is due: all stays");
     }
 
     @Test

@@ -3,8 +3,8 @@ package io.quorumlb.node.api;
 import static io.quorumlb.node.api.CallAssertions.refused;
 import static io.quorumlb.node.api.StandaloneCluster.SITE;
 import static io.quorumlb.node.api.StandaloneCluster.changed;
+import static io.quorumlb.node.api.StandaloneCluster.describe;
 import static io.quorumlb.node.api.StandaloneCluster.member;
-import static io.quorumlb.node.api.StandaloneCluster.said;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -43,7 +43,7 @@ class DryRunTest {
         Site more = changed(wanted -> wanted.addMembers(member("be3", "10.20.0.4:8080")));
         ApplyResponse response = site.api()
                 .apply(ApplyRequest.newBuilder().setSite(more).setDryRun(true).build());
-        assertEquals(List.of("CREATE MEMBER web/be3"), said(response));
+        assertEquals(List.of("CREATE MEMBER web/be3"), describe(response));
         assertEquals(1, site.revision());
         PoolChange pool = response.getPools(0);
         assertEquals("web", pool.getPool());

@@ -140,7 +140,7 @@ class ForwardingApiTest {
 
         var plan = cluster.api()
                 .apply(ApplyRequest.newBuilder().setSite(plain).setDryRun(true).build());
-        assertEquals(List.of("SET POOL web forwarding source_nat -> nat"), StandaloneCluster.said(plan));
+        assertEquals(List.of("SET POOL web forwarding source_nat -> nat"), StandaloneCluster.describe(plan));
         assertWarns(plan.getWarningsList(), "must route their replies through the segment's gateways");
     }
 

@@ -60,25 +60,25 @@ class GenerationHistoryTest {
     @Test
     void historyRecordsOperatorActionsAndTheirTimes() {
         long start = System.currentTimeMillis();
-        site.awaitProven(api.holdMember(hold(HeldAs.HELD_AS_DOWN, 600_000)).getRevision());
-        site.awaitProven(api.releaseMember(ReleaseMemberRequest.newBuilder()
+        site.awaitVerified(api.holdMember(hold(HeldAs.HELD_AS_DOWN, 600_000)).getRevision());
+        site.awaitVerified(api.releaseMember(ReleaseMemberRequest.newBuilder()
                         .setPool("web")
                         .setMember("be1")
                         .build())
                 .getRevision());
-        site.awaitProven(drain("be2"));
-        site.awaitProven(api.enableMember(EnableMemberRequest.newBuilder()
+        site.awaitVerified(drain("be2"));
+        site.awaitVerified(api.enableMember(EnableMemberRequest.newBuilder()
                         .setPool("web")
                         .setMember("be2")
                         .build())
                 .getRevision());
-        site.awaitProven(drain("be2"));
-        site.awaitProven(api.deleteMember(DeleteMemberRequest.newBuilder()
+        site.awaitVerified(drain("be2"));
+        site.awaitVerified(api.deleteMember(DeleteMemberRequest.newBuilder()
                         .setPool("web")
                         .setMember("be2")
                         .build())
                 .getRevision());
-        site.awaitProven(api.setMemberWeight(SetMemberWeightRequest.newBuilder()
+        site.awaitVerified(api.setMemberWeight(SetMemberWeightRequest.newBuilder()
                         .setPool("web")
                         .setMember("be1")
                         .setWeight(50)
@@ -112,7 +112,7 @@ class GenerationHistoryTest {
     @Test
     void twoGenerationsDiffer() {
         long before = site.explained().getGeneration();
-        site.awaitProven(api.holdMember(hold(HeldAs.HELD_AS_DOWN, 600_000)).getRevision());
+        site.awaitVerified(api.holdMember(hold(HeldAs.HELD_AS_DOWN, 600_000)).getRevision());
         DiffGenerationsResponse diff = api.diffGenerations(DiffGenerationsRequest.newBuilder()
                 .setPool("web")
                 .setFrom(before)
@@ -178,7 +178,7 @@ class GenerationHistoryTest {
     @Test
     void aDeletedMemberDoesNotComeBackByARollback() {
         long good = site.explained().getGeneration();
-        site.awaitProven(api.deleteMember(DeleteMemberRequest.newBuilder()
+        site.awaitVerified(api.deleteMember(DeleteMemberRequest.newBuilder()
                         .setPool("web")
                         .setMember("be1")
                         .build())

@@ -124,13 +124,13 @@ final class LatencyProbeNode {
                 pages.listening().getFirst().getPort());
         var questions = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         while (questions.readLine() != null) {
-            say();
+            report();
         }
         System.exit(0);
     }
 
     /** Says the name of each pulse, how often it was, and the time that nine tenths of them took at most, in microseconds. */
-    private void say() {
+    private void report() {
         var line = new StringBuilder();
         synchronized (took) {
             took.forEach((name, times) -> {
@@ -150,16 +150,17 @@ final class LatencyProbeNode {
             long due = System.nanoTime();
             while (true) {
                 LockSupport.parkNanos(due - System.nanoTime());
-                boolean well;
+                boolean healthy;
                 try {
-                    well = pulse.beat();
+                    healthy = pulse.beat();
                 } catch (Exception e) {
                     e.printStackTrace();
-                    well = false;
+                    healthy = false;
                 }
                 long now = System.nanoTime();
                 synchronized (took) {
-                    took.get(name).add(well ? now - due : Duration.ofMinutes(1).toNanos());
+                    took.get(name)
+                            .add(healthy ? now - due : Duration.ofMinutes(1).toNanos());
                 }
                 due = Math.max(due + PERIOD.toNanos(), now);
             }

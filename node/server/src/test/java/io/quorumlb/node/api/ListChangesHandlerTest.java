@@ -94,17 +94,17 @@ class ListChangesHandlerTest {
             commit(i % 2 == 0 ? Service.OUT : Service.IN);
             all.add(index);
         }
-        List<Long> told = new ArrayList<>();
+        List<Long> reported = new ArrayList<>();
         long known = 0;
         int number = 0;
         while (known < count) {
             ListChangesResponse page = pages.respond(after(known));
-            changes(page).forEach(change -> told.add(change.getIndex()));
+            changes(page).forEach(change -> reported.add(change.getIndex()));
             known = page.getIndex();
             number++;
         }
         assertEquals(3, number);
-        assertEquals(all, told);
+        assertEquals(all, reported);
     }
 
     @Test
@@ -135,8 +135,8 @@ class ListChangesHandlerTest {
                 StatusRuntimeException.class,
                 () -> pages.respond(after(0).toBuilder().setWaitMillis(20_001).build()));
         assertEquals(Code.INVALID_ARGUMENT, refused.getStatus().getCode());
-        String said = String.valueOf(refused.getStatus().getDescription());
-        assertTrue(said.contains("wait_millis") && said.contains("20001") && said.contains("0..20000"), said);
+        String output = String.valueOf(refused.getStatus().getDescription());
+        assertTrue(output.contains("wait_millis") && output.contains("20001") && output.contains("0..20000"), output);
     }
 
     @Test

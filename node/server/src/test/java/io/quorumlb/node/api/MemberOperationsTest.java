@@ -81,7 +81,7 @@ class MemberOperationsTest {
     @Test
     void heldDownMemberIsRemovedExplainedAndReleased() {
         long revision = api.holdMember(hold(HeldAs.HELD_AS_DOWN, 600_000)).getRevision();
-        site.awaitProven(revision);
+        site.awaitVerified(revision);
         ExplainMemberResponse answer = site.explained();
         assertEquals(Ruling.RULING_HELD_DOWN, answer.getRuling());
         assertEquals(0, answer.getEffectiveWeight());
@@ -95,7 +95,7 @@ class MemberOperationsTest {
                 api.getClusterStatus(GetClusterStatusRequest.getDefaultInstance())
                         .getTimedMembers(0)
                         .getMember());
-        site.awaitProven(api.releaseMember(ReleaseMemberRequest.newBuilder()
+        site.awaitVerified(api.releaseMember(ReleaseMemberRequest.newBuilder()
                         .setPool("web")
                         .setMember("be1")
                         .build())
@@ -150,7 +150,7 @@ class MemberOperationsTest {
 
     @Test
     void aSlowStartBeginsWithAPart() {
-        site.awaitProven(api.enableMember(EnableMemberRequest.newBuilder()
+        site.awaitVerified(api.enableMember(EnableMemberRequest.newBuilder()
                         .setPool("web")
                         .setMember("be1")
                         .setRampMillis(600_000)
@@ -174,7 +174,7 @@ class MemberOperationsTest {
         long seen = listed().getMember().getRevision();
         var request = weight(300).setRampMillis(600_000).setRampSteps(4);
         request.getOptionsBuilder().setExpectedObjectRevision(seen);
-        site.awaitProven(api.setMemberWeight(request.build()).getRevision());
+        site.awaitVerified(api.setMemberWeight(request.build()).getRevision());
         assertEquals(300, listed().getMember().getWeight());
         assertEquals(140, listed().getEffectiveWeight());
         assertEquals(100, listed().getTimers().getRamp().getFrom());
@@ -191,7 +191,7 @@ class MemberOperationsTest {
                 Code.INVALID_ARGUMENT,
                 () -> api.setMemberWeight(
                         weight(400).setRampMillis(1_000).setRampSteps(101).build()));
-        site.awaitProven(api.setMemberWeight(weight(50).build()).getRevision());
+        site.awaitVerified(api.setMemberWeight(weight(50).build()).getRevision());
         assertEquals(50, listed().getEffectiveWeight());
         assertFalse(listed().hasTimers(), "at once, and no ramp is left");
     }

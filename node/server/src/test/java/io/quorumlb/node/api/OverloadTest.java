@@ -68,7 +68,7 @@ class OverloadTest {
     private final List<AutoCloseable> open = new ArrayList<>();
     private final AtomicBoolean done = new AtomicBoolean();
     private Process process;
-    private BufferedReader said;
+    private BufferedReader output;
     private int api;
     private int peer;
     private int json;
@@ -93,10 +93,10 @@ class OverloadTest {
         process = new ProcessBuilder(command)
                 .redirectError(directory.resolve("errors").toFile())
                 .start();
-        said = process.inputReader(StandardCharsets.UTF_8);
-        String line = said.readLine();
+        output = process.inputReader(StandardCharsets.UTF_8);
+        String line = output.readLine();
         while (line != null && !line.matches("[0-9 ]+")) {
-            line = said.readLine();
+            line = output.readLine();
         }
         assertTrue(line != null, this::errors);
         String[] ports = line.split(" ", -1);
@@ -142,9 +142,9 @@ class OverloadTest {
     private Map<String, Long> pulses() throws IOException {
         process.outputWriter().write("\n");
         process.outputWriter().flush();
-        String line = said.readLine();
+        String line = output.readLine();
         while (line != null && !line.startsWith("administrator ")) {
-            line = said.readLine();
+            line = output.readLine();
         }
         assertTrue(line != null, this::errors);
         Map<String, Long> slowest = new TreeMap<>();
@@ -259,7 +259,7 @@ class OverloadTest {
     }
 
     /** Strangers with long names. */
-    private void strangers() throws Exception {
+    private void unauthenticatedClients() throws Exception {
         ManagedChannel channel =
                 NettyChannelBuilder.forAddress(peerAt()).usePlaintext().build();
         synchronized (open) {
@@ -373,7 +373,7 @@ class OverloadTest {
                     "half requests",
                     this::halfRequests,
                     "strangers",
-                    this::strangers,
+                    this::unauthenticatedClients,
                     "waits",
                     this::waits,
                     "long requests",

@@ -64,11 +64,13 @@ final class StandaloneCluster implements AutoCloseable {
     }
 
     /** Returns the changes as lines: {@code SET MEMBER web/be1 weight 100 -> 50}. */
-    static List<String> said(ApplyResponse response) {
-        return response.getChangesList().stream().map(StandaloneCluster::said).toList();
+    static List<String> describe(ApplyResponse response) {
+        return response.getChangesList().stream()
+                .map(StandaloneCluster::describe)
+                .toList();
     }
 
-    private static String said(ObjectChange change) {
+    private static String describe(ObjectChange change) {
         return "%s %s %s%s"
                 .formatted(
                         change.getVerb().name().substring("CHANGE_VERB_".length()),
@@ -96,7 +98,7 @@ final class StandaloneCluster implements AutoCloseable {
     }
 
     /** Returns once the switch has what follows from a revision. */
-    void awaitProven(long revision) {
+    void awaitVerified(long revision) {
         assertTrue(api().waitForGeneration(WaitForGenerationRequest.newBuilder()
                         .setPool("web")
                         .setRevision(revision)

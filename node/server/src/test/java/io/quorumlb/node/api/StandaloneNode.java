@@ -121,8 +121,8 @@ final class StandaloneNode implements AutoCloseable {
         watch = new StateWatch(NodeState.initial(settings, new MonotonicTime(System.nanoTime())));
         tracing = new PacketTracing(watch, (intent, tuple) -> question.trace(intent, tuple));
         log.answer(this::commit);
-        PeerStatistics tally = new PeerStatistics(_ -> {});
-        links = new PeerLinks(settings, peers, _ -> InsecureChannelCredentials.create(), tally, System::nanoTime);
+        PeerStatistics counters = new PeerStatistics(_ -> {});
+        links = new PeerLinks(settings, peers, _ -> InsecureChannelCredentials.create(), counters, System::nanoTime);
         control = new ControlEndpoint(
                 watch,
                 log,
@@ -148,7 +148,7 @@ final class StandaloneNode implements AutoCloseable {
                                 List::of,
                                 () -> examination,
                                 GetMembershipResponse::getDefaultInstance,
-                                tally,
+                                counters,
                                 StreamObserver::onCompleted,
                                 _ -> ProbeAddressesResponse.getDefaultInstance()),
                         InsecureServerCredentials.create()),

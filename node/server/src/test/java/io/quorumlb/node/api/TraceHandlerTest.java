@@ -111,9 +111,9 @@ class TraceHandlerTest {
         node.question = (intent, tuple) -> found(PacketPath.predicted(intent, tuple), OptionalInt.of(99));
         TracePacketResponse response = node.api().tracePacket(REQUEST);
         assertEquals(1, response.getDisagreementsCount(), response::toString);
-        String sentence = response.getDisagreements(0);
-        assertTrue(sentence.startsWith("n1: the switch gives listener 1, pool 1, slot "), sentence);
-        assertTrue(sentence.contains("member 99"), sentence);
+        String text = response.getDisagreements(0);
+        assertTrue(text.startsWith("n1: the switch gives listener 1, pool 1, slot "), text);
+        assertTrue(text.contains("member 99"), text);
         assertEquals("", response.getTraces(0).getMember(), "nobody has that number");
     }
 
@@ -148,10 +148,10 @@ class TraceHandlerTest {
 
     @Test
     void atMostTwoTracesRunAtOnce() throws Exception {
-        CountDownLatch asked = new CountDownLatch(2);
+        CountDownLatch requested = new CountDownLatch(2);
         CountDownLatch answer = new CountDownLatch(1);
         node.question = (intent, tuple) -> {
-            asked.countDown();
+            requested.countDown();
             try {
                 assertTrue(answer.await(Await.HANG.toSeconds(), TimeUnit.SECONDS));
             } catch (InterruptedException e) {
@@ -161,7 +161,7 @@ class TraceHandlerTest {
         };
         var api = ControlServiceGrpc.newFutureStub(node.channel).withDeadlineAfter(Await.HANG);
         List<ListenableFuture<TracePacketResponse>> first = List.of(api.tracePacket(REQUEST), api.tracePacket(REQUEST));
-        assertTrue(asked.await(Await.HANG.toSeconds(), TimeUnit.SECONDS));
+        assertTrue(requested.await(Await.HANG.toSeconds(), TimeUnit.SECONDS));
         NodeTrace busy = node.api().tracePacket(REQUEST).getTraces(0);
         assertEquals("2 traces are in progress, which is this node's limit", busy.getTrouble());
         assertFalse(busy.hasFound());

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A node's VIPs move before it is removed or replaced. Node n4 is a non-voter that never starts. */
 @Tag("slow")
 class VipEvacuationTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final IpAddress VIP = IpAddress.parse("10.20.0.50");
     private static final NodeId N4 = new NodeId("n4");
 
@@ -44,7 +44,7 @@ class VipEvacuationTest {
         var _ = site.node.commit(new Command.BootstrapCluster(List.of(
                 new ClusterNode(StandaloneNode.N1, IpAddress.parse("192.0.2.11"), VotingRole.VOTER, "disk"),
                 new ClusterNode(N4, IpAddress.parse("192.0.2.14"), VotingRole.NON_VOTER, "other disk"))));
-        assertTrue(site.node.watch.await(state -> state.settings().nodes().contains(N4), PATIENCE));
+        assertTrue(site.node.watch.await(state -> state.settings().nodes().contains(N4), TIMEOUT));
         var gateways = Map.of(StandaloneNode.N1, IpAddress.parse("10.20.0.251"), N4, IpAddress.parse("10.20.0.254"));
         var _ = site.node.commit(new Command.SetSegmentGateways(
                 new Segment(0, "p2", IpPrefix.parse("10.20.0.0/24"), new TreeMap<>(gateways))));
@@ -54,7 +54,7 @@ class VipEvacuationTest {
                                 .setName("shop")
                                 .setVip(VIP.toString()))
                         .build());
-        assertTrue(site.node.watch.await(state -> state.cluster().vipOwners().containsKey(VIP), PATIENCE));
+        assertTrue(site.node.watch.await(state -> state.cluster().vipOwners().containsKey(VIP), TIMEOUT));
         var link = new NodeLink(MacAddress.parse("02:00:00:00:04:04"), false);
         var _ = site.node.commit(
                 new Command.SetNodeLinks(new TreeMap<>(Map.of(N4, new TreeMap<>(Map.of("p2", link))))));
@@ -65,7 +65,7 @@ class VipEvacuationTest {
                         .owner(VIP)
                         .filter(owner -> owner.previousOwner().isPresent())
                         .isPresent(),
-                PATIENCE));
+                TIMEOUT));
     }
 
     @AfterEach

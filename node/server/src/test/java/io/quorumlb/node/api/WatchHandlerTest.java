@@ -92,12 +92,12 @@ class WatchHandlerTest {
                 which, service, reason, new TreeSet<>(List.of(StandaloneNode.N2, StandaloneNode.N3))));
     }
 
-    private static List<String> told(Iterator<WatchResponse> answers, int events) {
-        List<String> told = new ArrayList<>();
-        while (told.size() < events) {
-            answers.next().getEventsList().forEach(event -> told.add(word(event)));
+    private static List<String> reported(Iterator<WatchResponse> answers, int events) {
+        List<String> reported = new ArrayList<>();
+        while (reported.size() < events) {
+            answers.next().getEventsList().forEach(event -> reported.add(word(event)));
         }
-        return told;
+        return reported;
     }
 
     private static String word(ClusterEvent event) {
@@ -117,7 +117,7 @@ class WatchHandlerTest {
         assertEquals(1, first.getIndex());
         assertEquals(0, first.getEventsCount());
         service(StandaloneNode.N1, Command.Service.IN, "");
-        assertEquals(List.of("n1 in"), told(answers, 1));
+        assertEquals(List.of("n1 in"), reported(answers, 1));
     }
 
     @Test
@@ -126,9 +126,10 @@ class WatchHandlerTest {
             service(StandaloneNode.N1, i % 2 == 0 ? Command.Service.OUT : Command.Service.IN, "test");
         }
         Iterator<WatchResponse> first = watch(after(0));
-        assertEquals(List.of("n1 out", "n1 in", "n1 out"), told(first, 3));
+        assertEquals(List.of("n1 out", "n1 in", "n1 out"), reported(first, 3));
         assertEquals(
-                List.of("n1 in", "n1 out", "n1 in", "n1 out", "n1 in", "n1 out", "n1 in"), told(watch(after(3)), 7));
+                List.of("n1 in", "n1 out", "n1 in", "n1 out", "n1 in", "n1 out", "n1 in"),
+                reported(watch(after(3)), 7));
     }
 
     @Test
@@ -143,7 +144,7 @@ class WatchHandlerTest {
                         "web " + ChangeKind.CHANGE_KIND_CREATED,
                         "web " + ChangeKind.CHANGE_KIND_CHANGED,
                         "web " + ChangeKind.CHANGE_KIND_DELETED),
-                told(answers, 3));
+                reported(answers, 3));
     }
 
     @Test
@@ -208,7 +209,7 @@ class WatchHandlerTest {
                         .state();
                 journal.advanced(i + 1, state);
             }
-            assertEquals(entries, told(quick, entries).size());
+            assertEquals(entries, reported(quick, entries).size());
             until(() -> watching.watchers() == 1);
             lazy.request(entries * 2);
             Status status = end.get(Await.HANG.toSeconds(), TimeUnit.SECONDS);
@@ -235,6 +236,6 @@ class WatchHandlerTest {
         answers.next();
         var _ = node.commit(new Command.DeletePool("nowhere"));
         service(StandaloneNode.N1, Command.Service.OUT, "real");
-        assertEquals(List.of("n1 out"), told(answers, 1));
+        assertEquals(List.of("n1 out"), reported(answers, 1));
     }
 }

@@ -65,7 +65,7 @@ class WriteForwardingTest {
     void aWriteIsAnsweredByTheLeader() {
         leaderLog.answer(_ -> DONE);
         assertEquals(0, node.api().deletePool(REQUEST).getRevision());
-        assertEquals(List.of(COMMAND), asked());
+        assertEquals(List.of(COMMAND), requested());
     }
 
     @Test
@@ -73,7 +73,7 @@ class WriteForwardingTest {
         leaderLog.answer(_ -> DONE);
         node.log.answer(_ -> NOBODY);
         assertEquals(0, node.api().deletePool(REQUEST).getRevision());
-        assertEquals(List.of(COMMAND), asked());
+        assertEquals(List.of(COMMAND), requested());
     }
 
     @Test
@@ -97,17 +97,17 @@ class WriteForwardingTest {
 
     @Test
     void onlyUnwrittenProposalsAreRepeated() {
-        AtomicInteger asked = new AtomicInteger();
-        leaderLog.answer(_ -> asked.incrementAndGet() < 5 ? NOBODY : DONE);
+        AtomicInteger requested = new AtomicInteger();
+        leaderLog.answer(_ -> requested.incrementAndGet() < 5 ? NOBODY : DONE);
         assertEquals(0, node.api().deletePool(REQUEST).getRevision());
         assertEquals(5, leaderLog.proposed().size());
     }
 
     @Test
     void writeWithUnknownOutcomeIsRetriedWithTheSameId() {
-        AtomicInteger asked = new AtomicInteger();
+        AtomicInteger requested = new AtomicInteger();
         leaderLog.answer(
-                _ -> asked.incrementAndGet() < 3 ? new ProposeOutcome.Unknown("leader lost its quorum") : DONE);
+                _ -> requested.incrementAndGet() < 3 ? new ProposeOutcome.Unknown("leader lost its quorum") : DONE);
         assertEquals(0, node.api().deletePool(REQUEST).getRevision());
         assertEquals(3, leaderLog.proposed().size());
         assertEquals(1, requests().size(), "one id for all attempts");
@@ -116,9 +116,9 @@ class WriteForwardingTest {
     @Test
     void unknownOutcomeIsReportedWithItsRequestId() {
         // The first attempt may have been written; that nobody leads afterwards does not undo it.
-        AtomicInteger asked = new AtomicInteger();
+        AtomicInteger requested = new AtomicInteger();
         leaderLog.answer(
-                _ -> asked.incrementAndGet() == 1 ? new ProposeOutcome.Unknown("leader lost its quorum") : NOBODY);
+                _ -> requested.incrementAndGet() == 1 ? new ProposeOutcome.Unknown("leader lost its quorum") : NOBODY);
         DeletePoolRequest request = REQUEST.toBuilder()
                 .setOptions(WriteOptions.newBuilder().setRequestId("deploy-7"))
                 .build();
@@ -140,9 +140,9 @@ class WriteForwardingTest {
         assertEquals(List.of(), leaderLog.proposed());
     }
 
-    private List<Command> asked() {
+    private List<Command> requested() {
         return leaderLog.proposed().stream()
-                .map(command -> command instanceof Command.Requested(var _, Command asked) ? asked : command)
+                .map(command -> command instanceof Command.Requested(var _, Command requested) ? requested : command)
                 .toList();
     }
 
@@ -159,9 +159,9 @@ class WriteForwardingTest {
     @Test
     void aLeaderThatFreezesIsNotWaitedForOnceAnotherLeads() {
         CountDownLatch thaw = new CountDownLatch(1);
-        AtomicInteger asked = new AtomicInteger();
+        AtomicInteger requested = new AtomicInteger();
         leaderLog.answer(_ -> {
-            if (asked.incrementAndGet() > 1) {
+            if (requested.incrementAndGet() > 1) {
                 return DONE;
             }
             node.hear(new Leadership.Following(2, StandaloneNode.N3));
@@ -170,7 +170,7 @@ class WriteForwardingTest {
         try {
             assertEquals(0, node.api().deletePool(REQUEST).getRevision());
             assertEquals(1, thaw.getCount(), "the first is still frozen");
-            assertEquals(2, asked.get());
+            assertEquals(2, requested.get());
             assertEquals(1, requests().size(), "one id for all attempts");
         } finally {
             thaw.countDown();

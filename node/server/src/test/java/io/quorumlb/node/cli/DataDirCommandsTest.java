@@ -82,14 +82,14 @@ class DataDirCommandsTest {
         out.reset();
         err.reset();
         int ended = Main.run(List.of(arguments), TestEnvironment.of(out, err, directory, _ -> {}));
-        String said = out.toString(StandardCharsets.UTF_8) + err.toString(StandardCharsets.UTF_8);
-        assertEquals(exit, ended, said);
-        return said;
+        String output = out.toString(StandardCharsets.UTF_8) + err.toString(StandardCharsets.UTF_8);
+        assertEquals(exit, ended, output);
+        return output;
     }
 
-    private static void assertSays(String said, String... parts) {
+    private static void assertContains(String output, String... parts) {
         for (String part : parts) {
-            assertTrue(said.contains(part), () -> "'%s' is not in: %s".formatted(part, said));
+            assertTrue(output.contains(part), () -> "'%s' is not in: %s".formatted(part, output));
         }
     }
 
@@ -100,9 +100,9 @@ class DataDirCommandsTest {
 
         Log(String node) throws Exception {
             NodeConfiguration written = ConfigurationFile.load(file(node));
-            ClusterBootstrap founding = ClusterBootstrap.read(written.log());
+            ClusterBootstrap bootstrap = ClusterBootstrap.read(written.log());
             log = RatisLog.open(
-                    written.withBootstrapNodes(founding).raft(founding), Optional.empty(), _ -> {}, event -> {
+                    written.withBootstrapNodes(bootstrap).raft(bootstrap), Optional.empty(), _ -> {}, event -> {
                         if (event instanceof LogEvent.Advanced(long _, var now)) {
                             state.set(now);
                         }
@@ -147,23 +147,23 @@ class DataDirCommandsTest {
         commit(logs, segment(1));
         assertTrue(
                 Retry.succeeds(() -> logs.getFirst().log.readBarrier().get(Await.HANG.toSeconds(), TimeUnit.SECONDS)));
-        assertSays(run(1, "recover", file("n1").toString()), "the node is running", "systemctl stop quorumlb-node");
+        assertContains(run(1, "recover", file("n1").toString()), "the node is running", "systemctl stop quorumlb-node");
         logs.getFirst().close();
-        assertSays(
+        assertContains(
                 run(1, "recover", file("n1").toString(), "--cluster", "quorumlb-site", "--lost", "n2,n3"),
                 "these nodes are still running: n2, n3. Together with node n1 they are a majority of 3",
                 "no data is lost");
         logs.forEach(Log::close);
 
-        assertSays(
+        assertContains(
                 run(0, "recover", file("n1").toString(), "--show"),
                 "Node n1 of cluster quorumlb-site: its Raft log ends with entry");
-        assertSays(run(1, "recover", file("n1").toString()), "nothing was changed", "--cluster quorumlb-site");
-        assertSays(
+        assertContains(run(1, "recover", file("n1").toString()), "nothing was changed", "--cluster quorumlb-site");
+        assertContains(
                 run(1, "recover", file("n1").toString(), "--cluster", "quorumlb-site", "--lost", "n2"),
                 "nothing was changed: --lost is 'n2', expected 'n2,n3'");
         assertEquals(ClusterBootstrap.INITIAL, ClusterBootstrap.read(directory.resolve("data1/raft")));
-        assertSays(
+        assertContains(
                 run(0, "recover", file("n1").toString(), "--cluster=Quorumlb-Site", "--lost", "n3, n2"),
                 "Node n1 will start as a single-node cluster");
 
@@ -172,10 +172,11 @@ class DataDirCommandsTest {
             commit(List.of(alone), segment(2));
             assertEquals(2, alone.state.get().model().segments().size());
         }
-        assertSays(run(1, "recover", file("n1").toString()), "is already a single-node cluster");
+        assertContains(run(1, "recover", file("n1").toString()), "is already a single-node cluster");
 
-        assertSays(run(0, "reset", file("n2").toString(), "--node", "N2"), "will start empty", "data2/raft.before-");
-        assertSays(run(0, "reset", file("n2").toString()), "has no Raft log");
+        assertContains(
+                run(0, "reset", file("n2").toString(), "--node", "N2"), "will start empty", "data2/raft.before-");
+        assertContains(run(0, "reset", file("n2").toString()), "has no Raft log");
     }
 
     @ParameterizedTest
@@ -193,12 +194,12 @@ class DataDirCommandsTest {
                 directory.resolve("colliding.yaml"),
                 Files.readString(file("n1")).replace("127.0.0.13", address));
 
-        assertSays(
+        assertContains(
                 run(1, "restore", file.toString(), colliding.toString()),
                 "the address %s of node n3 is %s in the backup".formatted(address, user));
 
         assertFalse(Files.exists(directory.resolve("data1")));
-        assertSays(run(0, "restore", file.toString(), file("n1").toString()), "Node n1 will start");
+        assertContains(run(0, "restore", file.toString(), file("n1").toString()), "Node n1 will start");
     }
 
     @Test
@@ -211,7 +212,7 @@ class DataDirCommandsTest {
                         .write(Optional.of(new Passphrase("secret"))));
         Path passphrase = Files.writeString(directory.resolve("passphrase"), "secret\r\n", StandardCharsets.UTF_16);
 
-        assertSays(
+        assertContains(
                 run(
                         0,
                         "restore",
@@ -239,16 +240,16 @@ class DataDirCommandsTest {
 
         Path other = Files.writeString(
                 directory.resolve("lab.yaml"), Files.readString(file("n1")).replace("id: quorumlb-site", "id: lab"));
-        assertSays(
+        assertContains(
                 run(1, "restore", file.toString(), other.toString()),
                 "the backup is from cluster 'quorumlb-site', but this node belongs to 'lab'",
                 "--identity lab");
-        assertSays(run(64, "restore"), "Missing required parameter: 'BACKUP'");
-        assertSays(run(64, "restore", "--pasphrase-file", "x"), "did you mean '--passphrase-file'?");
-        assertSays(run(1, "restore", file("n1").toString(), file("n1").toString()), "is not a quorumlb backup");
+        assertContains(run(64, "restore"), "Missing required parameter: 'BACKUP'");
+        assertContains(run(64, "restore", "--pasphrase-file", "x"), "did you mean '--passphrase-file'?");
+        assertContains(run(1, "restore", file("n1").toString(), file("n1").toString()), "is not a quorumlb backup");
 
         for (String node : List.of("n1", "n2", "n3")) {
-            assertSays(
+            assertContains(
                     run(0, "restore", file.toString(), file(node).toString()),
                     "will start with the state of cluster quorumlb-site from 1970-01-01T00:00:00Z, entry 900",
                     "set it again once the cluster runs: pool web: header Authorization of its monitor");
@@ -266,7 +267,7 @@ class DataDirCommandsTest {
                 "who belongs to the new cluster is not who belonged to the old one");
         commit(logs, segment(99));
         logs.forEach(Log::close);
-        assertSays(
+        assertContains(
                 run(1, "restore", file.toString(), file("n1").toString()), "already has a Raft log", "'lbnode reset'");
         try (Stream<Path> rest = Files.list(directory.resolve("data1"))) {
             assertFalse(rest.anyMatch(path -> path.toString().contains(".before-")));

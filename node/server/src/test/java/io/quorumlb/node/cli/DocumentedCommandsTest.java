@@ -73,9 +73,11 @@ class DocumentedCommandsTest {
         var builder = new ProcessBuilder(words).redirectErrorStream(true);
         builder.environment().put("OVS_RUNDIR", nowhere.toString());
         Process process = builder.start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(1, process.waitFor(), said);
-        assertTrue(said.contains("is not a bridge or a socket") || said.contains("database connection failed"), said);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(1, process.waitFor(), output);
+        assertTrue(
+                output.contains("is not a bridge or a socket") || output.contains("database connection failed"),
+                output);
     }
 
     @Test

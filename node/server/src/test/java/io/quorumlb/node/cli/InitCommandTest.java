@@ -70,7 +70,7 @@ class InitCommandTest {
                         .toList());
     }
 
-    private String said() {
+    private String output() {
         return out.toString(StandardCharsets.UTF_8);
     }
 
@@ -96,7 +96,7 @@ class InitCommandTest {
                         PeerTls.REQUIRE)),
                 written.peers());
         assertEquals(new NodeConfiguration.Ports(7401, 7402, 7400, 7403, 7480), written.ports());
-        assertTrue(said().contains("lbctl ca issue n1 --for node --address 172.30.0.11"), said());
+        assertTrue(output().contains("lbctl ca issue n1 --for node --address 172.30.0.11"), output());
     }
 
     /** What is said to be the default is one, and examples are possible. */
@@ -188,8 +188,8 @@ class InitCommandTest {
 
 
                 """), List.of());
-        assertTrue(said().contains("  address '172.30.0' is not IPv4"), said());
-        assertTrue(said().contains("[192.0.2.1]"), said());
+        assertTrue(output().contains("  address '172.30.0' is not IPv4"), output());
+        assertTrue(output().contains("[192.0.2.1]"), output());
         NodeConfiguration written = ConfigurationFile.load(file());
         assertEquals("shop", written.clusterId());
         assertEquals(

@@ -111,36 +111,37 @@ class JoinCommandTest {
 
     @Test
     void failedJoinCanBeRetried() throws Exception {
-        Path inTheWay = Files.createFile(directory.resolve("etc"));
-        Path file = inTheWay.resolve("node.yaml");
+        Path obstacle = Files.createFile(directory.resolve("etc"));
+        Path file = obstacle.resolve("node.yaml");
         assertThrows(IOException.class, () -> join(token.toString(), file));
         assertTrue(Files.exists(directory.resolve("access/node.key")), "it came as far as that");
-        Files.delete(inTheWay);
+        Files.delete(obstacle);
         join(token.toString(), file);
         assertEquals(new NodeId("n4"), ConfigurationFile.load(file).self());
-        String said = String.valueOf(assertThrows(IOException.class, () -> join(token.toString(), file))
+        String output = String.valueOf(assertThrows(IOException.class, () -> join(token.toString(), file))
                 .getMessage());
-        assertTrue(said.contains("node.yaml already exists and was not changed"), said);
-        said = String.valueOf(assertThrows(IOException.class, () -> join(token.toString(), inTheWay.resolve("b.yaml")))
-                .getMessage());
-        assertTrue(said.contains("node.crt already exists and was not changed"), said);
+        assertTrue(output.contains("node.yaml already exists and was not changed"), output);
+        output =
+                String.valueOf(assertThrows(IOException.class, () -> join(token.toString(), obstacle.resolve("b.yaml")))
+                        .getMessage());
+        assertTrue(output.contains("node.crt already exists and was not changed"), output);
     }
 
     @Test
     void unknownTokenChangesNothing() {
-        String said = String.valueOf(
+        String output = String.valueOf(
                 assertThrows(IOException.class, () -> join(JoinToken.generate().toString()))
                         .getMessage());
-        assertTrue(said.contains("run 'lbctl node add' for a new one"), said);
+        assertTrue(output.contains("run 'lbctl node add' for a new one"), output);
         assertFalse(Files.exists(directory.resolve("node.yaml")));
         assertFalse(Files.exists(directory.resolve("access")));
     }
 
     @Test
     void malformedTokenIsReported() {
-        String said = String.valueOf(assertThrows(IllegalArgumentException.class, () -> join("2345-6789"))
+        String output = String.valueOf(assertThrows(IllegalArgumentException.class, () -> join("2345-6789"))
                 .getMessage());
-        assertTrue(said.contains("24 letters and digits"), said);
+        assertTrue(output.contains("24 letters and digits"), output);
     }
 
     @Test

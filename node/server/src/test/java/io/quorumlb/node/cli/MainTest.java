@@ -67,21 +67,21 @@ class MainTest {
                         + "access: {certificate: %s, key: %s, clientCa: /nowhere/ca.crt}\n"
                                 .formatted(ca.certificate("old"), ca.key("old")));
         assertEquals(1, run(started::add, "--check", file.toString()));
-        String said = err.toString(StandardCharsets.UTF_8);
+        String output = err.toString(StandardCharsets.UTF_8);
         for (String part : List.of(
                 "peers.key: %s: the key does not match the certificate %s"
                         .formatted(ca.key("n1"), ca.certificate("n2")),
                 "access.certificate: %s: expired at ".formatted(ca.certificate("old")),
                 "access.clientCa: /nowhere/ca.crt: no such file",
                 "data: %s is not a directory".formatted(ca.certificate("n1")))) {
-            assertTrue(said.contains("\n  " + part), said);
+            assertTrue(output.contains("\n  " + part), output);
         }
 
         err.reset();
         Files.writeString(file, good + identity(ca, "n2", "n2"));
         assertEquals(1, run(started::add, "--check", file.toString()));
-        said = err.toString(StandardCharsets.UTF_8);
-        assertTrue(said.contains("the certificate is for node 'n2', but this is node 'n1'"), said);
+        output = err.toString(StandardCharsets.UTF_8);
+        assertTrue(output.contains("the certificate is for node 'n2', but this is node 'n1'"), output);
         assertEquals(List.of(), started);
     }
 

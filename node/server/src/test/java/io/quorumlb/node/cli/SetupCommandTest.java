@@ -75,7 +75,7 @@ class SetupCommandTest {
     }
 
     /** A machine whose default route leads out by eno1, with an address and a route on eno3 that the switch will displace. */
-    private static void cable(Namespace machine, Namespace others) {
+    private static void connect(Namespace machine, Namespace others) {
         for (String name : List.of("eno1", "eno2", "eno3")) {
             machine.connect(name, others, "to-" + name);
             others.ip("link", "set", "to-" + name, "up");
@@ -90,7 +90,7 @@ class SetupCommandTest {
     }
 
     /** Returns all that setup touches, in the words of the machine's own programs. */
-    private static String look(Namespace machine) {
+    private static String poll(Namespace machine) {
         return String.join(
                 "\n",
                 machine.run("ip", "-brief", "address"),
@@ -106,26 +106,26 @@ class SetupCommandTest {
         OvsTools.require("ethtool");
         try (var machine = new Namespace("setup");
                 var others = new Namespace("setup2")) {
-            cable(machine, others);
+            connect(machine, others);
             Path run = Files.createDirectory(directory.resolve("ovs"));
             try (var ovs = PrivateSwitch.inNamespace(run, machine)) {
                 String file = Files.writeString(directory.resolve("node.yaml"), CONFIGURATION.formatted(run, "eno3"))
                         .toString();
-                String before = look(machine);
+                String before = poll(machine);
                 Answer check = setup(machine, "--check", file);
                 assertEquals(1, check.status(), check.text());
                 assertTrue(check.text().contains("to do  eno3 has no addresses (removes 10.20.0.99/24"), check.text());
-                assertEquals(before, look(machine), "a check changes nothing");
+                assertEquals(before, poll(machine), "a check changes nothing");
 
                 for (int lines : List.of(1, 3, 3)) {
                     killAfter(lines, machine, file);
                 }
                 assertDone("is ready", setup(machine, file));
-                String made = look(machine);
+                String made = poll(machine);
                 assertTrue(made.contains("10.20.0.11/24") && made.contains("fd00:10::11/64"), made);
                 assertTrue(!made.contains("10.20.0.99") && made.contains("quorumlb_guard"), made);
                 assertDone("nothing was changed", setup(machine, file));
-                assertEquals(made, look(machine));
+                assertEquals(made, poll(machine));
                 assertDone("The network is set up", setup(machine, "--check", file));
 
                 // Who wants no links any more may have said so first.
@@ -135,7 +135,7 @@ class SetupCommandTest {
                 String old = Files.writeString(directory.resolve("old.yaml"), without)
                         .toString();
                 assertDone("Reverted the network setup", setup(machine, "--undo", old));
-                assertEquals(before, look(machine));
+                assertEquals(before, poll(machine));
                 assertEquals("br0", ovs.list("list-br").strip(), "the bridge of somebody else");
                 assertDone("nothing to undo", setup(machine, "--undo", file));
             }
@@ -146,9 +146,9 @@ class SetupCommandTest {
         Process process = new ProcessBuilder(command(machine, file))
                 .redirectErrorStream(true)
                 .start();
-        try (BufferedReader said = process.inputReader(StandardCharsets.UTF_8)) {
+        try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
             for (int i = 0; i < lines; i++) {
-                var _ = said.readLine();
+                var _ = output.readLine();
             }
             process.destroyForcibly();
         }
@@ -159,7 +159,7 @@ class SetupCommandTest {
     void setupRejectsInterfacesInUse() throws Exception {
         try (var machine = new Namespace("claim");
                 var others = new Namespace("claim2")) {
-            cable(machine, others);
+            connect(machine, others);
             machine.ip("link", "add", "lan", "type", "bridge");
             machine.ip("link", "set", "eno2", "master", "lan");
             machine.ip("address", "add", "198.51.100.10/24", "dev", "lan");
@@ -167,11 +167,11 @@ class SetupCommandTest {
             try (var _ = PrivateSwitch.inNamespace(run, machine)) {
                 String file = Files.writeString(directory.resolve("node.yaml"), CONFIGURATION.formatted(run, "eno1"))
                         .toString();
-                String before = look(machine);
+                String before = poll(machine);
                 Answer refused = setup(machine, file);
                 assertRefused("links.p2.physical: eno1 has the control address 192.0.2.10", refused);
                 assertRefused("links.uplink.physical: eno2 carries 198.51.100.10/24", refused);
-                assertEquals(before, look(machine));
+                assertEquals(before, poll(machine));
             }
         }
     }

@@ -114,7 +114,7 @@ final class FaultyClusters {
     SortedMap<NodeId, Supplier<String>> vipConflict() {
         SimCluster cluster = new OwnedVipCluster().sim;
         cluster.node(ClusterFixture.N3)
-                .stations
+                .hosts
                 .put(OwnedVipCluster.OF_N3, List.of(MacAddress.parse("02:00:00:00:77:01")));
         return seen(cluster);
     }

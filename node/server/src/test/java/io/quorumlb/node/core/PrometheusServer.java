@@ -226,13 +226,13 @@ final class PrometheusServer implements AutoCloseable {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - start > ANSWER_MAX.toNanos() || !process.isAlive()) {
-                throw new AssertionError("not within %s: %s; its log: %s".formatted(ANSWER_MAX, what, said()));
+                throw new AssertionError("not within %s: %s; its log: %s".formatted(ANSWER_MAX, what, output()));
             }
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
     }
 
-    private String said() {
+    private String output() {
         try {
             return Files.readString(log);
         } catch (IOException e) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClockStepDetectorTest {
     private static final Instant START = Instant.parse("2030-01-02T03:04:05Z");
 
-    private static Sample look(long wallMillis, long monotonicMillis) {
+    private static Sample check(long wallMillis, long monotonicMillis) {
         return new Sample(
                 START.plusMillis(wallMillis), Duration.ofMillis(monotonicMillis).toNanos());
     }
@@ -27,7 +27,7 @@ class ClockStepDetectorTest {
         ClockStepDetector track = ClockStepDetector.START;
         // Each look is compared with the one before: slewing adds up to nothing.
         for (int second = 0; second < 100; second++) {
-            track = track.after(look(second * (1000L + off), second * 1000L));
+            track = track.after(check(second * (1000L + off), second * 1000L));
         }
         assertEquals(Optional.empty(), track.step());
     }
@@ -35,16 +35,16 @@ class ClockStepDetectorTest {
     @ParameterizedTest
     @ValueSource(longs = {501, -501, 3_600_000, -3_600_000})
     void aStepIsSeenOnceAndRemembered(long by) {
-        ClockStepDetector track = ClockStepDetector.START.after(look(0, 0)).after(look(1000, 1000));
-        track = track.after(look(2000 + by, 2000));
+        ClockStepDetector track = ClockStepDetector.START.after(check(0, 0)).after(check(1000, 1000));
+        track = track.after(check(2000 + by, 2000));
         Optional<ClockStep> seen = Optional.of(new ClockStep(START.plusMillis(2000 + by), Duration.ofMillis(by)));
         assertEquals(seen, track.step());
-        assertEquals(seen, track.after(look(3000 + by, 3000)).step());
+        assertEquals(seen, track.after(check(3000 + by, 3000)).step());
     }
 
     @Test
     void processPauseIsNoClockStep() {
-        ClockStepDetector track = ClockStepDetector.START.after(look(0, 0)).after(look(60_000, 60_000));
+        ClockStepDetector track = ClockStepDetector.START.after(check(0, 0)).after(check(60_000, 60_000));
         assertEquals(Optional.empty(), track.step());
     }
 

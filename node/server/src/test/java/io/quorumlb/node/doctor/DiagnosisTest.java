@@ -147,10 +147,10 @@ class DiagnosisTest {
 
     @Test
     void serviceFindingOfAllNodesIsReportedOnceForTheCluster() {
-        String sentence = "web-http is down: pool web has no healthy members (0 of 4 eligible)";
+        String message = "web-http is down: pool web has no healthy members (0 of 4 eligible)";
         List.of(N1, N2, N3)
-                .forEach(node -> local.put(node, List.of(Condition.ofCluster(FindingCode.POOL_EMPTY, sentence))));
-        assertEquals(List.of(" pool-empty: " + sentence), found());
+                .forEach(node -> local.put(node, List.of(Condition.ofCluster(FindingCode.POOL_EMPTY, message))));
+        assertEquals(List.of(" pool-empty: " + message), found());
     }
 
     private void service(String name, State state, int serving, String... reasons) {

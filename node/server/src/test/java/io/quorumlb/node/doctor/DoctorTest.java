@@ -110,12 +110,12 @@ class DoctorTest {
     /** Whoever asks again and again keeps nobody else from an answer, nor the node busy. */
     @Test
     void concurrentCallersShareTheNextCheck() throws Exception {
-        var looks = new AtomicInteger();
+        var checks = new AtomicInteger();
         var entered = new CountDownLatch(1);
         var leave = new CountDownLatch(1);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
                 var doctor = doctor(places(() -> {
-                    looks.incrementAndGet();
+                    checks.incrementAndGet();
                     entered.countDown();
                     leave.await();
                     return List.of();
@@ -137,7 +137,7 @@ class DoctorTest {
                 assertTrue(examination.get().getAnswered());
             }
             // Those that had not yet asked when the second look began have a third.
-            assertTrue(looks.get() <= 5, () -> looks + " looks");
+            assertTrue(checks.get() <= 5, () -> checks + " looks");
         }
     }
 }

@@ -40,7 +40,7 @@ class HostChecksTest {
     private HostReading<List<String>> differences = new HostReading.Known<>(List.of());
     private final List<String> zoneConflicts = new ArrayList<>();
     private CertificateReport certificates = CertificateReport.NONE;
-    private List<AuditRecord> strangers = List.of();
+    private List<AuditRecord> rejectedCalls = List.of();
     private final List<Path> secrets = new ArrayList<>();
     private Optional<ClockStep> step = Optional.empty();
 
@@ -55,7 +55,7 @@ class HostChecksTest {
     }
 
     private List<String> found(HostReading<SortedSet<String>> guards) {
-        var surroundings = new HostEnvironment(
+        var environment = new HostEnvironment(
                 offloads,
                 merging,
                 new TreeSet<>(List.of("x-uplink", "x-p2")),
@@ -69,11 +69,11 @@ class HostChecksTest {
                 differences,
                 new HostReading.Known<>(zoneConflicts),
                 certificates,
-                strangers,
+                rejectedCalls,
                 secrets,
                 step,
                 NOW);
-        return HostChecks.of("n1", surroundings).stream()
+        return HostChecks.of("n1", environment).stream()
                 .map(judgement ->
                         judgement.subject().node() + " " + judgement.code().code() + ": " + judgement.text())
                 .toList();
@@ -191,7 +191,7 @@ class HostChecksTest {
                 found());
     }
 
-    private static AuditRecord stranger(String address, Duration ago) {
+    private static AuditRecord rejectedCall(String address, Duration ago) {
         return AuditRecord.newBuilder()
                 .setAddress(address)
                 .setMethod("raft")
@@ -203,16 +203,16 @@ class HostChecksTest {
 
     @Test
     void rejectedPeersOfTheLastHourAreListedNewestFirst() {
-        strangers = List.of(
-                stranger("10.0.0.7:1", Duration.ofMinutes(61)),
-                stranger("10.0.0.8:1", Duration.ofMinutes(59)),
-                stranger("10.0.0.9:1", Duration.ofMinutes(1)));
+        rejectedCalls = List.of(
+                rejectedCall("10.0.0.7:1", Duration.ofMinutes(61)),
+                rejectedCall("10.0.0.8:1", Duration.ofMinutes(59)),
+                rejectedCall("10.0.0.9:1", Duration.ofMinutes(1)));
         assertEquals(
                 List.of(
                         "n1 peer-refused: rejected 10.0.0.9:1 on port raft (count 4, last at 2030-01-02T03:03:05Z): it speaks plain text",
                         "n1 peer-refused: rejected 10.0.0.8:1 on port raft (count 4, last at 2030-01-02T02:05:05Z): it speaks plain text"),
                 found());
-        strangers = Collections.nCopies(6, stranger("10.0.0.9:1", Duration.ZERO));
+        rejectedCalls = Collections.nCopies(6, rejectedCall("10.0.0.9:1", Duration.ZERO));
         assertEquals(5, found().size());
     }
 

@@ -218,8 +218,8 @@ class HttpEndpointTest {
                 own.toKeyManagerFactory().getKeyManagers(),
                 own.toTrustManagerFactory().getTrustManagers(),
                 null);
-        SSLContext stranger = SSLContext.getInstance("TLS");
-        stranger.init(null, own.toTrustManagerFactory().getTrustManagers(), null);
+        SSLContext foreign = SSLContext.getInstance("TLS");
+        foreign.init(null, own.toTrustManagerFactory().getTrustManagers(), null);
         try (var secured = HttpEndpoint.start(
                 new TreeSet<>(List.of(LOOPBACK)),
                 0,
@@ -229,7 +229,7 @@ class HttpEndpointTest {
                 HttpLimits.DEFAULT)) {
             URI there = URI.create("https://127.0.0.1:%d/"
                     .formatted(secured.listening().getFirst().getPort()));
-            for (SSLContext context : List.of(node, stranger)) {
+            for (SSLContext context : List.of(node, foreign)) {
                 for (int again = 0; again < 20; again++) {
                     try (var asking = HttpClient.newBuilder()
                             .sslContext(context)

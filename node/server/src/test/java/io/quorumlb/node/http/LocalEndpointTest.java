@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class LocalEndpointTest {
-    private static Response who(Request request) {
+    private static Response identify(Request request) {
         return Response.line(200, request.user().map(LocalUser::toString).orElse("nobody"));
     }
 
@@ -33,7 +33,7 @@ class LocalEndpointTest {
     private Path directory;
 
     private LocalEndpoint start(Path socket) throws IOException {
-        return LocalEndpoint.start(socket, "no-such-group", LocalEndpointTest::who, HttpLimits.DEFAULT);
+        return LocalEndpoint.start(socket, "no-such-group", LocalEndpointTest::identify, HttpLimits.DEFAULT);
     }
 
     private static String ask(Path socket) throws IOException {

@@ -91,7 +91,7 @@ class GossipOverTlsTest {
                 LoopbackPeer peer = LoopbackPeer.n2(n2.serverCredentials());
                 PeerLinks links = links(n1, peer.address())) {
             links.send(N2, GossipMessages.of(GossipMessages.beat(N1, 7, 1)));
-            assertEquals(1, peer.hearsBeat().sequence());
+            assertEquals(1, peer.awaitHeartbeat().sequence());
         }
         assertEquals(List.of(), refusedByN1);
         assertEquals(List.of(), refusedByN2);
@@ -130,11 +130,11 @@ class GossipOverTlsTest {
                 LoopbackPeer peer = LoopbackPeer.n2(n2.serverCredentials());
                 PeerLinks links = links(n3, peer.address())) {
             await(() -> !peer.refused.isEmpty());
-            RejectedPeer told = peer.refused.getFirst();
-            assertEquals(PeerRejectionReason.IMPOSTOR, told.reason());
-            assertEquals("the caller claims to be node 'n1', but its certificate is for node 'n3'", told.message());
-            assertTrue(told.address().startsWith("127.0.0.1:"), told::toString);
-            assertTrue(peer.tally.counters().rejected().getOrDefault(PeerRejectionReason.IMPOSTOR, 0L) > 0);
+            RejectedPeer reported = peer.refused.getFirst();
+            assertEquals(PeerRejectionReason.IMPOSTOR, reported.reason());
+            assertEquals("the caller claims to be node 'n1', but its certificate is for node 'n3'", reported.message());
+            assertTrue(reported.address().startsWith("127.0.0.1:"), reported::toString);
+            assertTrue(peer.statistics.counters().rejected().getOrDefault(PeerRejectionReason.IMPOSTOR, 0L) > 0);
             assertTrue(links.connected().isEmpty());
             assertTrue(peer.heardNothing());
         }

@@ -174,10 +174,8 @@ class LeaderRoutesTest {
         assertEquals(List.of(Optional.of(N3), Optional.empty()), leader.log.handedOver());
         assertEquals(List.of(), third.log.handedOver());
         third.leader = UnreachableLeader.forOthers();
-        String trouble = routes.transferLeadership(N2, Optional.empty(), LIMIT);
-        assertTrue(
-                trouble.startsWith("leader n2") && trouble.endsWith("and no other node could relay the request"),
-                trouble);
+        String error = routes.transferLeadership(N2, Optional.empty(), LIMIT);
+        assertTrue(error.startsWith("leader n2") && error.endsWith("and no other node could relay the request"), error);
     }
 
     private ProposeOutcome propose(Duration limit) throws InterruptedException {

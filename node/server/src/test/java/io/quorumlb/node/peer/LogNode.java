@@ -32,7 +32,7 @@ final class LogNode implements AutoCloseable {
     private static final Duration LIMIT = Await.HANG;
 
     final List<RejectedPeer> refused = new CopyOnWriteArrayList<>();
-    private final AtomicInteger looks = new AtomicInteger();
+    private final AtomicInteger checks = new AtomicInteger();
     private final PeerAccess peers;
     private final RatisLog log;
     private volatile long revision;
@@ -52,7 +52,7 @@ final class LogNode implements AutoCloseable {
             Optional<PeerSettings> settings)
             throws Exception {
         peers = PeerAccess.open(
-                settings, certified, new TreeSet<>(addresses.keySet()), _ -> looks.incrementAndGet(), refused::add);
+                settings, certified, new TreeSet<>(addresses.keySet()), _ -> checks.incrementAndGet(), refused::add);
         log = RatisLog.open(
                 new RaftSettings(
                         self,
@@ -89,15 +89,15 @@ final class LogNode implements AutoCloseable {
     }
 
     /** Waits until each of the nodes has looked at its files once more from beginning to end. */
-    static void awaitLook(Collection<LogNode> nodes) {
+    static void awaitCheck(Collection<LogNode> nodes) {
         // One may have begun before.
         List<BooleanSupplier> looked =
-                nodes.stream().map(node -> node.looked(node.looks.get() + 2)).toList();
+                nodes.stream().map(node -> node.looked(node.checks.get() + 2)).toList();
         await("a look at the files of each node", () -> looked.stream().allMatch(BooleanSupplier::getAsBoolean));
     }
 
     private BooleanSupplier looked(int enough) {
-        return () -> looks.get() >= enough;
+        return () -> checks.get() >= enough;
     }
 
     long revision() {

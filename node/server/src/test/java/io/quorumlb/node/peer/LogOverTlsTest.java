@@ -140,11 +140,11 @@ class LogOverTlsTest {
         for (NodeId node : addresses.keySet()) {
             install(node, ca, ca, next);
         }
-        LogNode.awaitLook(nodes.values());
+        LogNode.awaitCheck(nodes.values());
         for (NodeId node : addresses.keySet()) {
             install(node, next, ca, next);
         }
-        LogNode.awaitLook(nodes.values());
+        LogNode.awaitCheck(nodes.values());
         commit(2);
         Optional.ofNullable(nodes.remove(N1)).orElseThrow().close();
         // It trusts nobody whose certificate is still the old one.
@@ -154,7 +154,7 @@ class LogOverTlsTest {
             install(node, next, next);
         }
         // What was connected by the old certificates is connected anew.
-        LogNode.awaitLook(nodes.values());
+        LogNode.awaitCheck(nodes.values());
         commit(4);
         for (LogNode node : nodes.values()) {
             LogNode.await("all applied", () -> node.revision() == 4);

@@ -49,7 +49,7 @@ final class LoopbackPeer implements AutoCloseable {
 
     final ScriptedLog log = new ScriptedLog();
     final List<RejectedPeer> refused = new CopyOnWriteArrayList<>();
-    final PeerStatistics tally = new PeerStatistics(refused::add);
+    final PeerStatistics statistics = new PeerStatistics(refused::add);
     private final BlockingQueue<GossipMessage> heard = new LinkedBlockingQueue<>();
     /** What it would do with a packet. */
     volatile Function<TracedPacket, NodeTrace> tracer = packet -> NodeTrace.newBuilder()
@@ -90,7 +90,7 @@ final class LoopbackPeer implements AutoCloseable {
                         .setAnswered(true)
                         .build(),
                 GetMembershipResponse::getDefaultInstance,
-                tally,
+                statistics,
                 response -> connections.accept(response),
                 _ -> ProbeAddressesResponse.getDefaultInstance());
         server = start(port, credentials, endpoint);
@@ -167,7 +167,7 @@ final class LoopbackPeer implements AutoCloseable {
         return message;
     }
 
-    Heartbeat hearsBeat() throws InterruptedException {
+    Heartbeat awaitHeartbeat() throws InterruptedException {
         return hears().heartbeats().getFirst();
     }
 

@@ -53,7 +53,7 @@ class PeerEndpointTest {
     @BeforeEach
     void answers() {
         assertEquals(Status.Code.OK, gossip(GOOD, GossipMessages.wireBeat(N1, 1)));
-        assertEquals(1, peer.tally.counters().received());
+        assertEquals(1, peer.statistics.counters().received());
     }
 
     @AfterEach
@@ -73,13 +73,12 @@ class PeerEndpointTest {
     })
     void unknownPeerIsRejectedAndCounted(String cluster, String node, PeerRejectionReason reason)
             throws InterruptedException {
-        Caller stranger =
-                Caller.newBuilder().setClusterId(cluster).setNode(node).build();
+        Caller foreign = Caller.newBuilder().setClusterId(cluster).setNode(node).build();
         var beat = GossipMessages.wireBeat(N1, 2);
-        assertEquals(Status.Code.PERMISSION_DENIED, gossip(stranger, beat));
-        assertEquals(Status.Code.PERMISSION_DENIED, propose(stranger, ENTRY));
+        assertEquals(Status.Code.PERMISSION_DENIED, gossip(foreign, beat));
+        assertEquals(Status.Code.PERMISSION_DENIED, propose(foreign, ENTRY));
         assertEquals(2, refused(reason));
-        assertEquals(1, peer.hearsBeat().sequence());
+        assertEquals(1, peer.awaitHeartbeat().sequence());
         assertTrue(peer.heardNothing());
         assertEquals(List.of(), peer.log.proposed());
     }
@@ -92,7 +91,7 @@ class PeerEndpointTest {
         GossipRequest anonymous = GossipRequest.newBuilder().addBeats(beat).build();
         assertEquals(Status.Code.PERMISSION_DENIED, gossip(List.of(good, anonymous, good)));
         assertEquals(1, refused(PeerRejectionReason.OTHER_CLUSTER));
-        assertEquals(2, peer.tally.counters().received());
+        assertEquals(2, peer.statistics.counters().received());
     }
 
     @Test
@@ -102,14 +101,14 @@ class PeerEndpointTest {
                 Status.Code.INVALID_ARGUMENT,
                 gossip(GOOD, good, good.toBuilder().clearOwner().build()));
         assertEquals(1, refused(PeerRejectionReason.MALFORMED));
-        assertEquals(1, peer.tally.counters().received());
+        assertEquals(1, peer.statistics.counters().received());
     }
 
     @Test
     void recordOfAnUnknownNodeKeepsTheStreamOpen() {
         // The sender may have heard of a newcomer first.
-        var stranger = GossipMessages.wireBeat(new NodeId("n9"), 2);
-        assertEquals(Status.Code.OK, gossip(GOOD, stranger));
+        var foreign = GossipMessages.wireBeat(new NodeId("n9"), 2);
+        assertEquals(Status.Code.OK, gossip(GOOD, foreign));
         assertEquals(0, refused(PeerRejectionReason.UNLISTED));
     }
 
@@ -149,15 +148,15 @@ class PeerEndpointTest {
     /** What is said of it is kept, and told the stranger, in headers of limited length. */
     @Test
     void longNameOfAnUnknownPeerIsTruncated() {
-        Caller stranger = Caller.newBuilder()
+        Caller foreign = Caller.newBuilder()
                 .setClusterId("x".repeat(1 << 20))
                 .setNode("y".repeat(1 << 20))
                 .build();
-        assertEquals(Status.Code.PERMISSION_DENIED, gossip(stranger, GossipMessages.wireBeat(N1, 2)));
+        assertEquals(Status.Code.PERMISSION_DENIED, gossip(foreign, GossipMessages.wireBeat(N1, 2)));
     }
 
     private long refused(PeerRejectionReason reason) {
-        return new TreeMap<>(peer.tally.counters().rejected()).getOrDefault(reason, 0L);
+        return new TreeMap<>(peer.statistics.counters().rejected()).getOrDefault(reason, 0L);
     }
 
     private Status.Code propose(Caller caller, LogEntry entry) {

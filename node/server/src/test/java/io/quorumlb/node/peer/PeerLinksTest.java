@@ -59,7 +59,7 @@ class PeerLinksTest {
     private static final LinkTimeouts PATIENT = new LinkTimeouts(
             TIMES.connect(), TIMES.pingInterval(), TIMES.response(), TIMES.backoff(), Await.HANG, Await.HANG);
 
-    private final PeerStatistics tally = new PeerStatistics(_ -> {});
+    private final PeerStatistics statistics = new PeerStatistics(_ -> {});
 
     @Test
     void messagesArriveUnchangedExceptForTheirAge() throws Exception {
@@ -67,7 +67,7 @@ class PeerLinksTest {
         try (LoopbackPeer peer = LoopbackPeer.n2(0);
                 PeerLinks links = links(peer.address())) {
             links.send(N2, GossipMessages.of(sent));
-            Heartbeat heard = peer.hearsBeat();
+            Heartbeat heard = peer.awaitHeartbeat();
             assertEquals(sent, heard.agedBy(sent.age().minus(heard.age())));
             assertTrue(heard.age().compareTo(sent.age()) >= 0, "age " + heard.age());
         }
@@ -85,14 +85,14 @@ class PeerLinksTest {
             links.send(N2, GossipMessages.of(GossipMessages.beat(N1, 7, 2)));
             long after = System.nanoTime();
             try (LoopbackPeer peer = LoopbackPeer.n2(port)) {
-                Heartbeat heard = peer.hearsBeat();
+                Heartbeat heard = peer.awaitHeartbeat();
                 assertEquals(2, heard.sequence());
                 Duration bound = Duration.ofNanos(System.nanoTime() - before).plusMillis(1);
                 assertTrue(heard.age().compareTo(bound) <= 0, heard.age() + " of at most " + bound);
                 assertTrue(heard.age().isPositive(), "waited from " + after + ", says it did not");
-                assertEquals(1, tally.counters().dropped());
-                assertEquals(1, tally.counters().sent());
-                assertEquals(1, peer.tally.counters().received());
+                assertEquals(1, statistics.counters().dropped());
+                assertEquals(1, statistics.counters().sent());
+                assertEquals(1, peer.statistics.counters().received());
             }
         }
     }
@@ -110,15 +110,15 @@ class PeerLinksTest {
             }
             Heartbeat last = GossipMessages.beat(N1, 7, messages);
             links.send(N2, GossipMessages.of(last));
-            PeerCounters counters = tally.counters();
+            PeerCounters counters = statistics.counters();
             assertTrue(counters.dropped() > messages / 2, "dropped " + counters.dropped());
             busy.countDown();
-            Heartbeat heard = peer.hearsBeat();
+            Heartbeat heard = peer.awaitHeartbeat();
             while (heard.sequence() != messages) {
-                heard = peer.hearsBeat();
+                heard = peer.awaitHeartbeat();
             }
             assertEquals(N1, heard.owner());
-            assertEquals(messages, tally.counters().sent() + counters.dropped());
+            assertEquals(messages, statistics.counters().sent() + counters.dropped());
         }
     }
 
@@ -205,7 +205,7 @@ class PeerLinksTest {
             assertNotLeader(links);
             try (LoopbackPeer second = LoopbackPeer.n2(first.port())) {
                 links.send(N2, GossipMessages.of(GossipMessages.beat(N1, 7, 2)));
-                assertEquals(2, second.hearsBeat().sequence());
+                assertEquals(2, second.awaitHeartbeat().sequence());
             }
         } finally {
             first.close();
@@ -223,7 +223,7 @@ class PeerLinksTest {
             await("lost", () -> links.connected().isEmpty());
             valve.open();
             links.send(N2, GossipMessages.of(GossipMessages.beat(N1, 7, 9)));
-            assertEquals(9, peer.hearsBeat().sequence());
+            assertEquals(9, peer.awaitHeartbeat().sequence());
         }
     }
 
@@ -244,7 +244,7 @@ class PeerLinksTest {
                     var _ = frozen.accept()) {
                 // The second connection shows that the first was given up, although the kernel had opened it.
                 assertTrue(links.connected().isEmpty());
-                assertEquals(0, tally.counters().sent());
+                assertEquals(0, statistics.counters().sent());
                 assertNotLeader(links);
             }
         }
@@ -276,7 +276,7 @@ class PeerLinksTest {
 
     @Test
     void peerThatRejectsThisNodeIsNotConnected() throws Exception {
-        NodeSettings stranger = LoopbackPeer.settings("other-site", N1, List.of(N1, N2));
+        NodeSettings foreign = LoopbackPeer.settings("other-site", N1, List.of(N1, N2));
         // A link counts as connected once its peer has had this time to refuse it.
         LinkTimeouts patient = new LinkTimeouts(
                 TIMES.connect(),
@@ -287,10 +287,10 @@ class PeerLinksTest {
                 TIMES.relay());
         try (LoopbackPeer peer = LoopbackPeer.n2(0);
                 PeerLinks links = new PeerLinks(
-                        stranger,
+                        foreign,
                         addresses(peer.address()),
                         _ -> InsecureChannelCredentials.create(),
-                        tally,
+                        statistics,
                         System::nanoTime,
                         patient)) {
             await("refused twice", () -> refusals(peer, PeerRejectionReason.OTHER_CLUSTER) >= 2);
@@ -346,7 +346,7 @@ class PeerLinksTest {
                 LoopbackPeer.settings(N1),
                 addresses(n2),
                 _ -> InsecureChannelCredentials.create(),
-                tally,
+                statistics,
                 System::nanoTime,
                 times);
     }
@@ -367,7 +367,7 @@ class PeerLinksTest {
     }
 
     private static long refusals(LoopbackPeer peer, PeerRejectionReason reason) {
-        return new TreeMap<>(peer.tally.counters().rejected()).getOrDefault(reason, 0L);
+        return new TreeMap<>(peer.statistics.counters().rejected()).getOrDefault(reason, 0L);
     }
 
     private static void await(String what, BooleanSupplier condition) {

@@ -105,7 +105,7 @@ class PeerPortsTest {
                 port.equals("raft") ? Integer.parseInt(raft.substring(raft.indexOf(':') + 1)) : gossip.getPort());
     }
 
-    private RejectedPeer told(String port) {
+    private RejectedPeer reported(String port) {
         List<RejectedPeer> heard = port.equals("raft") ? log.refused : refused;
         LogNode.await("a refusal at port " + port, () -> !heard.isEmpty());
         return heard.removeFirst();
@@ -147,11 +147,11 @@ class PeerPortsTest {
     }
 
     private void assertRefused(String port, PeerRejectionReason reason, String message) {
-        RejectedPeer told = told(port);
-        assertEquals(reason, told.reason(), told::toString);
-        assertEquals(port, told.port());
-        assertTrue(told.address().startsWith("127.0.0.1:"), told::toString);
-        assertTrue(told.message().contains(message), told::toString);
+        RejectedPeer reported = reported(port);
+        assertEquals(reason, reported.reason(), reported::toString);
+        assertEquals(port, reported.port());
+        assertTrue(reported.address().startsWith("127.0.0.1:"), reported::toString);
+        assertTrue(reported.message().contains(message), reported::toString);
     }
 
     @Test
@@ -189,7 +189,7 @@ class PeerPortsTest {
     })
     void certificateThatPeersWouldRejectIsNotLoaded(String alias, String reason) {
         var settings = new PeerSettings(ca.certificate(alias), ca.key(alias), ca.certificate("ca"), PeerTls.ACCEPT);
-        String said = String.valueOf(assertThrows(
+        String output = String.valueOf(assertThrows(
                         IOException.class,
                         () -> PeerAccess.open(
                                 Optional.of(settings),
@@ -198,6 +198,6 @@ class PeerPortsTest {
                                 _ -> {},
                                 _ -> {}))
                 .getMessage());
-        assertTrue(said.contains(reason) && said.contains(alias + ".crt"), said);
+        assertTrue(output.contains(reason) && output.contains(alias + ".crt"), output);
     }
 }

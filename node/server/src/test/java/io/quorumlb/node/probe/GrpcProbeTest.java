@@ -43,7 +43,7 @@ class GrpcProbeTest {
         return health.getHealthService();
     }
 
-    private static void says(Server server, MonitorCheck check, boolean up, String pattern) {
+    private static void prints(Server server, MonitorCheck check, boolean up, String pattern) {
         ProbeResult result = LocalProbes.probe(check, server.getPort());
         assertEquals(up, result.success(), result.detail());
         assertTrue(result.detail().matches(pattern), result.detail());
@@ -59,7 +59,7 @@ class GrpcProbeTest {
     void theHealthServiceDecides(String service, boolean up, String pattern) throws Exception {
         Server server = server(InsecureServerCredentials.create(), health());
         try {
-            says(server, new MonitorCheck.Grpc(service, Optional.empty()), up, pattern);
+            prints(server, new MonitorCheck.Grpc(service, Optional.empty()), up, pattern);
         } finally {
             server.shutdownNow();
         }
@@ -69,8 +69,8 @@ class GrpcProbeTest {
     void aServerWithoutTheServiceFails() throws Exception {
         Server server = server(InsecureServerCredentials.create(), ProtoReflectionServiceV1.newInstance());
         try {
-            says(server, new MonitorCheck.Grpc("", Optional.empty()), false, "no health service \\(UNIMPLEMENTED\\)");
-            says(server, TestObjects.http("/"), false, "4\\d\\d in \\d+ ms");
+            prints(server, new MonitorCheck.Grpc("", Optional.empty()), false, "no health service \\(UNIMPLEMENTED\\)");
+            prints(server, TestObjects.http("/"), false, "4\\d\\d in \\d+ ms");
         } finally {
             server.shutdownNow();
         }
@@ -89,14 +89,14 @@ class GrpcProbeTest {
                 health());
         try {
             var trust = new Trust.CustomCa(new CaCertificates(certificate.getCertificatePEM()));
-            says(server, grpc(new ProbeTls(trust, "cart.example.com")), true, "SERVING in \\d+ ms");
-            says(
+            prints(server, grpc(new ProbeTls(trust, "cart.example.com")), true, "SERVING in \\d+ ms");
+            prints(
                     server,
                     grpc(new ProbeTls(trust, "till.example.com")),
                     false,
                     "certificate is for cart.example.com, not for till.example.com");
-            says(server, grpc(new ProbeTls(new Trust.AnyCertificate(), "")), true, "SERVING in \\d+ ms");
-            says(server, new MonitorCheck.Grpc("", Optional.empty()), false, ".*(TLS|closed).*");
+            prints(server, grpc(new ProbeTls(new Trust.AnyCertificate(), "")), true, "SERVING in \\d+ ms");
+            prints(server, new MonitorCheck.Grpc("", Optional.empty()), false, ".*(TLS|closed).*");
         } finally {
             server.shutdownNow();
         }

@@ -117,32 +117,33 @@ class TlsProbeTest {
         }
     }
 
-    private static void refusedButBy(ProbeTls asked, X509Bundle certificate, String words) throws Exception {
+    private static void refusedButBy(ProbeTls requested, X509Bundle certificate, String words) throws Exception {
         try (Member member = Member.with(certificate)) {
-            assertEquals(new ProbeResult(false, words), LocalProbes.probe(new MonitorCheck.Tls(asked), member.port()));
-            assertEquals(new ProbeResult(false, words), LocalProbes.probe(https(asked, ""), member.port()));
-            var anyone = new ProbeTls(new Trust.AnyCertificate(), asked.name());
+            assertEquals(
+                    new ProbeResult(false, words), LocalProbes.probe(new MonitorCheck.Tls(requested), member.port()));
+            assertEquals(new ProbeResult(false, words), LocalProbes.probe(https(requested, ""), member.port()));
+            var anyone = new ProbeTls(new Trust.AnyCertificate(), requested.name());
             assertTrue(LocalProbes.probe(https(anyone, ""), member.port()).success());
         }
     }
 
     @Test
     void certificateErrorIsExplained() throws Exception {
-        ProbeTls asked = trusting(known, "web.example.com");
+        ProbeTls requested = trusting(known, "web.example.com");
         String day = now.minus(Duration.ofDays(1)).toString().substring(0, 10);
-        refusedButBy(asked, certificate(-9, -1).buildIssuedBy(known), "certificate expired on " + day);
+        refusedButBy(requested, certificate(-9, -1).buildIssuedBy(known), "certificate expired on " + day);
         String tomorrow = now.plus(Duration.ofDays(1)).toString().substring(0, 10);
-        refusedButBy(asked, certificate(1, 9).buildIssuedBy(known), "certificate is not valid before " + tomorrow);
+        refusedButBy(requested, certificate(1, 9).buildIssuedBy(known), "certificate is not valid before " + tomorrow);
         refusedButBy(
                 trusting(known, "db.example.com"),
                 certificate(-1, 1).buildIssuedBy(known),
                 "certificate is for web.example.com, shop.example.com, not for db.example.com");
         refusedButBy(
-                asked,
+                requested,
                 certificate(-1, 1).buildIssuedBy(authority("Stranger")),
                 "certificate is issued by an untrusted CA: CN=Stranger");
         refusedButBy(
-                asked,
+                requested,
                 certificate(-1, 1).setIsCertificateAuthority(true).buildSelfSigned(),
                 "certificate is self-signed, not issued by a trusted CA");
         refusedButBy(

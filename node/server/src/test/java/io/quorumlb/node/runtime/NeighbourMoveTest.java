@@ -101,7 +101,7 @@ class NeighbourMoveTest {
     @Test
     void aMemberThatMovesIsFollowedWithinThreeSeconds() throws Exception {
         follow("member", "h1", "h2", List.of(MEMBER, MEMBER6));
-        assertEquals(0, node().said("neighbour-conflict"));
+        assertEquals(0, node().logged("neighbour-conflict"));
     }
 
     @Tag("long")
@@ -111,15 +111,15 @@ class NeighbourMoveTest {
     }
 
     /** A station gets other MAC addresses, and its addresses of both versions of IP go to another station and back. */
-    private void follow(String what, String station, String other, List<IpAddress> addresses) throws Exception {
+    private void follow(String what, String hostName, String other, List<IpAddress> addresses) throws Exception {
         List<Duration> silently = new ArrayList<>();
         List<Duration> announced = new ArrayList<>();
         List<Duration> toAnother = new ArrayList<>();
         for (int round = 0; round < ROUNDS; round++) {
-            silently.addAll(newMac(station, addresses, 0));
-            announced.addAll(newMac(station, addresses, 1));
-            toAnother.addAll(moved(station, other, addresses));
-            toAnother.addAll(moved(other, station, addresses));
+            silently.addAll(newMac(hostName, addresses, 0));
+            announced.addAll(newMac(hostName, addresses, 1));
+            toAnother.addAll(moved(hostName, other, addresses));
+            toAnother.addAll(moved(other, hostName, addresses));
         }
         for (IpAddress address : addresses) {
             Await.until("announcements of " + address + " reach the node", () -> announcementsHeard(address));
@@ -133,10 +133,10 @@ class NeighbourMoveTest {
     void twoHostsWithOneAddressAreNamedAndTheFirstOneKeepsIt() throws Exception {
         MacAddress first = mac("h1");
         site().in("h2", "ip", "address", "add", MEMBER + "/24", "dev", "eth0");
-        Await.until("the conflict is said", () -> node().said("neighbour-conflict") > 0);
+        Await.until("the conflict is logged", () -> node().logged("neighbour-conflict") > 0);
         assertEquals(NeighbourView.State.CONFLICT, view(MEMBER).state());
         assertEquals(Optional.of(mac("h2")), view(MEMBER).other());
-        for (int look = 0; look < 20; look++) {
+        for (int check = 0; check < 20; check++) {
             assertTrue(flows(EGRESS).contains(first.toString()));
             LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
         }
@@ -150,7 +150,7 @@ class NeighbourMoveTest {
         var fixed = MacAddress.parse("02:00:00:00:77:77");
         node().operator(Command.setMemberMac("web", "be1", Optional.of(fixed)));
         Await.until("the switch has it", () -> flows(EGRESS).contains(fixed.toString()));
-        Await.until("the difference is said", () -> node().said("static-neighbour-differs") == 1);
+        Await.until("the difference is logged", () -> node().logged("static-neighbour-differs") == 1);
         assertEquals(NeighbourView.State.DIFFERS, view(MEMBER).state());
         assertEquals(NeighbourView.Source.STATIC, view(MEMBER).source());
         Await.until("probes follow", () -> kernelHas(fixed.toString()));
@@ -159,7 +159,7 @@ class NeighbourMoveTest {
                 "the network is believed again",
                 () -> flows(EGRESS).contains(mac("h1").toString()));
         Await.until("probes follow", () -> kernelHas(mac("h1").toString()));
-        assertEquals(1, node().said("static-neighbour-differs"));
+        assertEquals(1, node().logged("static-neighbour-differs"));
     }
 
     @Test
@@ -171,8 +171,8 @@ class NeighbourMoveTest {
         node().operator(Command.setPoolMonitor("web6", patient));
         long flows = flows("").lines().count();
         long kernel = site().kernelNeighbours(TwoNetworks.SEGMENT);
-        long suspicions = node().said("member-suspect");
-        long health = node().said("member-health");
+        long suspicions = node().logged("member-suspect");
+        long health = node().logged("member-health");
         long before = usedMemory();
         Process members = flood("h2", "198.18.20.11", "02:51:55:01:02:01");
         Process clients = flood("r2", "198.18.10.11", "02:51:55:01:00:01");
@@ -181,17 +181,17 @@ class NeighbourMoveTest {
         assertEquals(flows, flows("").lines().count());
         assertTrue(site().kernelNeighbours(TwoNetworks.SEGMENT) <= kernel + 1, "strangers in the kernel's table");
         assertEquals(4, node().watch.current().neighbours(now()).size());
-        assertEquals(health, node().said("member-health"), "the member stayed up");
-        assertEquals(suspicions, node().said("member-suspect"), "every probe of the member succeeded");
+        assertEquals(health, node().logged("member-health"), "the member stayed up");
+        assertEquals(suspicions, node().logged("member-suspect"), "every probe of the member succeeded");
         assertEquals(NeighbourView.State.REACHABLE, view(MEMBER).state());
         long grown = usedMemory() - before;
         System.out.printf("flood of 20000 strangers: heap grew by %d KiB%n", grown / 1024);
         assertTrue(grown < 8L << 20, () -> "heap grew by " + grown);
     }
 
-    private Process flood(String station, String node, String mac) throws IOException {
+    private Process flood(String hostName, String node, String mac) throws IOException {
         String script = Path.of("src/test/python/flood.py").toAbsolutePath().toString();
-        return site().startIn(station, "python3", script, "eth0", "10000", node, mac, VIP.toString());
+        return site().startIn(hostName, "python3", script, "eth0", "10000", node, mac, VIP.toString());
     }
 
     private static long usedMemory() {
@@ -201,13 +201,13 @@ class NeighbourMoveTest {
     }
 
     /** Gives a station another MAC address and returns how long the switch went on with the old one for each address. */
-    private List<Duration> newMac(String station, List<IpAddress> addresses, int announce) throws Exception {
-        site().in(station, "sysctl", "-qw", "net.ipv4.conf.eth0.arp_notify=" + announce);
-        site().in(station, "sysctl", "-qw", "net.ipv6.conf.eth0.ndisc_notify=" + announce);
+    private List<Duration> newMac(String hostName, List<IpAddress> addresses, int announce) throws Exception {
+        site().in(hostName, "sysctl", "-qw", "net.ipv4.conf.eth0.arp_notify=" + announce);
+        site().in(hostName, "sysctl", "-qw", "net.ipv6.conf.eth0.ndisc_notify=" + announce);
         macs++;
         String mac = "02:00:00:00:%02x:%02x".formatted(macs >> 8, macs & 0xff);
         spread();
-        site().in(station, "ip", "link", "set", "eth0", "address", mac);
+        site().in(hostName, "ip", "link", "set", "eth0", "address", mac);
         return followed(addresses, mac);
     }
 
@@ -299,9 +299,9 @@ class NeighbourMoveTest {
         return new MonotonicTime(System.nanoTime());
     }
 
-    private MacAddress mac(String station) throws IOException, InterruptedException {
+    private MacAddress mac(String hostName) throws IOException, InterruptedException {
         return MacAddress.parse(
-                site().outputIn(station, "cat", "/sys/class/net/eth0/address").strip());
+                site().outputIn(hostName, "cat", "/sys/class/net/eth0/address").strip());
     }
 
     private TwoNetworks site() {

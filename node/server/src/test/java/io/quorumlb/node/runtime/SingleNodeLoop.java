@@ -110,7 +110,7 @@ final class SingleNodeLoop implements AutoCloseable {
     }
 
     /** Returns how often the node has said something of this kind. */
-    long said(String code) {
+    long logged(String code) {
         return performer.events().getOrDefault(code, 0L);
     }
 

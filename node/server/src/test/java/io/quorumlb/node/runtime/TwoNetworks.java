@@ -62,20 +62,20 @@ final class TwoNetworks implements AutoCloseable {
     }
 
     /** Runs a command in the namespace of a station. */
-    void in(String station, String... command) throws IOException, InterruptedException {
-        var _ = outputIn(station, command);
+    void in(String host, String... command) throws IOException, InterruptedException {
+        var _ = outputIn(host, command);
     }
 
     /** Runs a command in the namespace of a station and returns what it wrote. */
-    String outputIn(String station, String... command) throws IOException, InterruptedException {
-        var all = new ArrayList<>(List.of("ip", "netns", "exec", "qlbn-" + station));
+    String outputIn(String host, String... command) throws IOException, InterruptedException {
+        var all = new ArrayList<>(List.of("ip", "netns", "exec", "qlbn-" + host));
         all.addAll(List.of(command));
         return run(all.toArray(String[]::new));
     }
 
     /** Starts a command in the namespace of a station. */
-    Process startIn(String station, String... command) throws IOException {
-        var all = new ArrayList<>(List.of("ip", "netns", "exec", "qlbn-" + station));
+    Process startIn(String host, String... command) throws IOException {
+        var all = new ArrayList<>(List.of("ip", "netns", "exec", "qlbn-" + host));
         all.addAll(List.of(command));
         Process process = start(all.toArray(String[]::new));
         processes.add(process);
@@ -112,7 +112,7 @@ final class TwoNetworks implements AutoCloseable {
     }
 
     /** A bridge in a namespace of its own, with the switch's port and two stations on it. */
-    private void network(String network, String... stations) throws IOException, InterruptedException {
+    private void network(String network, String... hosts) throws IOException, InterruptedException {
         run("ip", "-n", LAN, "link", "add", network, "type", "bridge");
         run("ip", "-n", LAN, "link", "set", network, "up");
         run("ip", "link", "add", port(network), "type", "veth", "peer", "name", network + "-s", "netns", LAN);
@@ -121,13 +121,13 @@ final class TwoNetworks implements AutoCloseable {
         run("sysctl", "-qw", "net.ipv4.conf.%s.arp_ignore=8".formatted(port(network)));
         run("sysctl", "-qw", "net.ipv6.conf.%s.disable_ipv6=1".formatted(port(network)));
         run("ip", "link", "set", port(network), "up");
-        for (String station : stations) {
-            String name = "qlbn-" + station;
+        for (String host : hosts) {
+            String name = "qlbn-" + host;
             assumeTrue(space(name), "namespace " + name);
-            run("ip", "link", "add", "eth0", "netns", name, "type", "veth", "peer", "name", station, "netns", LAN);
-            join(network, station);
+            run("ip", "link", "add", "eth0", "netns", name, "type", "veth", "peer", "name", host, "netns", LAN);
+            join(network, host);
             run("ip", "-n", name, "link", "set", "eth0", "up");
-            in(station, "ethtool", "-K", "eth0", "tx", "off");
+            in(host, "ethtool", "-K", "eth0", "tx", "off");
         }
     }
 

@@ -43,20 +43,20 @@ class NodeLoopTest {
         try {
             assertNotNull(effects.poll(Await.HANG.toSeconds(), TimeUnit.SECONDS), "it runs");
             slept.set(Duration.ofHours(8).toNanos());
-            String said = said(effects, "node-paused");
-            assertTrue(said.startsWith("process paused for 288"), said);
+            String logged = logged(effects, "node-paused");
+            assertTrue(logged.startsWith("process paused for 288"), logged);
         } finally {
             loop.interrupt();
             loop.join();
         }
     }
 
-    private static String said(BlockingQueue<NodeEffect> effects, String code) throws InterruptedException {
+    private static String logged(BlockingQueue<NodeEffect> effects, String code) throws InterruptedException {
         while (true) {
             NodeEffect next =
                     Objects.requireNonNull(effects.poll(Await.HANG.toSeconds(), TimeUnit.SECONDS), "nothing was said");
-            if (next instanceof NodeEffect.LogEvent say && say.code().equals(code)) {
-                return say.message();
+            if (next instanceof NodeEffect.LogEvent report && report.code().equals(code)) {
+                return report.message();
             }
         }
     }

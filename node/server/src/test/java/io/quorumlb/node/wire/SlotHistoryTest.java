@@ -65,7 +65,7 @@ class SlotHistoryTest {
                 owners(SlotTable.of(1, SLOTS, slot -> slot == 5 ? 1 : SlotTable.NO_OWNER)), response.getEldersList());
     }
 
-    private GetPoolSlotsResponse said() {
+    private GetPoolSlotsResponse response() {
         var response = GetPoolSlotsResponse.newBuilder();
         SlotHistory.add(response, generations);
         return response.build();
@@ -81,9 +81,9 @@ class SlotHistoryTest {
 
     @Test
     void noChangeIsShownBeforeTheFirst() {
-        assertEquals(GetPoolSlotsResponse.getDefaultInstance(), said());
+        assertEquals(GetPoolSlotsResponse.getDefaultInstance(), response());
         next("first", AdminState.ENABLED);
-        assertFalse(said().hasLastChange());
+        assertFalse(response().hasLastChange());
     }
 
     @Test
@@ -91,10 +91,10 @@ class SlotHistoryTest {
         SlotTable before = next("first", AdminState.ENABLED);
         next("drain", AdminState.DRAINED);
         next("the same table", AdminState.DRAINED);
-        assertEquals("drain", said().getLastChange().getReason());
-        assertEquals(2, said().getLastChange().getGeneration());
-        assertEquals(2_000, said().getLastChange().getCommittedMillis());
-        assertEquals(owners(before), said().getLastChange().getOwnersBeforeList());
-        assertEquals(List.of(), said().getEldersList());
+        assertEquals("drain", response().getLastChange().getReason());
+        assertEquals(2, response().getLastChange().getGeneration());
+        assertEquals(2_000, response().getLastChange().getCommittedMillis());
+        assertEquals(owners(before), response().getLastChange().getOwnersBeforeList());
+        assertEquals(List.of(), response().getEldersList());
     }
 }

@@ -93,7 +93,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void packagesUseOnlyWhatTheirRowLists() {
+    void packagesUseOnlyTheirListedDependencies() {
         assertNone(
                 "a package may use only the dependencies in its PackageTable row",
                 ProductClasses.classes().stream()

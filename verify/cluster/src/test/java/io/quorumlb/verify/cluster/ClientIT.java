@@ -57,28 +57,28 @@ final class ClientIT {
         NodeApi follower = lab.api(Lab.others(lab.leader()).getFirst());
         Process client =
                 new ProcessBuilder(command(follower)).redirectErrorStream(true).start();
-        List<String> said = new ArrayList<>();
+        List<String> reported = new ArrayList<>();
         try (BufferedReader output = client.inputReader(StandardCharsets.UTF_8)) {
             String line = output.readLine();
             while (line != null && !line.contains(SERVES)) {
-                said.add(line);
+                reported.add(line);
                 line = output.readLine();
             }
-            said.add(String.valueOf(line));
-            assertTrue(line != null, () -> String.join("\n", said));
+            reported.add(String.valueOf(line));
+            assertTrue(line != null, () -> String.join("\n", reported));
             PollTimer.start().until("an answer from " + TARGET, () -> {
                 Traffic one = Traffic.send(lab.container("client"), TARGET, "--count", "1", "--timeout", "0.5");
                 return one.answered() == 1 ? Optional.empty() : Optional.of(one.toString());
             });
             CompletableFuture<Traffic> traffic = trafficMeanwhile(lab.container("client"));
             output.lines().forEach(next -> {
-                said.add(next);
+                reported.add(next);
                 if (next.contains(CHANGED)) {
                     lab.container("client").run("touch", ENOUGH);
                 }
             });
-            assertEquals(0, client.waitFor(), () -> String.join("\n", said));
-            compare(said, traffic.join());
+            assertEquals(0, client.waitFor(), () -> String.join("\n", reported));
+            compare(reported, traffic.join());
         } finally {
             lab.container("client").run("touch", ENOUGH);
             client.destroy();
@@ -118,16 +118,16 @@ final class ClientIT {
         return command;
     }
 
-    private static void compare(List<String> said, Traffic traffic) {
-        String all = String.join("\n", said);
-        List<Span> changes = spans(CHANGE, said);
+    private static void compare(List<String> reported, Traffic traffic) {
+        String all = String.join("\n", reported);
+        List<Span> changes = spans(CHANGE, reported);
         assertEquals(4, changes.size(), all);
         double first = traffic.each().getFirst().startedAt();
         double last = traffic.each().getLast().startedAt();
         assertTrue(
                 first < changes.getFirst().from() && changes.getLast().to() < last,
                 () -> "traffic from " + first + " to " + last + " does not cover the changes of " + all);
-        assertTrue(last < spans(DELETE, said).getFirst().from(), () -> "traffic went on for too long: " + all);
+        assertTrue(last < spans(DELETE, reported).getFirst().from(), () -> "traffic went on for too long: " + all);
         List<Traffic.Connection> lost =
                 traffic.each().stream().filter(Traffic.Connection::lost).toList();
         List<Traffic.Connection> inPeace = lost.stream()
@@ -140,8 +140,8 @@ final class ClientIT {
         assertTrue(lost.size() <= changes.size(), traffic + "\n" + all);
     }
 
-    private static List<Span> spans(Pattern pattern, List<String> said) {
-        return said.stream()
+    private static List<Span> spans(Pattern pattern, List<String> reported) {
+        return reported.stream()
                 .map(pattern::matcher)
                 .filter(Matcher::matches)
                 .map(Span::of)

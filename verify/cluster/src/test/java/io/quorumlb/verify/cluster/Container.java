@@ -94,10 +94,10 @@ final class Container {
     }
 
     /** Copies a local file into a directory of the container. */
-    void copyIn(Path file, String folder) {
+    void copyIn(Path file, String directory) {
         docker.copyArchiveToContainerCmd(name)
                 .withHostResource(file.toString())
-                .withRemotePath(folder)
+                .withRemotePath(directory)
                 .exec();
     }
 

@@ -17,13 +17,13 @@ final class HeldConnections implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Process hold;
-    private final BufferedReader told;
+    private final BufferedReader reported;
     private final OutputStream asks;
     private final Round opened;
 
     private HeldConnections(Process hold) {
         this.hold = hold;
-        this.told = hold.inputReader(StandardCharsets.UTF_8);
+        this.reported = hold.inputReader(StandardCharsets.UTF_8);
         this.asks = hold.getOutputStream();
         this.opened = read();
     }
@@ -83,7 +83,7 @@ final class HeldConnections implements AutoCloseable {
 
     private Round read() {
         try {
-            String line = told.readLine();
+            String line = reported.readLine();
             if (line == null) {
                 throw new IllegalStateException("hold ended with status " + hold.waitFor());
             }

@@ -84,18 +84,18 @@ final class InvalidInputIT {
                         lab.api(NODE).address(), PEER_PORT, LabCredentials.node("n1"))
                 .build();
         try {
-            Caller stranger =
+            Caller foreign =
                     Caller.newBuilder().setClusterId(cluster).setNode(caller).build();
             Status proposal = assertThrows(
                             StatusRuntimeException.class,
                             () -> PeerServiceGrpc.newBlockingStub(channel)
                                     .withDeadlineAfter(Await.HANG)
                                     .propose(ProposeRequest.newBuilder()
-                                            .setCaller(stranger)
+                                            .setCaller(foreign)
                                             .build()))
                     .getStatus();
             assertEquals(Status.Code.PERMISSION_DENIED, proposal.getCode(), proposal.toString());
-            Status gossip = gossip(channel, stranger);
+            Status gossip = gossip(channel, foreign);
             assertEquals(Status.Code.PERMISSION_DENIED, gossip.getCode(), gossip.toString());
         } finally {
             channel.shutdownNow();
@@ -108,7 +108,7 @@ final class InvalidInputIT {
         assertUnchanged(lab, before);
     }
 
-    private static Status gossip(ManagedChannel channel, Caller stranger) throws Exception {
+    private static Status gossip(ManagedChannel channel, Caller foreign) throws Exception {
         CompletableFuture<Status> end = new CompletableFuture<>();
         StreamObserver<GossipRequest> stream = PeerServiceGrpc.newStub(channel).gossip(new StreamObserver<>() {
             @Override
@@ -126,7 +126,7 @@ final class InvalidInputIT {
                 end.complete(Status.OK);
             }
         });
-        stream.onNext(GossipRequest.newBuilder().setCaller(stranger).build());
+        stream.onNext(GossipRequest.newBuilder().setCaller(foreign).build());
         return end.get(Await.HANG.toSeconds(), TimeUnit.SECONDS);
     }
 

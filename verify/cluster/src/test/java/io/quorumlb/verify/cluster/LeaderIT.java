@@ -127,7 +127,7 @@ final class LeaderIT {
                     leader, other, other, Measurements.millis(write.elapsed()));
             assertEquals(term, lab.api(leader).report().getTerm(), "no election");
         } finally {
-            mend(cutAt);
+            repair(cutAt);
             lab.api(third).enable("be2");
         }
         lab.awaitConverged(Lab.ALL);
@@ -166,7 +166,7 @@ final class LeaderIT {
                     String.valueOf(late.getMessage()).contains("but acknowledged revision " + revision + ":"),
                     late::getMessage);
         } finally {
-            mend(cutAt);
+            repair(cutAt);
         }
         lab.awaitConverged(Lab.ALL);
         assertEquals("w" + (CUT_OFF_WRITES - 1), SteadyWrites.read(lab.api(other)));
@@ -193,7 +193,7 @@ final class LeaderIT {
                         .status());
     }
 
-    private static void mend(Container node) {
+    private static void repair(Container node) {
         node.exec("nft", "delete", "table", "ip", "quorumlb_cut");
     }
 

@@ -31,7 +31,7 @@ final class LeaderStabilityIT {
     private static final int BUSY_PROGRAMS = 2;
     private static final int MANY_POOLS = 500;
     /** The polling interval. The maximum GC pause metric decays after a minute or more. */
-    private static final Duration LOOK = Duration.ofSeconds(20);
+    private static final Duration OBSERVATION_TIME = Duration.ofSeconds(20);
 
     /** A leader and its term. */
     private record Lead(String leader, long term) {
@@ -81,7 +81,7 @@ final class LeaderStabilityIT {
                                 .orElse(0),
                         Math::max);
             }
-            LockSupport.parkNanos(LOOK.toNanos());
+            LockSupport.parkNanos(OBSERVATION_TIME.toNanos());
         }
         Lead after = Lead.of(lab);
         Measurements.print(

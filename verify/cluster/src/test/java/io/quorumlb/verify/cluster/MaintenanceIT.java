@@ -80,13 +80,13 @@ final class MaintenanceIT {
     }
 
     private static void restart(Lab lab, String node) {
-        Container asked = lab.container(Lab.others(node).getFirst()).withTimeout(LIMIT);
+        Container queried = lab.container(Lab.others(node).getFirst()).withTimeout(LIMIT);
         var since = PollTimer.start();
-        tell(asked.exec("lbctl", "node", "maintenance", "on", node, "--reason", "new disk"), "can be restarted");
+        report(queried.exec("lbctl", "node", "maintenance", "on", node, "--reason", "new disk"), "can be restarted");
         Duration left = since.elapsed();
         lab.container(node).stop(STOP_SECONDS);
         lab.container(node).start();
-        tell(asked.exec("lbctl", "node", "maintenance", "off", node), "is forwarding again");
+        report(queried.exec("lbctl", "node", "maintenance", "off", node), "is forwarding again");
         Measurements.print(
                 "%s left traffic within %s, was back %s later",
                 node,
@@ -94,7 +94,7 @@ final class MaintenanceIT {
                 Measurements.millis(since.elapsed().minus(left)));
     }
 
-    private static void tell(Container.Output printed, String end) {
+    private static void report(Container.Output printed, String end) {
         Measurements.print("%s%s", printed.err(), printed.out().strip());
         assertEquals(0, printed.status(), printed.toString());
         assertTrue(printed.out().contains(end), printed.toString());

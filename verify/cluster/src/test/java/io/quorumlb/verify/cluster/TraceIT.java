@@ -35,8 +35,8 @@ final class TraceIT {
     private static final Duration ANSWER = Await.HANG;
     private static final String PLANTED = "n1";
 
-    private static TracePacketResponse trace(Lab lab, String asked, LabPool pool, int protocol, int from, int to) {
-        return lab.api(asked)
+    private static TracePacketResponse trace(Lab lab, String queried, LabPool pool, int protocol, int from, int to) {
+        return lab.api(queried)
                 .service(ANSWER)
                 .tracePacket(TracePacketRequest.newBuilder()
                         .setPacket(TracedPacket.newBuilder()
@@ -64,8 +64,8 @@ final class TraceIT {
         boolean sent = protocol == SlotPrediction.TCP && NodeApi.slotFunction() == SlotFunction.DP_HASH;
         SlotSource source = sent ? SlotSource.SLOT_SOURCE_SENT : SlotSource.SLOT_SOURCE_TRACED;
         for (int from : reached.keySet()) {
-            String asked = Lab.NODES.get(from % Lab.NODES.size());
-            TracePacketResponse response = trace(lab, asked, pool, protocol, from, port);
+            String queried = Lab.NODES.get(from % Lab.NODES.size());
+            TracePacketResponse response = trace(lab, queried, pool, protocol, from, port);
             String member = Optional.ofNullable(reached.get(from)).orElse("");
             assertEquals(List.of(member, member, member), members(response), response::toString);
             assertEquals(List.of(), response.getDisagreementsList(), response::toString);
@@ -105,9 +105,9 @@ final class TraceIT {
                 TracePacketResponse response =
                         trace(lab, "n2", LabPool.WEB, SlotPrediction.TCP, from, LabPool.VIP_PORT);
                 boolean ok = response.getDisagreementsList().stream()
-                                .anyMatch(sentence -> sentence.startsWith(PLANTED + ": the switch gives"))
+                                .anyMatch(message -> message.startsWith(PLANTED + ": the switch gives"))
                         && response.getDisagreementsList().stream()
-                                .anyMatch(sentence -> sentence.startsWith(PLANTED + " and n2: "))
+                                .anyMatch(message -> message.startsWith(PLANTED + " and n2: "))
                         && response.getTraces(0).getMember().equals(LabPool.WEB.memberName(other));
                 return ok ? Optional.empty() : Optional.of(response.toString());
             });

@@ -39,7 +39,7 @@ class ReadRuleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"n1", "n2"})
-    void plainReadIncludesWhatItsNodeReported(String node) {
+    void plainReadIncludesRevisionsThatItsNodeReported(String node) {
         assertViolates(
                 Rule.READS,
                 "its node had reported",

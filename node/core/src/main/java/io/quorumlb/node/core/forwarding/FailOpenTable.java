@@ -1,8 +1,8 @@
 package io.quorumlb.node.core.forwarding;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
-import io.quorumlb.consensus.pool.ListenerWayChange;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.pool.SlotMappingChange;
 import io.quorumlb.consensus.pool.TableCache;
 import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.maglev.SlotTable;
@@ -20,7 +20,7 @@ final class FailOpenTable {
     private FailOpenTable() {}
 
     /**
-     * Returns the table; empty if no listener fails open now or on its previous way, or the weights yield no table.
+     * Returns the table; empty if no listener fails open now or on its previous mapping, or the weights yield no table.
      *
      * @param generation supplies the members, weights and slot count
      * @param before the pool as served so far; its table is reused if unchanged, because building is expensive
@@ -30,8 +30,8 @@ final class FailOpenTable {
                         .anyMatch(listener -> listener.whenEmpty() instanceof EmptyPolicy.FailOpen)
                 || cluster.listenerOrder(generation.poolId()).stream()
                         .flatMap(listener -> cluster.handovers().listeners().find(listener).stream())
-                        .map(ListenerWayChange::previous)
-                        .anyMatch(way -> way.failOpen() && way.pool() == generation.poolId());
+                        .map(SlotMappingChange::previous)
+                        .anyMatch(mapping -> mapping.failOpen() && mapping.pool() == generation.poolId());
         if (!needed) {
             return Optional.empty();
         }

@@ -8,8 +8,8 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.consensus.model.Segment;
-import io.quorumlb.consensus.pool.ListenerWayChange.Held;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.pool.SlotMappingChange.Held;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
@@ -324,8 +324,8 @@ public final class SwitchIntents {
         Model model = step.log().cluster().model();
         Optional<Held> held = step.log()
                 .cluster()
-                .heldWay(listener.id())
-                .filter(way -> step.datapath().serving().containsKey(way.pool()));
+                .heldMapping(listener.id())
+                .filter(mapping -> step.datapath().serving().containsKey(mapping.pool()));
         int poolId = held.map(Held::pool).orElse(listener.poolId());
         return new ServedListener(
                 listener.id(),

@@ -3,9 +3,9 @@ package io.quorumlb.node.core.forwarding;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Pool;
-import io.quorumlb.consensus.pool.ListenerWayChange;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolHandover;
+import io.quorumlb.consensus.pool.SlotMappingChange;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.ovs.connection.ClientAffinity;
 import io.quorumlb.ovs.connection.ListenerHandover;
@@ -50,7 +50,7 @@ final class TrackingIntents {
     /** Affinity begins in step 2, because until then the nodes could record different members for one client. */
     private static boolean awaitsSourceHash(ClusterState cluster, int poolId) {
         return cluster.listenerOrder(poolId).stream()
-                .flatMap(listener -> cluster.heldWay(listener).stream())
+                .flatMap(listener -> cluster.heldMapping(listener).stream())
                 .anyMatch(held -> held.pool() == poolId && held.hash() != HashFields.SOURCE_ADDRESS);
     }
 
@@ -80,6 +80,6 @@ final class TrackingIntents {
                         change.previous().function(),
                         change.pools(),
                         change.learningRevision() > 0,
-                        change.held().map(ListenerWayChange.Held::function)));
+                        change.held().map(SlotMappingChange.Held::function)));
     }
 }

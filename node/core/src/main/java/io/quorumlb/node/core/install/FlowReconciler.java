@@ -51,7 +51,7 @@ public final class FlowReconciler {
     private FlowReconciler() {}
 
     public static void onSwitchRead(StepContext step, SwitchSnapshot snapshot, long flowModsSent) {
-        if (step.datapath().phase() == Phase.READING_IN_DOUBT) {
+        if (step.datapath().phase() == Phase.READING_AFTER_UNKNOWN_RESULT) {
             requestFullDump(step);
             return;
         }
@@ -92,7 +92,7 @@ public final class FlowReconciler {
     public static void onPoolsRead(StepContext step, SortedSet<Integer> pools, SwitchSnapshot part, long flowModsSent) {
         Optional<SwitchSnapshot> before = step.datapath().snapshot();
         boolean change = step.datapath().comparison().attempt().isPresent();
-        if (before.isEmpty() || !change || step.datapath().phase() == Phase.READING_IN_DOUBT) {
+        if (before.isEmpty() || !change || step.datapath().phase() == Phase.READING_AFTER_UNKNOWN_RESULT) {
             // The knowledge of the other flows was invalidated in the meantime.
             requestFullDump(step);
             return;
@@ -154,7 +154,7 @@ public final class FlowReconciler {
         step.setDatapath(step.datapath().unverified());
         TableGaps.onResume(step);
         if (step.datapath().phase() == Phase.READING) {
-            step.setDatapath(step.datapath().withPhase(Phase.READING_IN_DOUBT));
+            step.setDatapath(step.datapath().withPhase(Phase.READING_AFTER_UNKNOWN_RESULT));
         } else if (step.datapath().phase() != Phase.IDLE) {
             // The call in flight may predate the pause.
             step.setDatapath(step.datapath().readAgain(step.now));
@@ -194,7 +194,7 @@ public final class FlowReconciler {
             SwitchOutages.onLost(step);
             step.setDatapath(step.datapath().invalidated());
             if (step.datapath().phase() == Phase.READING) {
-                step.setDatapath(step.datapath().withPhase(Phase.READING_IN_DOUBT));
+                step.setDatapath(step.datapath().withPhase(Phase.READING_AFTER_UNKNOWN_RESULT));
             }
         }
     }

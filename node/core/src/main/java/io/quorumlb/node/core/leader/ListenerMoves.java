@@ -4,7 +4,7 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.consensus.model.Pool;
-import io.quorumlb.consensus.pool.ListenerWayChange;
+import io.quorumlb.consensus.pool.SlotMappingChange;
 import io.quorumlb.node.core.leader.state.LeaderTaskState.ListenerMove;
 import io.quorumlb.node.core.proposal.Proposals;
 import io.quorumlb.node.core.proposal.state.ProposalKey;
@@ -17,7 +17,7 @@ import java.util.Optional;
 /** Step 2 of a listener's change, on the leader: moves its new connections once the nodes track the listener. */
 public final class ListenerMoves {
 
-    private static final IdFilter<ListenerWayChange> HELD =
+    private static final IdFilter<SlotMappingChange> HELD =
             new IdFilter<>(change -> change.held().isPresent());
 
     private ListenerMoves() {}
@@ -28,14 +28,14 @@ public final class ListenerMoves {
             return;
         }
         ClusterState cluster = step.log().cluster();
-        List<ListenerWayChange> held = HELD.values(cluster.handovers().listeners());
+        List<SlotMappingChange> held = HELD.values(cluster.handovers().listeners());
         Optional<ListenerMove> move =
                 Proposals.leads(step) && !held.isEmpty() ? Optional.of(advance(step, held)) : Optional.empty();
         step.setListenerMove(move);
     }
 
     /** Listeners that change during a wait get the next one, so that they neither prolong it nor skip their own. */
-    private static ListenerMove advance(StepContext step, List<ListenerWayChange> held) {
+    private static ListenerMove advance(StepContext step, List<SlotMappingChange> held) {
         LongSummaryStatistics revisions =
                 held.stream().mapToLong(ListenerMoves::revision).summaryStatistics();
         ListenerMove move = step.leaderTasks()
@@ -55,7 +55,7 @@ public final class ListenerMoves {
         return move;
     }
 
-    private static long revision(ListenerWayChange change) {
+    private static long revision(SlotMappingChange change) {
         return change.held().orElseThrow().revision();
     }
 }

@@ -244,18 +244,18 @@ public final class RaftLogFollower {
         }
     }
 
-    public static void onDiskSpeedChanged(StepContext step, DiskLatency pace) {
+    public static void onDiskSpeedChanged(StepContext step, DiskLatency latency) {
         DiskLatency before = step.log().health().disk();
-        step.setLog(step.log().with(step.log().health().with(pace)));
+        step.setLog(step.log().with(step.log().health().with(latency)));
         step.markDirty();
-        if (pace == DiskLatency.WELL) {
+        if (latency == DiskLatency.NORMAL) {
             step.logEvent(
                     Severity.INFO,
                     "disk-fast",
                     "Raft log disk recovered: every write in the last minute took less than 1 s");
-        } else if (pace == DiskLatency.STUCK) {
+        } else if (latency == DiskLatency.STUCK) {
             step.logEvent(Severity.WARNING, "disk-stuck", "Raft log disk stalled: a write has been pending for 2 s");
-        } else if (before == DiskLatency.WELL) {
+        } else if (before == DiskLatency.NORMAL) {
             step.logEvent(Severity.WARNING, "disk-slow", "%s", LogHealth.SLOW_DISK);
         }
     }

@@ -50,7 +50,7 @@ public final class NodeConditions {
         LogHealth health = state.log().health();
         // Peers of the previous release match this prefix.
         addIfSet(FindingCode.LOG_FAILED, "has stopped: ", health.failure());
-        if (health.disk() != DiskLatency.WELL) {
+        if (health.disk() != DiskLatency.NORMAL) {
             add(FindingCode.DISK_SLOW, LogHealth.SLOW_DISK);
         }
         if (state.log().isLeaderless()) {

@@ -56,7 +56,7 @@ public sealed interface NodeEvent {
     record LeadershipChanged(Leadership leadership) implements NodeEvent {}
 
     /** The Raft log disk became slow, stalled or recovered. */
-    record DiskSpeedChanged(DiskLatency pace) implements NodeEvent {}
+    record DiskSpeedChanged(DiskLatency latency) implements NodeEvent {}
 
     /** The Raft log closed permanently and the controller is about to exit. The reason is human-readable. */
     record LogFailed(String reason) implements NodeEvent {}

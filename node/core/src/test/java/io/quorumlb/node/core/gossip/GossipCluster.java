@@ -64,7 +64,7 @@ final class GossipCluster {
 
     private final Random random;
     private final FakeLog log = new FakeLog();
-    private final SortedMap<NodeId, SortedMap<Long, List<RecordEntry>>> said = new TreeMap<>();
+    private final SortedMap<NodeId, SortedMap<Long, List<RecordEntry>>> published = new TreeMap<>();
     private final SortedMap<String, Duration> lastProbed = new TreeMap<>();
     private Duration time = Duration.ZERO;
     private int created;
@@ -184,7 +184,9 @@ final class GossipCluster {
         Step next = step.finish();
         node.state = next.state();
         VersionedRecord own = node.state.gossip().own().content();
-        said.computeIfAbsent(node.id, _ -> new TreeMap<>()).put(saying(own.incarnation(), own.version()), live(own));
+        published
+                .computeIfAbsent(node.id, _ -> new TreeMap<>())
+                .put(saying(own.incarnation(), own.version()), live(own));
         next.effects().forEach(effect -> {
             if (effect instanceof NodeEffect.Gossip(NodeId to, GossipMessage message)) {
                 parts(message).forEach(part -> send(node.id, to, part));
@@ -281,12 +283,13 @@ final class GossipCluster {
     }
 
     /** Whatever is held whole must be what its owner said at that version. */
-    void holdsOnlyWhatWasSaid(List<String> wrong) {
+    void checkOnlyPublishedEntries(List<String> wrong) {
         for (Node node : nodes.values()) {
             node.state.gossip().peers().forEach((owner, held) -> {
                 VersionedRecord content = held.content();
                 if (content.incarnation() > 0 && content.isComplete()) {
-                    List<RecordEntry> then = said.getOrDefault(owner, new TreeMap<>())
+                    List<RecordEntry> then = published
+                            .getOrDefault(owner, new TreeMap<>())
                             .get(saying(content.incarnation(), content.version()));
                     if (!live(content).equals(then)) {
                         wrong.add("%s at %s: holds of %s what it never said at version %d"

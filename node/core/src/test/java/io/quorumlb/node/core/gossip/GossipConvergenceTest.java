@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Tag;
 /** All nodes converge on the same records after any loss, duplication, reordering, partition, pause or restart. */
 @Tag("slow")
 class GossipConvergenceTest {
-    private static final Duration TROUBLE = Duration.ofSeconds(15);
+    private static final Duration FAULT_PERIOD = Duration.ofSeconds(15);
     private static final Duration ASK_AGAIN = Duration.ofMillis(200);
 
     private static void run(GossipCluster world, Duration end, List<String> wrong) {
         while (world.time().compareTo(end) < 0) {
             world.tick();
             world.agesAreNeverTooYoung(wrong);
-            world.holdsOnlyWhatWasSaid(wrong);
+            world.checkOnlyPublishedEntries(wrong);
             assertEquals(List.of(), wrong);
         }
     }
@@ -40,7 +40,7 @@ class GossipConvergenceTest {
             world.stuck.add(pick(dice, ids) + "/" + (1 + dice.nextInt(16)));
         }
         long incarnation = 1;
-        while (world.time().compareTo(TROUBLE) < 0) {
+        while (world.time().compareTo(FAULT_PERIOD) < 0) {
             switch (dice.nextInt(6)) {
                 case 0 -> world.cut.add(pick(dice, ids) + ">" + pick(dice, ids));
                 case 1 -> world.cut.clear();

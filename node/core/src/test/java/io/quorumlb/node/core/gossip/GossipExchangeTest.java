@@ -65,7 +65,7 @@ class GossipExchangeTest {
         n1.run(Duration.ofSeconds(5));
         n1.driver.answering.remove(ClusterFixture.BE1);
         n1.driver.forget();
-        while (n1.driver.said("to=DOWN").isEmpty()) {
+        while (n1.driver.logged("to=DOWN").isEmpty()) {
             n1.driver.forget();
             n1.run(TICK);
         }

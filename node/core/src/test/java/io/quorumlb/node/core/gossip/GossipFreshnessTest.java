@@ -104,7 +104,7 @@ class GossipFreshnessTest {
     @Test
     void messageReceivedAfterAPauseIsAgedByThePause() {
         n1.hear(n1.record(ClusterFixture.N2, 1, 7, Duration.ZERO, Health.UP));
-        n1.standStill(Duration.ofSeconds(5));
+        n1.pause(Duration.ofSeconds(5));
         n1.hear(only(beat(ClusterFixture.N2, 1, 8, 7, Duration.ZERO)));
         assertTrue(
                 n1.held(ClusterFixture.N2).age().compareTo(Duration.ofSeconds(5)) >= 0, "was it sent before or after?");

@@ -44,7 +44,7 @@ final class GossipNode {
     }
 
     /** Lets time pass without a step of the node. */
-    void standStill(Duration time) {
+    void pause(Duration time) {
         now = now.plus(time);
     }
 

@@ -133,11 +133,11 @@ public final class ApiClient {
      * Tries a change that faults may forbid for a while, and returns the last attempt. Once an attempt has an unknown
      * outcome, only a success counts: a paused node could still commit that attempt after a rejection elsewhere.
      *
-     * @param patience the time for which a rejection is retried
+     * @param retryLimit the time for which a rejection is retried
      * @throws IllegalStateException if the outcome stays unknown
      */
-    public Call attempt(Message request, Duration patience) {
-        return repeat(request, patience, RETRY_LIMIT);
+    public Call attempt(Message request, Duration retryLimit) {
+        return repeat(request, retryLimit, RETRY_LIMIT);
     }
 
     /**
@@ -150,11 +150,11 @@ public final class ApiClient {
         return response(call, type).orElseThrow(() -> new IllegalStateException(failure(call)));
     }
 
-    private Call repeat(Message request, Duration patience, Duration patienceIfUnknown) {
+    private Call repeat(Message request, Duration retryLimit, Duration retryLimitIfUnknown) {
         Message identified = identify(request);
         Deadline limit = after(RETRY_LIMIT);
-        Deadline rejections = after(patience);
-        Deadline rejectionsIfUnknown = after(patienceIfUnknown);
+        Deadline rejections = after(retryLimit);
+        Deadline rejectionsIfUnknown = after(retryLimitIfUnknown);
         for (String node = randomNode(); ; node = Cluster.nodeAfter(node)) {
             Call call = call(node, identified);
             if (isUnknown(call)) {

@@ -25,7 +25,7 @@ import java.util.function.Function;
 /** Carries out one step: a fault through its script, or a node operation as the manual describes it. */
 public final class StepRunner {
     /** The time for which an operation is repeated while the cluster rejects it. */
-    private static final Duration PATIENCE = Duration.ofSeconds(8);
+    private static final Duration RETRY_LIMIT = Duration.ofSeconds(8);
 
     private static final Duration CONTROLLER_START = Duration.ofMinutes(2);
 
@@ -95,7 +95,7 @@ public final class StepRunner {
         SetNodeMaintenanceRequest off =
                 SetNodeMaintenanceRequest.newBuilder().setNode(node()).build();
         Call call = api.attempt(
-                off.toBuilder().setMaintenance(true).setReason("storm").build(), PATIENCE);
+                off.toBuilder().setMaintenance(true).setReason("storm").build(), RETRY_LIMIT);
         if (call.response().isPresent()) {
             recorder.advance(begun, Phase.ACTIVE);
             var _ = stop.await(step.length());
@@ -106,7 +106,7 @@ public final class StepRunner {
 
     private StepResult removeAndAdd() {
         StepResult removal = record(Kind.REMOVE_NODE, _ -> {
-            Call call = api.attempt(RemoveNodeRequest.newBuilder().setId(node()).build(), PATIENCE);
+            Call call = api.attempt(RemoveNodeRequest.newBuilder().setId(node()).build(), RETRY_LIMIT);
             if (call.response().isPresent()) {
                 awaitAdmissionRequest();
             }

@@ -97,7 +97,7 @@ public record SwitchState(
         /**
          * The connection was lost or the process paused during a dump, so the result may be outdated.
          */
-        READING_IN_DOUBT,
+        READING_AFTER_UNKNOWN_RESULT,
         CHANGING
     }
 

@@ -13,10 +13,10 @@ public record LogHealth(DiskLatency disk, String failure) {
     public static final String SLOW_DISK =
             "the disk of this node's log is slow: it has taken more than a second to store an entry";
 
-    static final LogHealth GOOD = new LogHealth(DiskLatency.WELL, "");
+    static final LogHealth GOOD = new LogHealth(DiskLatency.NORMAL, "");
 
-    public LogHealth with(DiskLatency pace) {
-        return new LogHealth(pace, failure);
+    public LogHealth with(DiskLatency latency) {
+        return new LogHealth(latency, failure);
     }
 
     public LogHealth failed(String reason) {
