@@ -51,6 +51,7 @@ public final class SlotFunctionChoice {
     /** Returns true if the first members should wait, because the nodes are about to report their fingerprints. */
     static boolean pending(StepContext step) {
         return !step.now.reached(step.log().leadershipSince().plus(FINGERPRINT_WAIT))
+                && step.settings().featureLevel() > 0
                 && isUndecided(step.log().cluster())
                 && (!HashFingerprint.allKnown(step.state())
                         || bestVerified(step).isPresent());
