@@ -168,7 +168,9 @@ public final class NodeDriver {
         }
         prepare(now);
         if (!events.isEmpty() || now.reached(state.schedule().wakeAt())) {
-            finish(NodeCore.step(state, events, now, Duration.ZERO, now.since(state.steppedAt())), now);
+            // Only a paused process misses its deadline.
+            Duration paused = now.since(now.min(state.schedule().wakeAt()));
+            finish(NodeCore.step(state, events, now, paused, now.since(state.steppedAt())), now);
         }
     }
 

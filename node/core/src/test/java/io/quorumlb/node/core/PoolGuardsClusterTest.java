@@ -348,6 +348,6 @@ class PoolGuardsClusterTest {
                 .forEach(node -> assertEquals("", node.report().wantsOut(), "panic is no reason to leave service"));
         List.of(1, 2).forEach(member -> cluster.answers(member, true));
         cluster.until(() -> eligible().equals(List.of(1, 2, 4)), Duration.ofSeconds(4));
-        assertEquals(List.of(), holds(ClusterFixture.N1));
+        cluster.until(() -> holds(ClusterFixture.N1).isEmpty(), Duration.ofSeconds(1));
     }
 }

@@ -60,13 +60,20 @@ class ProbeSchedulerTest {
         assertEquals(Ipv4Address.parse("10.30.0.11"), targets.get(1).source());
     }
 
+    private void runWithoutTimerSlack(Duration time) {
+        Duration tick = Duration.ofMillis(20);
+        for (long step = 0; step < time.dividedBy(tick); step++) {
+            cluster.tick(tick);
+        }
+    }
+
     @Test
     void laterProbesStartOnAGridThatALateStepDoesNotShift() {
         serve();
-        cluster.run(Duration.ofSeconds(3));
+        runWithoutTimerSlack(Duration.ofSeconds(3));
         MonotonicTime before = n1.probesOf(ClusterFixture.BE1).getLast();
         cluster.tick(Duration.ofMillis(930));
-        cluster.run(Duration.ofSeconds(3));
+        runWithoutTimerSlack(Duration.ofSeconds(3));
         List<MonotonicTime> starts = n1.probesOf(ClusterFixture.BE1);
         long shift = Math.floorMod(starts.getLast().since(before).toNanos(), PERIOD);
         assertTrue(Math.min(shift, PERIOD - shift) <= 20_000_000, "the phase stays, shifted by ns " + shift);

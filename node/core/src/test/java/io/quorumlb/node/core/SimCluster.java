@@ -153,7 +153,7 @@ final class SimCluster {
     void run(Duration time) {
         MonotonicTime end = now.plus(time);
         while (!now.reached(end)) {
-            tick(TICK);
+            tickDueNodes(TICK);
         }
     }
 
@@ -169,7 +169,7 @@ final class SimCluster {
                                         .map(node -> node.self + " " + node.report())
                                         .toList()));
             }
-            tick(TICK);
+            tickDueNodes(TICK);
         }
         return now.since(start);
     }
