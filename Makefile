@@ -4,6 +4,8 @@ SHELL := /bin/bash
 MAVEN := ./mvnw -B
 # Unlike -q, this shows the compiler's warnings, which fail the build.
 QUIET := -Dorg.slf4j.simpleLogger.defaultLogLevel=warn
+# Error Prone runs for minutes on all sources, which repays the optimizing compiler that .mvn/jvm.config turns off.
+LONG_JVM := -XX:TieredStopAtLevel=4 -Xms1g -Xmn600m -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:FreqInlineSize=100 -XX:MaxInlineLevel=5
 # A test that needs one of these programs fails if it is missing, instead of being skipped.
 REQUIRE := QUORUMLB_REQUIRE_OVS=1 QUORUMLB_REQUIRE_BIRD=1 QUORUMLB_REQUIRE_DNSMASQ=1 QUORUMLB_REQUIRE_PYTHON=1 QUORUMLB_REQUIRE_NODE=1 QUORUMLB_REQUIRE_PROMETHEUS=1 QUORUMLB_REQUIRE_CHROMIUM=1
 # Runs all modules even after a failed test, then lists failures and retries, and fails if a test failed.
@@ -48,19 +50,21 @@ format: ## format the Java sources
 docs: ## regenerate docs/reference from the code
 	@$(call run_tests,$(QUIET) -T2 -Dgenerated.update=true -Dtest='*ReferenceTest')
 
-# The lab runs the packaged programs, so they are built before any test starts. The linters use the second CPU meanwhile.
+# The lab runs the packaged programs, so they are built before any test starts. The modules compile mostly one
+# after another, so the linters and the format check get the idle CPU time.
 compile:
 	@verify/tools/prepare
-	@printf '%s\0' '$(MAVEN) $(QUIET) -T2 -DskipTests package' verify/tools/lint | xargs -0 -n 1 -P 2 bash -c
+	@printf '%s\0' 'MAVEN_OPTS="$(LONG_JVM)" $(MAVEN) $(QUIET) -T2 -DskipTests package' \
+	  'nice -n 19 verify/tools/lint && nice -n 19 $(MAVEN) $(QUIET) spotless:check' | xargs -0 -n 1 -P 2 bash -c
 
 test: compile ## run the linters and all tests but the long ones, including the lab with real packets (as root)
-	@$(call run_tests,-T3 -Pcluster)
+	@$(call run_tests,-T3 -Pcluster -Dspotless.check.skip)
 
 test-all: test ## run test, test-long, test-kernel, test-kubernetes, test-package and test-client (about two hours on two cores)
 	@$(MAKE) --no-print-directory --keep-going -j1 test-long test-kernel test-kubernetes test-package test-client
 
 test-long: compile ## run the tests tagged "long"; TESTS="TraceIT FaultsIT" selects classes
-	@$(call run_tests,-T2 -Pcluster$(comma)long $(selection))
+	@$(call run_tests,-T2 -Pcluster$(comma)long -Dspotless.check.skip $(selection))
 
 test-package: package ## install, upgrade and purge the packages on Debian 12 and 13, under traffic (as root, 45 minutes)
 	@packaging/test-flat bookworm

@@ -118,8 +118,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Some tests need the JVM to themselves and spend half of their time waiting. The slowest packages come late in the alphabet. -->
-          <forkCount>2</forkCount>
+          <!-- Some tests need the JVM to themselves, and the tests wait for three quarters of their time. The slowest packages come late in the alphabet. -->
+          <forkCount>5</forkCount>
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <junit.jupiter.execution.parallel.mode.classes.default>same_thread</junit.jupiter.execution.parallel.mode.classes.default>
