@@ -9,6 +9,7 @@ import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.network.state.HostRoutes;
 import io.quorumlb.node.core.network.state.NeighbourKey;
 import io.quorumlb.ovs.packet.NeighbourRequest;
+import io.quorumlb.testing.Await;
 import io.quorumlb.testing.Namespace;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,6 +37,14 @@ class KernelLinkProbeTest {
         node.ip("address", "add", "192.0.2.11/24", "dev", "eth0");
         other.ip("address", "add", "192.0.2.21/24", "dev", "eth0");
         other.ip("address", "add", "2001:db8::21/64", "dev", "eth0", "nodad");
+        awaitOperationalState(true);
+    }
+
+    /** The kernel applies a change of the carrier up to a second later. */
+    private void awaitOperationalState(boolean up) {
+        Await.until(
+                "eth0 is " + (up ? "up" : "down"),
+                () -> node.run("ip", "link", "show", "eth0").contains("state UP") == up);
     }
 
     @AfterEach
@@ -94,6 +103,7 @@ class KernelLinkProbeTest {
     @Test
     void linkWithoutCarrierGivesNoResult() {
         other.ip("link", "set", "eth0", "down");
+        awaitOperationalState(false);
         assertTrue(run().contains("Optional.empty"));
     }
 
