@@ -58,6 +58,8 @@ final class RunbookIT {
             Pattern.compile("lbctl ca renew /etc/quorumlb/ca/.*"),
             // needs a direct pool; the tests of lbctl cover it
             Pattern.compile("lbctl pool member-setup \\S+ --vip .*"),
+            // need the CA of a later page, and a webhook; the tests of lbctl cover them
+            Pattern.compile("lbctl (ca issue \\S+ --for tenant|webhook set NAME) .*"),
             // never ends
             Pattern.compile("lbctl watch"),
             // would point this node's lbctl at another cluster
