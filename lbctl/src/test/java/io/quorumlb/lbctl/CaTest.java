@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -81,14 +80,12 @@ class CaTest {
     }
 
     @Test
-    void tenantCertificateCarriesItsSelector() throws Exception {
+    void tenantCertificateCarriesItsSelector() {
         run("ca issue deploy --for tenant --selector team=web").endsWith(ExitCode.SUCCESS);
-        try (var file = Files.newInputStream(ca.resolve("deploy/client.crt"))) {
-            var certificate =
-                    (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(file);
-            String subject = certificate.getSubjectX500Principal().toString();
-            assertTrue(subject.contains("quorumlb-tenant") && subject.contains("selector:team=web"), subject);
-        }
+        String subject = certificate(ca.resolve("deploy/client.crt"))
+                .getSubjectX500Principal()
+                .toString();
+        assertTrue(subject.contains("quorumlb-tenant") && subject.contains("selector:team=web"), subject);
     }
 
     @Test
