@@ -4,8 +4,6 @@ SHELL := /bin/bash
 MAVEN := ./mvnw -B
 # Unlike -q, this shows the compiler's warnings, which fail the build.
 QUIET := -Dorg.slf4j.simpleLogger.defaultLogLevel=warn
-# Error Prone runs for minutes on all sources, which repays the optimizing compiler that .mvn/jvm.config turns off.
-LONG_JVM := -XX:TieredStopAtLevel=4 -Xms1g -Xmn600m -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:FreqInlineSize=100 -XX:MaxInlineLevel=5
 # A test that needs one of these programs fails if it is missing, instead of being skipped.
 REQUIRE := QUORUMLB_REQUIRE_OVS=1 QUORUMLB_REQUIRE_BIRD=1 QUORUMLB_REQUIRE_DNSMASQ=1 QUORUMLB_REQUIRE_PYTHON=1 QUORUMLB_REQUIRE_NODE=1 QUORUMLB_REQUIRE_PROMETHEUS=1 QUORUMLB_REQUIRE_CHROMIUM=1
 # Runs all modules even after a failed test, then lists failures and retries, and fails if a test failed.
@@ -54,7 +52,7 @@ docs: ## regenerate docs/reference from the code
 # after another, so the linters and the format check get the idle CPU time.
 compile:
 	@verify/tools/prepare
-	@printf '%s\0' 'MAVEN_OPTS="$(LONG_JVM)" $(MAVEN) $(QUIET) -T2 -DskipTests package' \
+	@printf '%s\0' '$(MAVEN) $(QUIET) -T2 -DskipTests package' \
 	  'nice -n 19 verify/tools/lint && nice -n 19 $(MAVEN) $(QUIET) spotless:check' | xargs -0 -n 1 -P 2 bash -c
 
 test: compile ## run the linters and all tests but the long ones, including the lab with real packets (as root)
