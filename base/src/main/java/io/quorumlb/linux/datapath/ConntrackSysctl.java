@@ -10,6 +10,8 @@ import java.time.Duration;
  * apply to the whole network namespace. Timeouts are in seconds.
  */
 public enum ConntrackSysctl {
+    /** With the default of 2, an entry that is older than the controller's subscription raises no events. */
+    EVENTS("nf_conntrack_events", 2, 1),
     /** Lets conntrack pick up a connection whose handshake it has not seen. */
     TCP_LOOSE("nf_conntrack_tcp_loose", 1, 1),
     /** Linux compares a client's RST with the member's last ACK, which it has not seen, and would hide the entry. */
@@ -25,6 +27,12 @@ public enum ConntrackSysctl {
     TCP_TIMEOUT_MAX_RETRANS("nf_conntrack_tcp_timeout_max_retrans", 300, 86_400),
     /** The upper bound of both. */
     TCP_TIMEOUT_ESTABLISHED("nf_conntrack_tcp_timeout_established", 432_000, 0),
+    /** The idle timeout of a half-closed connection whose FIN is its last packet. */
+    TCP_TIMEOUT_FIN_WAIT("nf_conntrack_tcp_timeout_fin_wait", 120, 0),
+    /** The idle timeout of other half-closed connections. */
+    TCP_TIMEOUT_CLOSE_WAIT("nf_conntrack_tcp_timeout_close_wait", 60, 0),
+    /** The time for which a finished connection keeps its entry, and with it its source port. */
+    TCP_TIMEOUT_TIME_WAIT("nf_conntrack_tcp_timeout_time_wait", 120, 0),
     /** The idle timeout of a one-sided or short UDP flow. */
     UDP_TIMEOUT("nf_conntrack_udp_timeout", 30, 0),
     /** The idle timeout of other UDP flows. */
@@ -48,19 +56,39 @@ public enum ConntrackSysctl {
         return key;
     }
 
-    /** Returns the lowest value with which idle TCP and UDP entries last for the given times; 0 if any value works. */
-    public long minimum(Duration tcp, Duration udp) {
+    /**
+     * Returns the lowest value with which entries last for the given times; 0 if any value works.
+     *
+     * @param tcp for an idle TCP connection, open or half-closed
+     * @param udp for an idle UDP flow
+     * @param closedTcp for a finished TCP connection
+     */
+    public long minimum(Duration tcp, Duration udp, Duration closedTcp) {
         return switch (this) {
-            case TCP_LOOSE, TCP_IGNORE_INVALID_RST, TCP_BE_LIBERAL -> floor;
-            case TCP_TIMEOUT_UNACKNOWLEDGED, TCP_TIMEOUT_MAX_RETRANS, TCP_TIMEOUT_ESTABLISHED ->
-                Math.max(floor, tcp.toSeconds());
+            case EVENTS, TCP_LOOSE, TCP_IGNORE_INVALID_RST, TCP_BE_LIBERAL -> floor;
+            case TCP_TIMEOUT_UNACKNOWLEDGED,
+                    TCP_TIMEOUT_MAX_RETRANS,
+                    TCP_TIMEOUT_ESTABLISHED,
+                    TCP_TIMEOUT_FIN_WAIT,
+                    TCP_TIMEOUT_CLOSE_WAIT -> Math.max(floor, tcp.toSeconds());
+            case TCP_TIMEOUT_TIME_WAIT -> closedTcp.toSeconds();
             case UDP_TIMEOUT, UDP_TIMEOUT_STREAM -> udp.toSeconds();
         };
     }
 
+    /** Returns true if the sysctl selects a mode, so that a value above the minimum is wrong too. */
+    public boolean isExact() {
+        return this == EVENTS;
+    }
+
+    /** Returns true if a value meets the {@linkplain #minimum minimum}. */
+    public boolean accepts(long value, long minimum) {
+        return isExact() ? value == minimum : value >= minimum;
+    }
+
     /** Returns the value on a node whose pools require nothing, unless an operator has changed it. */
     public long usual() {
-        return Math.max(linuxDefault, floor);
+        return isExact() ? floor : Math.max(linuxDefault, floor);
     }
 
     /**

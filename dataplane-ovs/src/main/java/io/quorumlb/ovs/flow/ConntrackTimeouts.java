@@ -7,9 +7,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The minimum time for which conntrack must keep an entry of the connection table after its last update.
+ * The minimum time for which conntrack must keep an entry of the connection table or of source NAT after its last update.
  *
- * @param tcp for an established TCP connection; zero if there are none
+ * @param tcp for an open or half-closed TCP connection; zero if there are none
  * @param udp for a UDP flow; zero if there are none
  * @param closedTcp for a closed TCP connection, at most the 120 s that Linux keeps one; zero if it does not matter
  */
@@ -19,6 +19,8 @@ public record ConntrackTimeouts(Duration tcp, Duration udp, Duration closedTcp) 
 
     // The defaults of the userspace datapath, in seconds (lib/conntrack-tp.c).
     private static final int TCP_ESTABLISHED = 86_400;
+    private static final int TCP_HALF_CLOSED = 900;
+    private static final int TCP_LAST_ACK = 45;
     private static final int TCP_CLOSED = 30;
     private static final int UDP_ONE_WAY = 60;
     private static final int UDP_TWO_WAY = 30;
@@ -34,17 +36,24 @@ public record ConntrackTimeouts(Duration tcp, Duration udp, Duration closedTcp) 
      */
     public SortedMap<String, Integer> userspacePolicy() {
         SortedMap<String, Integer> policy = new TreeMap<>();
-        if (tcp.toSeconds() > TCP_ESTABLISHED) {
-            policy.put("tcp_established", Math.toIntExact(tcp.toSeconds()));
-        }
-        if (closedTcp.toSeconds() > TCP_CLOSED) {
-            policy.put("tcp_close", Math.toIntExact(closedTcp.toSeconds()));
-        }
+        raise(policy, "tcp_established", TCP_ESTABLISHED, tcp);
+        // The keys do not mean what they mean in Linux. This one applies once one side has sent a FIN.
+        raise(policy, "tcp_fin_wait", TCP_HALF_CLOSED, tcp);
+        // Both sides have sent a FIN, and at most one is acknowledged.
+        raise(policy, "tcp_time_wait", TCP_LAST_ACK, closedTcp);
+        // Both are acknowledged, or either side has sent a reset.
+        raise(policy, "tcp_close", TCP_CLOSED, closedTcp);
         if (udp.toSeconds() > UDP_TWO_WAY) {
             for (String state : List.of("udp_first", "udp_single", "udp_multiple")) {
                 policy.put(state, Math.max(UDP_ONE_WAY, Math.toIntExact(udp.toSeconds())));
             }
         }
         return Collections.unmodifiableSortedMap(policy);
+    }
+
+    private static void raise(SortedMap<String, Integer> policy, String key, int defaultSeconds, Duration required) {
+        if (required.toSeconds() > defaultSeconds) {
+            policy.put(key, Math.toIntExact(required.toSeconds()));
+        }
     }
 }

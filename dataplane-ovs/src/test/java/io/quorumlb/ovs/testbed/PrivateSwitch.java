@@ -47,7 +47,10 @@ public final class PrivateSwitch implements AutoCloseable {
                                     .map(sysctl -> sysctl.key() + "="
                                             + Math.max(
                                                     sysctl.usual(),
-                                                    sysctl.minimum(Duration.ofHours(1), Duration.ofMinutes(2)))))
+                                                    sysctl.minimum(
+                                                            Duration.ofHours(1),
+                                                            Duration.ofMinutes(2),
+                                                            Duration.ZERO))))
                     .toArray(String[]::new));
         }
         return ovs;

@@ -128,8 +128,14 @@ public final class ReplyEntryFlows {
     private static List<Action> close(SwitchIntent intent, IpFamily family) {
         Action commit = commitClosed(intent.zones());
         List<Action> actions = new ArrayList<>(List.of(commit));
-        // On the userspace datapath, the entry would stay for 15 minutes after a FIN from one side only.
-        for (int turn = 0; intent.datapath() == DatapathType.NETDEV && turn < 2; turn++) {
+        // After a single FIN, the entry would stay as long as an open one.
+        if (intent.datapath() == DatapathType.SYSTEM) {
+            // Linux counts FINs in any direction, but skips a packet that it has just tracked in the same zone.
+            actions.add(new Action.Conntrack(intent.zones().admitted(), Action.Conntrack.NO_RECIRCULATION));
+            actions.add(commit);
+            return actions;
+        }
+        for (int turn = 0; turn < 2; turn++) {
             actions.addAll(Reversal.of(family, Protocol.TCP));
             actions.add(commit);
         }

@@ -22,7 +22,8 @@ class RequiredTimeoutsTest {
         assertEquals(ConntrackTimeouts.NONE, RequiredTimeouts.of(state));
 
         state = StateMachine.apply(state, new Command.SetConnectionTag(7)).state();
-        assertEquals(new ConntrackTimeouts(Duration.ofHours(2), Duration.ZERO), RequiredTimeouts.of(state));
+        Duration timeWait = Duration.ofSeconds(65);
+        assertEquals(new ConntrackTimeouts(Duration.ofHours(2), Duration.ZERO, timeWait), RequiredTimeouts.of(state));
 
         var dns = state.model()
                 .pool("web")
@@ -36,7 +37,9 @@ class RequiredTimeoutsTest {
         var listener = TestObjects.listener(0, "dns", IpAddress.parse("192.0.2.53"), Protocol.UDP, 53, 0);
         state = StateMachine.apply(state, new Command.CreateListener("dns", listener))
                 .state();
-        assertEquals(new ConntrackTimeouts(Duration.ofHours(2), Duration.ofSeconds(330)), RequiredTimeouts.of(state));
+        assertEquals(
+                new ConntrackTimeouts(Duration.ofHours(2), Duration.ofSeconds(330), timeWait),
+                RequiredTimeouts.of(state));
     }
 
     @Test

@@ -16,11 +16,11 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +48,11 @@ public final class NetworkReconciler implements AutoCloseable {
     private final AtomicLong fastUntil = new AtomicLong(System.nanoTime());
     private final Thread thread = Thread.ofVirtual().name("network-care").unstarted(this::run);
     /** The last logged error for each item that could not be repaired. */
-    private final SortedMap<String, String> lastErrors = new TreeMap<>();
+    private final Map<String, String> lastErrors = new ConcurrentHashMap<>();
+    /** Keeps a pass with older requirements from overwriting the values of a newer one. */
+    private final ReentrantLock sysctlLock = new ReentrantLock();
+    /** The requirements of the last pass that left all sysctls correct. */
+    private volatile Optional<ConntrackTimeouts> sysctlsSetFor = Optional.empty();
     /** The shared links for which setup is known to have run. */
     private final Set<SharedLink> sharedSetUp = new HashSet<>();
     /** The index of each link's veth end that is known to be attached to the bridge. */
@@ -93,14 +97,16 @@ public final class NetworkReconciler implements AutoCloseable {
     }
 
     /**
-     * Brings the zones' timeouts up to date before flows are installed, because an entry keeps the timeouts with which
-     * it was created. Also adds new tunnel ports. Blocks only if these, the timeouts or the switch process have changed.
+     * Brings the zones' timeouts or the sysctls up to date before flows are installed, because an entry keeps the policy
+     * and the event mode with which it was created. Also adds new tunnel ports. Blocks only if these, the timeouts or the switch process have changed.
      * Thread-safe.
      */
     public void beforeInstall() {
         tunnelPorts.addNew();
         if (settings.datapathType() == DatapathType.NETDEV) {
             zoneTimeouts.update();
+        } else if (!sysctlsSetFor.equals(Optional.of(timeouts.get()))) {
+            reconcileSysctls();
         }
     }
 
@@ -119,10 +125,7 @@ public final class NetworkReconciler implements AutoCloseable {
 
     private void reconcile() {
         if (settings.datapathType() == DatapathType.SYSTEM) {
-            ConntrackTimeouts required = timeouts.get();
-            for (ConntrackSysctl sysctl : ConntrackSysctl.values()) {
-                raise(sysctl, sysctl.minimum(required.tcp(), required.udp()));
-            }
+            reconcileSysctls();
         }
         boolean setUp = false;
         for (NetworkLink link : settings.links()) {
@@ -194,13 +197,30 @@ public final class NetworkReconciler implements AutoCloseable {
         }
     }
 
-    /** A higher value is the operator's choice and stays. */
-    private void raise(ConntrackSysctl sysctl, long minimum) {
+    private void reconcileSysctls() {
+        sysctlLock.lock();
+        try {
+            ConntrackTimeouts required = timeouts.get();
+            boolean correct = true;
+            for (ConntrackSysctl sysctl : ConntrackSysctl.values()) {
+                correct(sysctl, sysctl.minimum(required.tcp(), required.udp(), required.closedTcp()));
+                correct &= lastErrors.getOrDefault(sysctl.key(), "").isEmpty();
+            }
+            sysctlsSetFor = correct ? Optional.of(required) : Optional.empty();
+        } finally {
+            sysctlLock.unlock();
+        }
+    }
+
+    /** A longer timeout is the operator's choice and stays. */
+    private void correct(ConntrackSysctl sysctl, long minimum) {
         ensure(
                 sysctl.key(),
                 () -> {
                     long value = sysctl.read(ConntrackSysctl.ROOT);
-                    return value < minimum ? "was %d, below %d".formatted(value, minimum) : "";
+                    return sysctl.accepts(value, minimum)
+                            ? ""
+                            : "was %d, %s %d".formatted(value, value < minimum ? "below" : "not", minimum);
                 },
                 () -> sysctl.write(ConntrackSysctl.ROOT, minimum));
     }

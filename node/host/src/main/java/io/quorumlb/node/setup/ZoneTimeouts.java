@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reconciles the timeout policy of the connection table's zones on the userspace datapath. Thread-safe.
+ * Reconciles the timeout policy of the zones of the connection table and of source NAT on the userspace datapath. Thread-safe.
  *
  * <p>An entry keeps the policy with which it was created, and falls back to the defaults once no zone has that policy.
  * Each policy is therefore also given to a spare zone, which keeps it after a change.

@@ -44,7 +44,7 @@ class ConntrackSysctlsTest {
             try (var _ = NetworkReconciler.start(
                     settings,
                     new ConntrackZones.Unconfigured(),
-                    () -> new ConntrackTimeouts(Duration.ofHours(3), Duration.ofSeconds(90)),
+                    () -> new ConntrackTimeouts(Duration.ofHours(3), Duration.ofSeconds(90), Duration.ofSeconds(65)),
                     TreeSet::new)) {
                 assertEquals(-1, System.in.read());
             }
@@ -55,7 +55,13 @@ class ConntrackSysctlsTest {
     void lowValuesAreRaisedAndHigherOnesKept() throws IOException {
         assumeTrue(Files.exists(Path.of("/proc/sys", LOOSE.replace('.', '/'))), "needs the nf_conntrack module");
         try (var host = new Namespace("sysctl")) {
-            host.run("sysctl", "-qw", LOOSE + "=0", TIMEOUT + "=300", PREFIX + "tcp_timeout_established=600");
+            host.run(
+                    "sysctl",
+                    "-qw",
+                    LOOSE + "=0",
+                    TIMEOUT + "=300",
+                    PREFIX + "tcp_timeout_established=600",
+                    PREFIX + "tcp_timeout_time_wait=30");
             Process node = new ProcessBuilder(host.inside(
                             Path.of(System.getProperty("java.home"), "bin", "java")
                                     .toString(),
@@ -74,8 +80,12 @@ class ConntrackSysctlsTest {
                 host.run("sysctl", "-qw", LOOSE + "=0");
                 await(host, "1", "432000");
                 assertEquals(
-                        List.of("1", "86400", "10800", "90", "120"),
+                        List.of("1", "10800", "10800", "65", "1", "86400", "10800", "90", "120"),
                         Stream.of(
+                                        "events",
+                                        "tcp_timeout_fin_wait",
+                                        "tcp_timeout_close_wait",
+                                        "tcp_timeout_time_wait",
                                         "tcp_ignore_invalid_rst",
                                         "tcp_timeout_max_retrans",
                                         "tcp_timeout_established",

@@ -110,7 +110,8 @@ class ZoneTimeoutsTest {
 
     @Test
     void flowsLastAsLongAsRequiredInEveryStateAndAfterARestart() {
-        require(30);
+        required = new ConntrackTimeouts(Duration.ZERO, Duration.ofSeconds(30));
+        timeouts.update();
         assertEquals(0, zoneRows());
 
         require(600);
@@ -139,20 +140,35 @@ class ZoneTimeoutsTest {
         assertEquals(Optional.empty(), timeouts.error());
     }
 
+    /** Sends a segment of the connection from port 1, through the zone that holds the source ports of source NAT. */
+    private void sendTcp(String tuple, int flags) {
+        ovs.ofctl(
+                "packet-out",
+                "in_port=controller packet=0200000000010200000000020800" + "4500002800000000400666ce"
+                        + "%s000000010000000150%02x1000%04x0000 actions=ct(commit,zone=%d)"
+                                .formatted(tuple, flags, 0x8b8f - flags, ZONES.memberSide()));
+    }
+
     @Test
-    void establishedConnectionCanOutlastADay() {
-        required = new ConntrackTimeouts(Duration.ofHours(26), Duration.ZERO);
+    void tcpConnectionLastsAsLongAsRequiredInEveryState() {
+        required = new ConntrackTimeouts(Duration.ofHours(26), Duration.ZERO, Duration.ofSeconds(65));
         timeouts.update();
         lastPort = 1;
+        String request = "0a0000010a00000200010050";
+        String reply = "0a0000020a00000100500001";
+        int ack = 0x10;
+        int fin = 0x11;
         // Conntrack picks the connection up from three alternating ACKs.
-        for (String tuple :
-                List.of("0a0000010a00000200010050", "0a0000020a00000100500001", "0a0000010a00000200010050")) {
-            ovs.ofctl(
-                    "packet-out",
-                    "in_port=controller packet=0200000000010200000000020800" + "4500002800000000400666ce"
-                            + "%s0000000100000001501010008b7f0000 actions=ct(commit,zone=%d)".formatted(tuple, ZONE));
-        }
-        assertLasts(26 * 3600, ZONE);
+        List.of(request, reply, request).forEach(tuple -> sendTcp(tuple, ack));
+        assertLasts(26 * 3600, ZONES.memberSide());
+        sendTcp(request, fin);
+        assertLasts(26 * 3600, ZONES.memberSide());
+        sendTcp(reply, ack);
+        assertLasts(26 * 3600, ZONES.memberSide());
+        sendTcp(reply, fin);
+        assertLasts(65, ZONES.memberSide());
+        sendTcp(request, ack);
+        assertLasts(65, ZONES.memberSide());
     }
 
     @Test

@@ -32,16 +32,17 @@ final class ConnectionTableChecks {
         return List.copyOf(notes);
     }
 
-    /** Reports the sysctls that are too low, and notes those that the pools' idle timeouts keep raised. */
+    /** Reports the sysctls that are too low or in the wrong mode, and notes those that the pools' idle timeouts keep raised. */
     void sysctls(SortedMap<ConntrackSysctl, HostReading<Long>> readings, ConntrackTimeouts required) {
         readings.forEach((sysctl, reading) -> {
-            long minimum = sysctl.minimum(required.tcp(), required.udp());
+            long minimum = sysctl.minimum(required.tcp(), required.udp(), required.closedTcp());
             switch (reading) {
                 case HostReading.Known<Long>(Long value) -> {
-                    if (value < minimum) {
+                    if (!sysctl.accepts(value, minimum)) {
                         add(
                                 FindingCode.CONNTRACK_SYSCTL,
-                                "%s is %d, must be at least %d".formatted(sysctl.key(), value, minimum));
+                                "%s is %d, must be %s%d"
+                                        .formatted(sysctl.key(), value, sysctl.isExact() ? "" : "at least ", minimum));
                     } else if (minimum > sysctl.usual()) {
                         notes.add("%s is %d for the whole host, because a pool's idle timeout needs at least %d"
                                 .formatted(sysctl.key(), value, minimum));

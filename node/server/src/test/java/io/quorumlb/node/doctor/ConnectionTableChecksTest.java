@@ -46,6 +46,8 @@ class ConnectionTableChecksTest {
     void sysctlBelowItsMinimumIsReported() {
         checks.sysctls(
                 sysctls(Map.of(
+                        ConntrackSysctl.EVENTS,
+                        2L,
                         ConntrackSysctl.TCP_LOOSE,
                         0L,
                         ConntrackSysctl.TCP_TIMEOUT_MAX_RETRANS,
@@ -55,6 +57,7 @@ class ConnectionTableChecksTest {
                 ConntrackTimeouts.NONE);
         assertEquals(
                 List.of(
+                        "conntrack-sysctl: net.netfilter.nf_conntrack_events is 2, must be 1",
                         "conntrack-sysctl: net.netfilter.nf_conntrack_tcp_loose is 0, must be at least 1",
                         "conntrack-sysctl: net.netfilter.nf_conntrack_tcp_timeout_max_retrans is 300, must be at least 86400"),
                 found());
@@ -65,7 +68,7 @@ class ConnectionTableChecksTest {
     void sysctlThatAPoolKeepsRaisedIsNoted() {
         checks.sysctls(
                 sysctls(Map.of(ConntrackSysctl.UDP_TIMEOUT, 300L)),
-                new ConntrackTimeouts(Duration.ofHours(3), Duration.ofMinutes(5)));
+                new ConntrackTimeouts(Duration.ZERO, Duration.ofMinutes(5)));
         assertEquals(
                 List.of("conntrack-sysctl: net.netfilter.nf_conntrack_udp_timeout_stream is 120, must be at least 300"),
                 found());

@@ -3,6 +3,7 @@ package io.quorumlb.node.core.query;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.SharedMemberPorts;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.connection.Sweep;
 import io.quorumlb.ovs.flow.ConntrackTimeouts;
@@ -15,7 +16,10 @@ import java.util.function.Function;
  * peer's copy can be one refresh period older than the last packet, so that period is added.
  */
 public final class RequiredTimeouts {
-    /** A member in TIME_WAIT can still reply on a shared port, for 60 s on Linux. Its timer may fire some seconds late. */
+    /**
+     * A member in TIME_WAIT can still reply on a shared port, and may ignore a SYN from the same source port. That state
+     * lasts 60 s on Linux, and its timer may fire some seconds late.
+     */
     private static final Duration MEMBER_TIME_WAIT = Duration.ofSeconds(65);
 
     private RequiredTimeouts() {}
@@ -28,7 +32,9 @@ public final class RequiredTimeouts {
         return new ConntrackTimeouts(
                 longest(state, Protocol.TCP, pool -> pool.tcpIdleTimeout().plus(Sweep.TCP_REFRESH)),
                 longest(state, Protocol.UDP, pool -> pool.udpIdleTimeout().plus(Sweep.UDP_REFRESH)),
-                state.model().pools().values().stream().anyMatch(pool -> SharedMemberPorts.exist(state.model(), pool))
+                state.model().pools().values().stream()
+                                .anyMatch(pool -> pool.forwarding() == Forwarding.SOURCE_NAT
+                                        || SharedMemberPorts.exist(state.model(), pool))
                         ? MEMBER_TIME_WAIT
                         : Duration.ZERO);
     }
