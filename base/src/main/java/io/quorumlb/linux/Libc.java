@@ -34,6 +34,8 @@ public final class Libc {
             function("send", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
     private static final MethodHandle RECV =
             function("recv", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
+    private static final MethodHandle RECVMMSG =
+            function("recvmmsg", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT, ADDRESS));
     private static final MethodHandle BIND =
             function("bind", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT));
     private static final MethodHandle CONNECT =
@@ -146,6 +148,18 @@ public final class Libc {
             }
             throw failed;
         }
+    }
+
+    /**
+     * Returns the number of datagrams received; 0 if none is queued.
+     *
+     * @param headers array of {@code struct mmsghdr}
+     */
+    public static int recvmmsgNonBlocking(int socket, MemorySegment headers, int count) throws LinuxException {
+        return (int) call("recvmmsg", state -> {
+            int result = (int) RECVMMSG.invokeExact(state, socket, headers, count, MSG_DONTWAIT, MemorySegment.NULL);
+            return result < 0 && (int) ERRNO.get(state, 0L) == Errno.EAGAIN ? 0 : result;
+        });
     }
 
     /** Returns the number of bytes received. Retries on EINTR. */

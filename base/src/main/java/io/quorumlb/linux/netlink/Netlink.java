@@ -18,6 +18,7 @@ public final class Netlink {
     public static final int AF_INET = 2;
     public static final int AF_INET6 = 10;
     public static final int HEADER_BYTES = 16;
+    public static final int TYPE_AT = 4;
     public static final int ATTRIBUTE_HEADER_BYTES = 4;
     public static final int MAC_BYTES = 6;
     public static final int NLM_F_DUMP_INTR = 0x10;
@@ -36,7 +37,9 @@ public final class Netlink {
     private static final int NETLINK_NETFILTER = 12;
     private static final int NETLINK_GENERIC = 16;
     private static final int SOL_SOCKET = 1;
+    private static final int SO_RCVBUF = 8;
     private static final int SO_RCVTIMEO = 20;
+    private static final int SO_RCVBUFFORCE = 33;
     private static final int SOCKADDR_NL_BYTES = 12;
     private static final int TIMEVAL_BYTES = 16;
 
@@ -72,6 +75,18 @@ public final class Netlink {
         } catch (LinuxException failed) {
             Libc.close(socket);
             throw failed;
+        }
+    }
+
+    /** Sets the size of the receive buffer. In a user namespace, {@code net.core.rmem_max} limits it. */
+    public static void setReceiveBuffer(int socket, int bytes) throws LinuxException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment size = arena.allocateFrom(JAVA_INT_UNALIGNED, bytes);
+            try {
+                Libc.setsockopt(socket, SOL_SOCKET, SO_RCVBUFFORCE, size);
+            } catch (LinuxException _) {
+                Libc.setsockopt(socket, SOL_SOCKET, SO_RCVBUF, size);
+            }
         }
     }
 

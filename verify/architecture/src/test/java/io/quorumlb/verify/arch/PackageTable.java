@@ -249,8 +249,16 @@ final class PackageTable {
         shell("ovs.ovsdb", "ovs.flow", "net").with(NETTY, JACKSON);
         shell("ovs.unixctl").with(NETTY, JACKSON, SLF4J);
         shell("linux");
-        for (String subject :
-                List.of("system", "netlink", "network", "neighbour", "socket", "nftables", "redirect", "datapath")) {
+        for (String subject : List.of(
+                "system",
+                "netlink",
+                "network",
+                "neighbour",
+                "socket",
+                "nftables",
+                "redirect",
+                "datapath",
+                "conntrack")) {
             shell("linux." + subject, "linux", "net");
         }
         shell("ovs.neighbour", "linux", "ovs.flow", "ovs.packet", "maglev", "net");

@@ -1,0 +1,45 @@
+package io.quorumlb.linux.conntrack;
+
+import java.util.OptionalInt;
+
+/** A request about one conntrack entry. A tuple selects the entry that has it in either direction. */
+public sealed interface ConntrackRequest {
+    /** Reads an entry. Fails with ENOENT if there is none. */
+    record Get(int zone, ConntrackTuple tuple) implements ConntrackRequest {}
+
+    /**
+     * Creates an entry that has seen both directions, with the translation that its tuples imply. A TCP entry is closed
+     * or established. Fails with EEXIST if another entry has one of the tuples.
+     */
+    record Create(ConntrackEntry entry) implements ConntrackRequest {}
+
+    /**
+     * Changes an entry. Fails with ENOENT if there is none.
+     *
+     * @param seconds the new timeout
+     * @param close whether a TCP entry becomes closed, so that a SYN replaces it
+     */
+    record Update(
+            int zone,
+            ConntrackTuple tuple,
+            Bits mark,
+            Bits labelHigh,
+            Bits labelLow,
+            OptionalInt seconds,
+            boolean close)
+            implements ConntrackRequest {}
+
+    /** Deletes an entry. Fails with ENOENT if there is none. */
+    record Delete(int zone, ConntrackTuple tuple) implements ConntrackRequest {}
+
+    /** The values of some bits of a word. */
+    record Bits(long value, long mask) {
+        /** Leaves all bits unspecified. */
+        public static final Bits NONE = new Bits(0, 0);
+
+        /** Clears the bits outside the mask. */
+        public Bits {
+            value &= mask;
+        }
+    }
+}
