@@ -14,7 +14,8 @@ finish ID                                   sends a FIN and waits for the server
 udp ADDRESS PORT BYTES SECONDS [SOURCE_PORT]  sends a datagram; prints 0 and the server's greeting
 ping ADDRESS SECONDS                        sends an echo request
 resolve ADDRESS COUNT SECONDS               sends one ARP request or solicitation; prints the MAC addresses that respond
-send HEX                                    sends a frame
+send HEX [COUNT]                            sends a frame
+mtu ADDRESS                                 prints the path MTU
 
 A greeting is: server name, server address, client address and client port, as the server sees them.
 A command that fails prints "error" and the name of the exception.
@@ -30,6 +31,8 @@ import time
 NAME = sys.argv[1]
 DEVICE = "eth0"
 IP_PKTINFO = 8
+IP_MTU = 14
+IPV6_MTU = 24
 # How long "resolve" listens for further responses after the expected ones.
 SETTLE_SECONDS = 0.3 * float(os.environ.get("SLOWNESS", "1"))
 connections = []
@@ -224,14 +227,22 @@ def resolve(address, count, seconds):
         return " ".join(sorted(macs))
 
 
-def send(frame):
+def send(frame, count=1):
     with packet_socket(0) as sock:
-        sock.send(bytes.fromhex(frame))
+        for _ in range(int(count)):
+            sock.send(bytes.fromhex(frame))
+
+
+def mtu(address):
+    with connected(socket.SOCK_DGRAM, address, 9, 1, 0) as sock:
+        if family(address) == socket.AF_INET:
+            return sock.getsockopt(socket.IPPROTO_IP, IP_MTU)
+        return sock.getsockopt(socket.IPPROTO_IPV6, IPV6_MTU)
 
 
 COMMANDS = {"serve": serve, "open": open_connection, "echo": echo, "close": close, "udp": udp, "ping": ping,
             "finish": finish, "speak": speak, "abort": abort, "hangup": hangup, "hear": hear, "resolve": resolve,
-            "send": send}
+            "send": send, "mtu": mtu}
 for line in sys.stdin:
     command, *words = line.split()
     try:

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,14 +56,22 @@ public record Flow(FlowKey key, long cookie, List<Instruction> instructions, Lif
 
     /** Returns true if the flow applies the meter. */
     public boolean uses(Meter meter) {
-        return instructions.stream()
-                .anyMatch(instruction ->
-                        instruction instanceof Instruction.ApplyActions(var actions) && uses(actions, meter));
+        return meters().anyMatch(id -> id == meter.id());
     }
 
-    private static boolean uses(List<Action> actions, Meter meter) {
-        return actions.contains(new Action.ToMeter(meter.id()))
-                || actions.stream().anyMatch(action -> action instanceof Action.Clone(var inner) && uses(inner, meter));
+    /** Returns the IDs of the meters that the flow applies. */
+    public Stream<Integer> meters() {
+        return instructions.stream()
+                .flatMap(instruction ->
+                        instruction instanceof Instruction.ApplyActions(var actions) ? meters(actions) : Stream.of());
+    }
+
+    private static Stream<Integer> meters(List<Action> actions) {
+        return actions.stream().flatMap(action -> switch (action) {
+            case Action.ToMeter(int id) -> Stream.of(id);
+            case Action.Clone(var inner) -> meters(inner);
+            default -> Stream.of();
+        });
     }
 
     private static int rank(Instruction instruction) {

@@ -29,11 +29,13 @@ import io.quorumlb.ovs.unixctl.UnixControlException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -195,11 +197,12 @@ public final class OvsDatapath implements Datapath {
             }
             // A bundle cannot carry meters, and the switch rejects a flow whose meter is missing. The fixed meters
             // are not read back: deleting one deletes the flows that use it, and the audit detects those.
-            List<Flow> metered = delta.add().stream()
+            Set<Integer> used = delta.add().stream()
                     .filter(flow -> !SlotFlows.accepts(flow))
-                    .toList();
+                    .flatMap(Flow::meters)
+                    .collect(Collectors.toSet());
             for (Meter meter : Pipeline.meters()) {
-                if (metered.stream().anyMatch(flow -> flow.uses(meter))) {
+                if (used.contains(meter.id())) {
                     open.putMeter(meter);
                 }
             }

@@ -21,6 +21,8 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
+import io.quorumlb.ovs.pipeline.limit.ClientLimitFlows;
+import io.quorumlb.ovs.pipeline.limit.ControllerLimit;
 import io.quorumlb.ovs.pipeline.listener.ListenerFlows;
 import io.quorumlb.ovs.pipeline.sharedport.SharedPortFlows;
 import io.quorumlb.ovs.pipeline.sharedport.SharedPortTrackingFlows;
@@ -43,6 +45,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /**
  * Builds the flows for a {@link SwitchIntent}. Listeners, slots and egress are the same in all forwarding modes; {@link
@@ -99,7 +102,8 @@ public final class Pipeline {
         IngressFlows.add(intent, pipeline.flows);
         intent.segments().values().forEach(segment -> YieldFlows.add(segment, pipeline.flows));
         NeighbourAnnouncementFlows.add(intent, pipeline.flows);
-        ResponderFlows.addShared(pipeline.flows);
+        ResponderFlows.addShared(intent, pipeline.flows);
+        ClientLimitFlows.add(intent, pipeline.flows);
         SegmentClientFlows.addIngress(intent, pipeline.flows);
         intent.probes().ifPresent(probes -> VipProbeFlows.add(intent, probes, pipeline.flows));
         intent.tunnels().ifPresent(tunnels -> TunnelFlows.addTunnels(intent, tunnels, pipeline.flows));
@@ -180,18 +184,14 @@ public final class Pipeline {
 
     /** Returns all meters that our flows may use, except those of the listeners' connection rates. */
     public static List<Meter> meters() {
-        return List.of(
-                SlotSets.REJECT_METER,
-                SourceNatFlows.RELEASE_METER,
-                TunnelFlows.METER,
-                CopyFlows.METER,
-                CopyFlows.SYN_METER,
-                FragmentFlows.REQUESTS,
-                FragmentFlows.REPLIES,
-                FragmentFlows.RELAYED,
-                AffinityFlows.METER,
-                ResponderFlows.ERROR_METER,
-                ResponderFlows.SOLICITATION_METER);
+        return Stream.concat(
+                        Stream.of(ControllerLimit.values()).flatMap(ControllerLimit::meters),
+                        Stream.of(
+                                SourceNatFlows.RELEASE_METER,
+                                CopyFlows.METER,
+                                CopyFlows.SYN_METER,
+                                AffinityFlows.METER))
+                .toList();
     }
 
     /** Returns the flows that carry the node's local traffic, such as probes, on one port. */
@@ -215,7 +215,7 @@ public final class Pipeline {
         List<ServedListener> listeners = listenersOf(pool);
         listeners.forEach(listener -> SlotFunctions.add(intent, pool, listener, flows));
         SegmentClientFlows.addRejection(intent, pool, flows);
-        SlotSets.add(pool, listeners, flows);
+        SlotSets.add(intent, pool, listeners, flows);
         ConnectionTableFlows.addPool(intent, pool, listeners, flows);
         AffinityFlows.addPool(intent, pool, listeners, flows);
         flowsOf(pool.forwarding()).ofPool().accept(pool, listeners);

@@ -156,6 +156,16 @@ public final class FlatHost implements AutoCloseable {
         succeed("send", HexFormat.of().formatHex(frame));
     }
 
+    /** Sends a frame repeatedly, as fast as possible. */
+    public void send(byte[] frame, int count) {
+        succeed("send", HexFormat.of().formatHex(frame), count);
+    }
+
+    /** Returns the MTU that this host uses for a destination. */
+    public int pathMtu(IpAddress to) {
+        return Integer.parseInt(succeed("mtu", to));
+    }
+
     /** Sends the packets for an address to a node, by a static neighbour entry. */
     public void steer(IpAddress address, int node) {
         String mac = FlatFixture.nodeMac(node).toString();

@@ -158,6 +158,20 @@ public final class FlatNetwork implements AutoCloseable {
         return router;
     }
 
+    /** Sets the MTU of the router's route to the far client. Neither end knows it, so TCP negotiates a larger MSS. */
+    public void limitPathToFarClient(IpFamily family, int mtu) {
+        router.namespace()
+                .ip(
+                        "route",
+                        "replace",
+                        FlatFixture.farClient(family).toString(),
+                        "dev",
+                        "far-client",
+                        "mtu",
+                        "lock",
+                        Integer.toString(mtu));
+    }
+
     /** Disconnects a host from the link without a loss of carrier. */
     public void disconnect(FlatHost host) {
         link.ip("link", "set", "dev", host.name(), "nomaster");

@@ -70,7 +70,7 @@ public final class SegmentClientFlows {
                     SlotFunctionPriority.SEGMENT_CLIENT,
                     SlotSets.ofPool(pool.id()).with(Field.REG14, FROM_SEGMENT, FROM_SEGMENT),
                     Cookie.of(Cookie.Kind.NAT_NEIGHBOUR, pool.id(), 0),
-                    SlotSets.rejection());
+                    SlotSets.rejection(intent));
         }
     }
 }

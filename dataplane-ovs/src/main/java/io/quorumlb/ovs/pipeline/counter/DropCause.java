@@ -101,6 +101,7 @@ public enum DropCause {
                     PREFIX,
                     REASSEMBLE,
                     REFRAGMENT,
+                    CLIENT_LIMIT,
                     FINGERPRINT,
                     MARKER -> Optional.empty();
             case NAT_NEIGHBOUR -> Optional.of(NAT_NEIGHBOUR);
@@ -197,6 +198,7 @@ public enum DropCause {
                             SOURCE_FILTER,
                             PREFIXES,
                             FRAGMENT_DROP,
+                            CLIENT_LIMIT,
                             FINGERPRINT,
                             MARKER -> DEFECT;
                 };

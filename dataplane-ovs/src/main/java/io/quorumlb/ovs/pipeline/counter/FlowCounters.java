@@ -118,7 +118,7 @@ public final class FlowCounters {
                 new FlowCounterKey.Dropped(DropCause.RATE_LIMIT, PipelineTable.CONNECTION_RATE.id(), pool, 0),
                 increase(dropped(meters.get(meter)), dropped(snapshot.meters().get(meter))),
                 PacketCount::plus));
-        for (Meter meter : List.of(FragmentFlows.REQUESTS, FragmentFlows.REPLIES, FragmentFlows.RELAYED)) {
+        for (Meter meter : FragmentFlows.METERS) {
             InstalledMeter fragments = snapshot.otherMeters().get(meter.id());
             if (fragments != null) {
                 increases.merge(

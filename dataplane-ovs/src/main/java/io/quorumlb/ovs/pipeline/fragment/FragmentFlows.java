@@ -30,6 +30,7 @@ import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.layout.Registers;
+import io.quorumlb.ovs.pipeline.limit.ControllerLimit;
 import io.quorumlb.ovs.pipeline.listener.ListenerSelection;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.Headers;
@@ -49,10 +50,13 @@ import java.util.stream.Stream;
  * pipeline like any other, but with a flag, which returns it to the controller before it would leave.
  */
 public final class FragmentFlows {
-    // Separate meters keep a flood from the clients' side away from the replies.
-    public static final Meter REQUESTS = new Meter(0x5180, 2000, 200);
-    public static final Meter REPLIES = new Meter(0x5181, 2000, 200);
-    public static final Meter RELAYED = new Meter(0x5182, 2000, 200);
+    /** The meters that drop fragments. */
+    public static final List<Meter> METERS = Stream.of(
+                    ControllerLimit.REQUEST_FRAGMENTS,
+                    ControllerLimit.REPLY_FRAGMENTS,
+                    ControllerLimit.RELAYED_FRAGMENTS)
+            .flatMap(ControllerLimit::meters)
+            .toList();
 
     private static final RegisterFlags REASSEMBLED = Registers.PATH.on(Registers.REASSEMBLED);
     private static final Action TO_CONTROLLER = new Action.Controller(0xffff);
@@ -100,8 +104,10 @@ public final class FragmentFlows {
                 .filter(port -> !port.shared())
                 .toList();
         Stream.concat(Stream.of(intent.portOf(vip)), dedicated.stream())
-                .forEach(port ->
-                        reassemble(IngressPriority.REQUEST_FRAGMENT, Headers.to(fragments(port, vip), vip), REQUESTS));
+                .forEach(port -> reassemble(
+                        IngressPriority.REQUEST_FRAGMENT,
+                        Headers.to(fragments(port, vip), vip),
+                        ControllerLimit.REQUEST_FRAGMENTS));
         listener.pools().stream().flatMap(id -> intent.pool(id).stream()).forEach(pool -> {
             if (pool.forwarding() == Forwarding.NAT || pool.forwarding() == Forwarding.SOURCE_NAT) {
                 pool.members().forEach(this::addReplies);
@@ -122,7 +128,7 @@ public final class FragmentFlows {
             reassemble(
                     IngressPriority.REPLY_FRAGMENT,
                     Headers.from(fragments(segment.port(), member.address()), member.address()),
-                    REPLIES);
+                    ControllerLimit.REPLY_FRAGMENTS);
         }
     }
 
@@ -140,7 +146,7 @@ public final class FragmentFlows {
                                 .with(Field.IN_PORT, peer.port())
                                 .with(Field.ETH_SRC, peer.remote().value())
                                 .with(Field.ETH_DST, peer.local().value()),
-                        RELAYED);
+                        ControllerLimit.RELAYED_FRAGMENTS);
             }
             if (!replication.receivers().isEmpty()) {
                 intercept(
@@ -160,12 +166,14 @@ public final class FragmentFlows {
         }
     }
 
-    private void reassemble(Priority priority, Match match, Meter meter) {
+    private void reassemble(Priority priority, Match match, ControllerLimit limit) {
+        ActionList meters =
+                limit == ControllerLimit.REPLY_FRAGMENTS ? limit.byDestination(intent) : limit.bySource(intent);
         flows.add(
                 priority,
                 match,
-                Cookie.of(Cookie.Kind.REASSEMBLE, 0, meter.id()),
-                Instruction.ApplyActions.of(new Action.ToMeter(meter.id()), TO_CONTROLLER));
+                Cookie.of(Cookie.Kind.REASSEMBLE, 0, limit.total().id()),
+                meters.then(TO_CONTROLLER).apply());
     }
 
     private void addExits() {
@@ -185,7 +193,8 @@ public final class FragmentFlows {
 
     /** Returns true if a packet-in's fragment came from another node. */
     public static boolean isRelayed(long cookie) {
-        return Cookie.object(cookie) == RELAYED.id();
+        return Cookie.object(cookie)
+                == ControllerLimit.RELAYED_FRAGMENTS.total().id();
     }
 
     /** Returns the table that has returned a reassembled packet. */

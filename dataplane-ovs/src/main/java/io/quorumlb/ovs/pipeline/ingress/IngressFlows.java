@@ -7,7 +7,6 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.ovs.flow.Action;
-import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.Instruction;
@@ -35,18 +34,16 @@ import java.util.TreeSet;
 public final class IngressFlows {
     private static final long COOKIE = Cookie.of(Cookie.Kind.INGRESS, 0, 0);
 
-    private final DatapathType datapath;
     private final FlowList flows;
 
-    private IngressFlows(DatapathType datapath, FlowList flows) {
-        this.datapath = datapath;
+    private IngressFlows(FlowList flows) {
         this.flows = flows;
     }
 
     /** Adds the ingress tables, and the flows for the ports, VIPs and gateway addresses. */
     public static void add(SwitchIntent intent, FlowList flows) {
         flows.addTables(Feature.INGRESS);
-        var ingress = new IngressFlows(intent.datapath(), flows);
+        var ingress = new IngressFlows(flows);
         Port uplink = intent.uplink();
         ingress.addLocal(uplink);
         SortedSet<IpAddress> vips = new TreeSet<>();
@@ -55,10 +52,10 @@ public final class IngressFlows {
                 .values()
                 .forEach(segment -> vips.removeAll(segment.vips().keySet()));
         for (IpAddress vip : vips) {
-            ResponderFlows.addForAddress(uplink, vip, ResponderFlows.NeighbourRole.HOST, intent.datapath(), flows);
+            ResponderFlows.addForAddress(uplink, vip, ResponderFlows.NeighbourRole.HOST, intent, flows);
             ingress.addVip(uplink, vip);
         }
-        intent.segments().values().forEach(ingress::addSegment);
+        intent.segments().values().forEach(segment -> ingress.addSegment(intent, segment));
         intent.links().idle().forEach(ingress::addLocal);
         ingress.dropUnrelated();
     }
@@ -69,7 +66,7 @@ public final class IngressFlows {
      */
     public static List<Flow> localFlows(Port port) {
         var flows = new FlowList();
-        new IngressFlows(DatapathType.NETDEV, flows).addLocal(port);
+        new IngressFlows(flows).addLocal(port);
         return flows.flows();
     }
 
@@ -143,11 +140,11 @@ public final class IngressFlows {
         flows.add(IngressPriority.FRAGMENT_DROP, Headers.fragment(match), Cookie.of(Cookie.Kind.FRAGMENT, 0, 0));
     }
 
-    private void addSegment(SegmentPort segment) {
+    private void addSegment(SwitchIntent intent, SegmentPort segment) {
         Port port = segment.port();
         addLocal(port);
         for (IpAddress gateway : segment.gateways()) {
-            ResponderFlows.addForAddress(port, gateway, ResponderFlows.NeighbourRole.ROUTER, datapath, flows);
+            ResponderFlows.addForAddress(port, gateway, ResponderFlows.NeighbourRole.ROUTER, intent, flows);
             dropOtherTraffic(port, gateway);
         }
         if (segment.probedByEcho()) {
@@ -158,7 +155,7 @@ public final class IngressFlows {
         }
         segment.vips().forEach((vip, ownership) -> {
             if (ownership.owner()) {
-                ResponderFlows.addForAddress(port, vip, ResponderFlows.NeighbourRole.HOST, datapath, flows);
+                ResponderFlows.addForAddress(port, vip, ResponderFlows.NeighbourRole.HOST, intent, flows);
             } else {
                 ResponderFlows.dropEchoRequest(port, vip, flows);
             }

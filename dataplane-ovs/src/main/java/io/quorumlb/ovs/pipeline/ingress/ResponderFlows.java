@@ -7,17 +7,17 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.ovs.flow.Action;
-import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
-import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.pipeline.ingress.Priorities.AdvertisementPriority;
 import io.quorumlb.ovs.pipeline.intent.Port;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.layout.Priority;
+import io.quorumlb.ovs.pipeline.limit.ControllerLimit;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.priority.EchoPriority;
 import io.quorumlb.ovs.pipeline.priority.IngressPriority;
@@ -33,13 +33,8 @@ public final class ResponderFlows {
     /** An ICMP error quotes as much as fits into the minimum MTU (RFC 4443, 2.4). */
     public static final int ERROR_BYTES = 1500;
 
-    /** A client behind a link with a small MTU causes one error per connection, or per path. */
-    public static final Meter ERROR_METER = new Meter(0x5156, 500, 200);
-
-    /** Includes the Ethernet header and the link-layer option. A router solicits every half minute. */
+    /** Includes the Ethernet header and the link-layer option. */
     private static final int SOLICITATION_BYTES = 128;
-
-    public static final Meter SOLICITATION_METER = new Meter(0x5157, 100, 100);
 
     public static final int ARP_REQUEST = 1;
     private static final int ARP_REPLY = 2;
@@ -55,7 +50,7 @@ public final class ResponderFlows {
     private static final long OVERRIDE = 0x2000_0000L;
     private static final Ipv6Address UNSPECIFIED = new Ipv6Address(0, 0);
     private static final Ipv6Address ALL_NODES = new Ipv6Address(0xff02L << 48, 1);
-    private static final long ALL_NODES_MAC = 0x3333_0000_0001L;
+    static final long ALL_NODES_MAC = 0x3333_0000_0001L;
 
     private static final int TTL = 64;
     private static final int MAC_BITS = 48;
@@ -81,13 +76,13 @@ public final class ResponderFlows {
     }
 
     /** Adds the table 0 flows for requests about an address that arrive on a port. */
-    static void addForAddress(Port port, IpAddress address, NeighbourRole role, DatapathType datapath, FlowList flows) {
+    static void addForAddress(Port port, IpAddress address, NeighbourRole role, SwitchIntent intent, FlowList flows) {
         switch (address) {
             case Ipv4Address ipv4 -> arp(port, ipv4, flows);
             case Ipv6Address ipv6 -> {
-                switch (datapath) {
+                switch (intent.datapath()) {
                     case NETDEV -> addSolicitation(port, ipv6, role, flows);
-                    case SYSTEM -> addSolicitationToController(port, ipv6, flows);
+                    case SYSTEM -> addSolicitationToController(intent, port, ipv6, flows);
                 }
             }
         }
@@ -144,12 +139,16 @@ public final class ResponderFlows {
 
     /** Matches neighbour advertisements for the address on the port. */
     static Match advertisement(Port port, Ipv6Address address) {
+        return advertisements(port).with(Headers.term(Field.ND_TARGET, address));
+    }
+
+    /** Matches all neighbour advertisements on the port. */
+    static Match advertisements(Port port) {
         return Headers.icmp(IpFamily.IPV6)
                 .with(Field.IN_PORT, port.number())
                 .with(Field.IP_TTL, HOP_LIMIT_OF_NEIGHBOURS)
                 .with(Field.ICMPV6_TYPE, ND_NEIGHBOR_ADVERT)
-                .with(Field.ICMPV6_CODE, 0)
-                .with(Headers.term(Field.ND_TARGET, address));
+                .with(Field.ICMPV6_CODE, 0);
     }
 
     /** Matches multicast listener queries on the port (RFC 3810, 5.1). */
@@ -202,21 +201,23 @@ public final class ResponderFlows {
     }
 
     /** The kernel datapath cannot write the flags of an advertisement. */
-    private static void addSolicitationToController(Port port, Ipv6Address address, FlowList flows) {
+    private static void addSolicitationToController(
+            SwitchIntent intent, Port port, Ipv6Address address, FlowList flows) {
         flows.add(
                 IngressPriority.NEIGHBOUR_REQUEST,
                 solicitation(port, address),
                 Cookie.of(Cookie.Kind.SOLICITATION, 0, 0),
-                Instruction.ApplyActions.of(
-                        new Action.ToMeter(SOLICITATION_METER.id()), new Action.Controller(SOLICITATION_BYTES)));
+                ControllerLimit.SOLICITATIONS
+                        .bySource(intent)
+                        .then(new Action.Controller(SOLICITATION_BYTES))
+                        .apply());
     }
 
     /** Adds the flows in later tables that all addresses share. */
-    public static void addShared(FlowList flows) {
+    public static void addShared(SwitchIntent intent, FlowList flows) {
         for (IpFamily family : IpFamily.values()) {
             addEcho(family, flows);
-            addIcmpErrors(EchoPriority.ICMP_ERROR, Cookie.Kind.ICMP_ERROR, family, flows);
-            addIcmpErrors(UnDnatPriority.ICMP_ERROR, Cookie.Kind.ICMP_ERROR, family, flows);
+            addErrors(intent, family, flows);
             flows.add(EchoPriority.OTHER, Headers.icmp(family), Cookie.of(Cookie.Kind.ICMP, 0, 0));
         }
         // Needs its own table: only a flow that matches advertisements may set the target link-layer address.
@@ -228,6 +229,39 @@ public final class ResponderFlows {
     }
 
     /** Errors go to the controller because the switch cannot parse the quoted packet. */
+    private static void addErrors(SwitchIntent intent, IpFamily family, FlowList flows) {
+        long cookie = Cookie.of(Cookie.Kind.ICMP_ERROR, 0, 0);
+        Action send = new Action.Controller(ERROR_BYTES);
+        for (Match error : errors(family)) {
+            flows.add(
+                    EchoPriority.ICMP_ERROR,
+                    error,
+                    cookie,
+                    ControllerLimit.ICMP_ERRORS.bySource(intent).then(send).apply());
+            flows.add(
+                    UnDnatPriority.ICMP_ERROR,
+                    error,
+                    cookie,
+                    ControllerLimit.ICMP_ERRORS.byDestination(intent).then(send).apply());
+        }
+        if (intent.links().limitsClients()) {
+            flows.add(
+                    EchoPriority.TOO_BIG,
+                    tooBig(family),
+                    cookie,
+                    ControllerLimit.PATH_MTU.bySource(intent).then(send).apply());
+        }
+    }
+
+    /** Matches the ICMP errors of path MTU discovery. */
+    public static Match tooBig(IpFamily family) {
+        return switch (family) {
+            case IPV4 -> Headers.icmp(family).with(Field.ICMPV4_TYPE, 3).with(Field.ICMPV4_CODE, 4);
+            case IPV6 -> Headers.icmp(family).with(Field.ICMPV6_TYPE, 2);
+        };
+    }
+
+    /** Adds the flows that send ICMP errors to the controller, whichever client they concern. */
     public static void addIcmpErrors(Priority priority, Cookie.Kind kind, IpFamily family, FlowList flows) {
         for (Match error : errors(family)) {
             flows.add(priority, error, Cookie.of(kind, 0, 0), new Instruction.ApplyActions(errorToController()));
@@ -246,9 +280,10 @@ public final class ResponderFlows {
                 .toList();
     }
 
-    /** Returns the actions that send an ICMP error to the controller, through its meter. */
+    /** Returns the actions that send an ICMP error to the controller, through the meter that all clients share. */
     public static List<Action> errorToController() {
-        return List.of(new Action.ToMeter(ERROR_METER.id()), new Action.Controller(ERROR_BYTES));
+        return List.of(
+                new Action.ToMeter(ControllerLimit.ICMP_ERRORS.total().id()), new Action.Controller(ERROR_BYTES));
     }
 
     private static void addEcho(IpFamily family, FlowList flows) {

@@ -39,6 +39,11 @@ public record Links(boolean vlanAware, List<Port> idle, List<ClientRoute> routes
         routes = List.copyOf(followed);
     }
 
+    /** Returns true if each group of clients has its own meters. That needs the same feature level as VLANs. */
+    public boolean limitsClients() {
+        return vlanAware;
+    }
+
     /** Passes each route of a port with the number of that port's routes that contain it. */
     public void forEachRoute(int port, ObjIntConsumer<ClientRoute> action) {
         forEachWithDepth(routes.stream().filter(route -> route.port() == port).toList(), action);

@@ -143,6 +143,8 @@ public final class Cookie {
         REFRAGMENT(0x55),
         /** A counted drop: the controller could not reassemble a datagram. */
         REASSEMBLY_FAILED(0x56),
+        /** The meter of a group of clients. */
+        CLIENT_LIMIT(0x58),
         /** Carries a packet into or out of a tunnel. */
         TUNNEL(0x60),
         /** A counted drop that the controller reports or fragments: the packet is too big for its tunnel. */

@@ -34,5 +34,7 @@ public enum Feature {
     /** Next hops and output. */
     EGRESS,
     /** IP fragments. */
-    FRAGMENT
+    FRAGMENT,
+    /** Rate limits for the packets that reach the controller. */
+    LIMIT
 }

@@ -155,6 +155,8 @@ public enum PipelineTable {
     PREFIXES(PrefixFlows.TABLE, Feature.FILTER),
     /** Counts the fragmented packets that the controller drops. */
     FRAGMENT_DROP(122, Feature.FRAGMENT),
+    /** Subroutine: limits the packets that a group of clients sends to the controller. */
+    CLIENT_LIMIT(123, Feature.LIMIT),
     /** Sends a packet into its tunnel, unless it is too big. */
     TUNNEL(130, Feature.TUNNEL),
     /** Shows which generation the switch holds; no packet reaches it. */

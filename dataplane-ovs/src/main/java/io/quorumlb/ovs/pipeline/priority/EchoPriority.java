@@ -10,6 +10,9 @@ public final class EchoPriority {
     /** Source NAT: looks up the connection of an ICMP error. */
     public static final Priority SOURCE_NAT_ERROR = Priority.of(ECHO, 300);
 
+    /** Sends an error of path MTU discovery to the controller, through meters that no other error uses. */
+    public static final Priority TOO_BIG = Priority.of(ECHO, 110);
+
     /** Responds to an echo request. */
     public static final Priority ECHO_REQUEST = Priority.of(ECHO, 100);
 

@@ -10,7 +10,6 @@ import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
-import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.flow.SlotFlows;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.PoolStatus;
@@ -21,6 +20,7 @@ import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.Feature;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.limit.ControllerLimit;
 import io.quorumlb.ovs.pipeline.priority.SlotsPriority;
 import io.quorumlb.ovs.pipeline.slot.Priorities.HandoverPriority;
 import java.util.ArrayList;
@@ -45,9 +45,6 @@ public final class SlotSets {
 
     /** Enough for the longest ICMP error: an Ethernet header plus 1280 bytes minus the error's own headers. */
     private static final int QUOTED_BYTES = 1246;
-
-    /** Responding at this rate costs less than a tenth of a core, whatever the input. */
-    public static final Meter REJECT_METER = new Meter(0x5155, 1000, 200);
 
     private SlotSets() {}
 
@@ -105,7 +102,7 @@ public final class SlotSets {
     }
 
     /** Adds the slot sets of a pool that its listeners can use. */
-    public static void add(ServedPool pool, List<ServedListener> listeners, FlowList flows) {
+    public static void add(SwitchIntent intent, ServedPool pool, List<ServedListener> listeners, FlowList flows) {
 
         int failOpenSlots = pool.failOpen()
                 .map(table -> Math.max(table.slots(), pool.hashedSlots()))
@@ -132,13 +129,16 @@ public final class SlotSets {
                     SlotsPriority.REJECT,
                     Match.of().with(Field.REG0, reject(pool.id())),
                     Cookie.of(Cookie.Kind.REJECT, pool.id(), 0),
-                    rejection());
+                    rejection(intent));
         }
     }
 
     /** Returns the instruction that has the controller reject a client. */
-    public static Instruction rejection() {
-        return Instruction.ApplyActions.of(new Action.ToMeter(REJECT_METER.id()), new Action.Controller(QUOTED_BYTES));
+    public static Instruction rejection(SwitchIntent intent) {
+        return ControllerLimit.REJECTIONS
+                .bySource(intent)
+                .then(new Action.Controller(QUOTED_BYTES))
+                .apply();
     }
 
     /** Matches the packets that use one of a pool's slot sets. */

@@ -39,9 +39,12 @@ public final class TraceReader {
     private static final int MEMBER = 2;
     private static final int LISTENER = 3;
 
-    /** The subroutines that write entries and send copies. Their outputs and registers are not the packet's. */
-    private static final List<Integer> SIDE_EFFECTS =
-            List.of(PipelineTable.WRITE.id(), PipelineTable.SEND_COPY.id(), PipelineTable.SUPERSEDE.id());
+    /** The subroutines that write entries, send copies and apply meters. Their outputs and registers are not the packet's. */
+    private static final List<Integer> SIDE_EFFECTS = List.of(
+            PipelineTable.WRITE.id(),
+            PipelineTable.SEND_COPY.id(),
+            PipelineTable.SUPERSEDE.id(),
+            PipelineTable.CLIENT_LIMIT.id());
 
     private final SortedMap<Integer, Integer> registers = new TreeMap<>();
     private OptionalInt port = OptionalInt.empty();
@@ -162,6 +165,7 @@ public final class TraceReader {
             case DENIED -> "the client is in the deny list";
             case NOT_ALLOWED -> "the client is not in the allow list";
             case FRAGMENT, REASSEMBLE, REFRAGMENT, REASSEMBLY_FAILED -> "an IP fragment";
+            case CLIENT_LIMIT -> "the rate limit of the client's packets to the controller";
             case NO_SOURCE_PORT -> "this node has no source address with a free port in the member's segment";
             case CONNTRACK_FULL -> "the conntrack zone of source NAT is full";
             case NO_CONNECTION -> "the packet belongs to no connection and cannot open one";

@@ -12,7 +12,6 @@ import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
-import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.pipeline.direct.DirectFlows;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
@@ -24,6 +23,7 @@ import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.Feature;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.limit.ControllerLimit;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.RegisterFlags;
@@ -41,8 +41,6 @@ import java.util.Optional;
  * ProbeNetwork} and re-enters the switch, where a flow writes its real addresses. The host needs no route to the members.
  */
 public final class TunnelFlows {
-    /** Bounds the controller's work for packets that are too big. */
-    public static final Meter METER = new Meter(0x5170, 2000, 500);
 
     static final long COOKIE = Cookie.of(Cookie.Kind.TUNNEL, 0, 0);
 
@@ -84,7 +82,10 @@ public final class TunnelFlows {
                 TunnelPriority.TOO_BIG,
                 recirculated.match(),
                 Cookie.of(Cookie.Kind.TOO_BIG, 0, 0),
-                Instruction.ApplyActions.of(new Action.ToMeter(METER.id()), new Action.Controller(WHOLE_PACKET)));
+                ControllerLimit.TOO_BIG_FOR_TUNNEL
+                        .bySource(intent)
+                        .then(new Action.Controller(WHOLE_PACKET))
+                        .apply());
         tunnels.endpointStandIns()
                 .forEach((member, standIn) ->
                         endpointFlows(tunnels, member, standIn).forEach(flows::add));

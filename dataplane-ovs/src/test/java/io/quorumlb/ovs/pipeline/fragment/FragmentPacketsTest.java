@@ -20,6 +20,7 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.limit.ControllerLimit;
 import io.quorumlb.ovs.testbed.Conditions;
 import io.quorumlb.ovs.testbed.DirectFixture;
 import io.quorumlb.ovs.testbed.FlatFixture;
@@ -275,7 +276,7 @@ public class FragmentPacketsTest {
 
         // A busy host cannot exceed the real rate.
         String meter = "meter=%d,pktps,burst,stats,band=type=drop,rate=%d,burst_size=%d";
-        Meter real = FragmentFlows.REQUESTS;
+        Meter real = ControllerLimit.REQUEST_FRAGMENTS.total();
         node.ovs().ofctl("mod-meter", meter.formatted(real.id(), 1, 1));
         try {
             assertDropped(PORT, dropped(DropCause.FRAGMENT_LIMIT, PipelineTable.INGRESS));

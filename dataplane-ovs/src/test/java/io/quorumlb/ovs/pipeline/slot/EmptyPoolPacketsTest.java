@@ -17,6 +17,7 @@ import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.limit.ControllerLimit;
 import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.ovs.testbed.DualStackFixture.Role;
 import io.quorumlb.ovs.testbed.DualStackLab;
@@ -208,7 +209,8 @@ class EmptyPoolPacketsTest {
             long counted = counted(Cookie.Kind.REJECT, pool) - before;
             long answered = node.rejections();
             assertTrue(counted <= sent && counted > sent / 2, () -> "%d of %d counted".formatted(counted, sent));
-            long bound = (long) (SlotSets.REJECT_METER.burst() + SlotSets.REJECT_METER.rate() * (seconds + 1));
+            long bound = (long) (ControllerLimit.REJECTIONS.total().burst()
+                    + ControllerLimit.REJECTIONS.total().rate() * (seconds + 1));
             assertTrue(
                     answered > 100 && answered <= counted && answered <= bound,
                     () -> "%d of %d in %s s answered".formatted(answered, sent, seconds));
@@ -241,6 +243,6 @@ class EmptyPoolPacketsTest {
         install(DualStackFixture.intent());
         install(EmptyPoolFixture.empty(_ -> new EmptyPolicy.Reject()));
         String meters = lab.ovs().ofctl("dump-meters");
-        assertTrue(meters.contains("meter=20821 pktps burst bands=") && meters.contains("rate=1000"), meters);
+        assertTrue(meters.contains("meter=20821 pktps burst bands=") && meters.contains("rate=2000"), meters);
     }
 }

@@ -22,6 +22,7 @@ import io.quorumlb.ovs.pipeline.counter.FlowCounterKey;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.limit.ControllerLimit;
 import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.ovs.testbed.DualStackFixture.Role;
 import io.quorumlb.ovs.testbed.EmptyPoolFixture;
@@ -111,7 +112,9 @@ class EmptyPoolTest {
         for (Flow row : rows) {
             assertEquals(
                     List.of(Instruction.ApplyActions.of(
-                            new Action.ToMeter(SlotSets.REJECT_METER.id()), new Action.Controller(1246))),
+                            new Action.ToMeter(
+                                    ControllerLimit.REJECTIONS.total().id()),
+                            new Action.Controller(1246))),
                     row.instructions());
             assertEquals(
                     List.of(new FlowCounterKey.Dropped(

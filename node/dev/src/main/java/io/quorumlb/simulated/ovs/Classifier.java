@@ -8,6 +8,7 @@ import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Group;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.slot.SlotMarkFlows;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -268,6 +269,9 @@ final class Classifier {
                     case Action.ConntrackClear _ -> SimulatedConntrack.clear(fields);
                     case Action.Conntrack track -> track(track, fields, actions.subList(i + 1, actions.size()));
                     case Action.ToGroup(int id) -> toGroup(id, fields);
+                    case Action.Resubmit(int table) when table == PipelineTable.CLIENT_LIMIT.id() -> {
+                        // That table only applies meters.
+                    }
                     case Action.Resubmit(int table) -> lookUp(table, fields);
                     case Action.Unrecognised unknown ->
                         throw new IllegalStateException("the simulated switch does not support " + unknown);

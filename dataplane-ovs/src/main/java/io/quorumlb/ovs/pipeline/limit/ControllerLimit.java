@@ -1,0 +1,93 @@
+package io.quorumlb.ovs.pipeline.limit;
+
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.call;
+
+import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Meter;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.match.ActionList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The rate limit of one kind of packet that the controller handles. The low bits of a client's address select one of
+ * several groups. A packet passes its group's meter and then the total one, which has twice the rate, so a single
+ * client leaves at least half of the limit to the other groups.
+ *
+ * <p>A hash of the address would make each megaflow match one address, and a flood from many addresses would then cause
+ * an upcall per packet.
+ */
+public enum ControllerLimit {
+    /** The packets that get a TCP reset or an ICMP port unreachable. A group's rate costs less than a tenth of a core. */
+    REJECTIONS(0x5155, 1000, 200),
+    /** ICMP errors, except those of {@link #PATH_MTU}. */
+    ICMP_ERRORS(0x5156, 500, 200),
+    /** Neighbour solicitations on the kernel datapath. A router solicits every half minute. */
+    SOLICITATIONS(0x5157, 100, 100),
+    /** "Too big" errors to a VIP. A client behind a link with a small MTU causes one per connection, or per path. */
+    PATH_MTU(0x5158, 500, 200),
+    /** Requests that exceed their tunnel's MTU. */
+    TOO_BIG_FOR_TUNNEL(0x5170, 2000, 500),
+    /** Fragments to a VIP. */
+    REQUEST_FRAGMENTS(0x5180, 2000, 200),
+    /** Fragments from the members of {@code nat} pools. */
+    REPLY_FRAGMENTS(0x5181, 2000, 200),
+    /** Fragments that a peer has passed on. */
+    RELAYED_FRAGMENTS(0x5182, 2000, 200);
+
+    static final int GROUP_BITS = 5;
+
+    /** Holds the ID of a group's meter. Before table 123 has filled in the group, it has one of the next two flags. */
+    static final Field SELECTOR = Field.REG13;
+
+    static final int BY_SOURCE = 0x40;
+    static final int BY_DESTINATION = 0x80;
+
+    private final int id;
+    private final int groupRate;
+    private final int groupBurst;
+
+    ControllerLimit(int id, int groupRate, int groupBurst) {
+        this.id = id;
+        this.groupRate = groupRate;
+        this.groupBurst = groupBurst;
+    }
+
+    /** Returns the meter that all clients share. */
+    public Meter total() {
+        return new Meter(id, 2 * groupRate, 2 * groupBurst);
+    }
+
+    /** Returns the meters of the groups, in the order of the address bits. */
+    public List<Meter> groups() {
+        return IntStream.range(0, 1 << GROUP_BITS)
+                .mapToObj(group -> new Meter(id << Byte.SIZE | group, groupRate, groupBurst))
+                .toList();
+    }
+
+    /** Returns the total meter and those of the groups. */
+    public Stream<Meter> meters() {
+        return Stream.concat(Stream.of(total()), groups().stream());
+    }
+
+    /** Returns the actions that limit the packets from clients. They overwrite {@code reg13}. */
+    public ActionList bySource(SwitchIntent intent) {
+        return actions(intent, BY_SOURCE);
+    }
+
+    /** Returns the actions that limit the packets to clients. They overwrite {@code reg13}. */
+    public ActionList byDestination(SwitchIntent intent) {
+        return actions(intent, BY_DESTINATION);
+    }
+
+    private ActionList actions(SwitchIntent intent, int address) {
+        ActionList group = intent.links().limitsClients()
+                ? new ActionList(
+                        new Action.SetField(SELECTOR, id << Byte.SIZE | address), call(PipelineTable.CLIENT_LIMIT))
+                : new ActionList();
+        return group.then(new Action.ToMeter(id));
+    }
+}
