@@ -9,8 +9,11 @@ import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
 import io.quorumlb.linux.Libc;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.Pollable;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,18 +44,30 @@ public final class PacketSocket implements Pollable, AutoCloseable {
     private static final int RETURN = 0x06;
     private static final int SKF_AD_PKTTYPE = -0x1000 + 4;
     private static final int SKF_AD_IFINDEX = -0x1000 + 8;
+    private static final int PACKET_HOST = 0;
     private static final int PACKET_OTHERHOST = 3;
 
+    // The offsets of the last four bytes of these fields.
+    private static final int ETHERNET_SOURCE_END = 8;
+    private static final int ARP_SENDER_END = 28;
+    private static final int ND_TARGET_END = 74;
+
     private final int socket;
+    private final int interfaceIndex;
+    private final Kind kind;
     private final Arena arena = Arena.ofConfined();
     private final MemorySegment buffer = arena.allocate(FRAME_BYTES_MAX, 8);
 
     /** The kind of frame to receive. */
     public enum Kind {
-        /** ARP. */
-        ARP(0x0806),
-        /** IPv6 neighbour advertisements without extension headers. */
-        NEIGHBOUR_ADVERTISEMENT(0x86dd),
+        /** ARP to the interface's MAC address. */
+        ARP_TO_HOST(0x0806),
+        /** ARP to a broadcast or multicast address, or to the zero MAC address, which the kernel itself ignores. */
+        ARP_TO_ALL(0x0806),
+        /** IPv6 neighbour advertisements without extension headers, to the interface's MAC address. */
+        ADVERTISEMENT_TO_HOST(0x86dd),
+        /** The same to the destinations of {@link #ARP_TO_ALL}. */
+        ADVERTISEMENT_TO_ALL(0x86dd),
         /** ICMP echo replies without IP options. */
         ECHO_REPLY(0x0800),
         /** ICMPv6 echo replies without extension headers. */
@@ -69,8 +84,18 @@ public final class PacketSocket implements Pollable, AutoCloseable {
         }
     }
 
-    private PacketSocket(int socket) {
+    /**
+     * The origin of an ARP packet or neighbour advertisement.
+     *
+     * @param mac the Ethernet source
+     * @param address the ARP sender, or the advertisement's target
+     */
+    public record Sender(MacAddress mac, IpAddress address) {}
+
+    private PacketSocket(int socket, int interfaceIndex, Kind kind) {
         this.socket = socket;
+        this.interfaceIndex = interfaceIndex;
+        this.kind = kind;
     }
 
     /**
@@ -84,22 +109,14 @@ public final class PacketSocket implements Pollable, AutoCloseable {
         // Protocol 0: nothing is received before the filter is attached.
         int socket = Libc.socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, 0);
         try (Arena arena = Arena.ofConfined()) {
-            List<Condition> conditions = switch (kind) {
-                case ARP -> onLink(interfaceIndex);
-                case NEIGHBOUR_ADVERTISEMENT -> onLink(interfaceIndex, octet(20, 58), octet(54, 136));
-                case ECHO_REPLY -> List.of(octet(23, 1), octet(34, 0));
-                case ECHO_REPLY_V6 -> List.of(octet(20, 58), octet(54, 129));
-                case MARK_PROBE, MARK_PROBE_V6 ->
-                    List.of(octet(0, MARK_PROBE_PREFIX >>> 8), octet(1, MARK_PROBE_PREFIX & 0xff));
-            };
-            Libc.setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, filter(arena, conditions));
+            Libc.setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, filter(arena, unwanted(interfaceIndex, kind)));
             enlargeBuffer(socket, arena);
             MemorySegment address = arena.allocate(SOCKADDR_LL_BYTES, 4);
             address.set(JAVA_SHORT_UNALIGNED, 0, (short) AF_PACKET);
             address.set(JAVA_SHORT_UNALIGNED, 2, Short.reverseBytes((short) kind.etherType));
             address.set(JAVA_INT_UNALIGNED, 4, interfaceIndex);
             Libc.bind(socket, address);
-            return new PacketSocket(socket);
+            return new PacketSocket(socket, interfaceIndex, kind);
         } catch (LinuxException failed) {
             Libc.close(socket);
             throw failed;
@@ -118,31 +135,76 @@ public final class PacketSocket implements Pollable, AutoCloseable {
     /** A value that a classic BPF instruction loads, and the value that it must or must not equal. */
     private record Condition(int load, int offset, int value, boolean equal) {}
 
-    private static Condition octet(int offset, int value) {
-        return new Condition(LOAD_BYTE, offset, value, true);
+    /** Returns the rules that drop the frames of other kinds. */
+    private static List<List<Condition>> unwanted(int interfaceIndex, Kind kind) {
+        // The kernel also delivers the frames of VLANs: as those of their VLAN interface, or else of another host.
+        List<Condition> otherInterface = List.of(new Condition(LOAD_WORD, SKF_AD_IFINDEX, interfaceIndex, false));
+        List<Condition> notToHost = List.of(new Condition(LOAD_WORD, SKF_AD_PKTTYPE, PACKET_HOST, false));
+        List<Condition> toHost = List.of(word(SKF_AD_PKTTYPE, PACKET_HOST));
+        List<Condition> toOtherHost =
+                List.of(word(SKF_AD_PKTTYPE, PACKET_OTHERHOST), new Condition(LOAD_WORD, 0, 0, false));
+        return switch (kind) {
+            case ARP_TO_HOST -> List.of(otherInterface, notToHost);
+            case ARP_TO_ALL -> List.of(otherInterface, toHost, toOtherHost);
+            case ADVERTISEMENT_TO_HOST -> List.of(unless(20, 58), unless(54, 136), otherInterface, notToHost);
+            case ADVERTISEMENT_TO_ALL -> List.of(unless(20, 58), unless(54, 136), otherInterface, toHost, toOtherHost);
+            case ECHO_REPLY -> List.of(unless(23, 1), unless(34, 0));
+            case ECHO_REPLY_V6 -> List.of(unless(20, 58), unless(54, 129));
+            case MARK_PROBE, MARK_PROBE_V6 ->
+                List.of(unless(0, MARK_PROBE_PREFIX >>> 8), unless(1, MARK_PROBE_PREFIX & 0xff));
+        };
     }
 
-    /** The kernel also delivers the frames of VLANs: as those of their VLAN interface, or else of another host. */
-    private static List<Condition> onLink(int interfaceIndex, Condition... others) {
-        List<Condition> conditions = new ArrayList<>(List.of(others));
-        conditions.add(new Condition(LOAD_WORD, SKF_AD_IFINDEX, interfaceIndex, true));
-        conditions.add(new Condition(LOAD_WORD, SKF_AD_PKTTYPE, PACKET_OTHERHOST, false));
-        return conditions;
+    private static List<Condition> unless(int offset, int octet) {
+        return List.of(new Condition(LOAD_BYTE, offset, octet, false));
     }
 
-    /** Builds a classic BPF filter (linux/filter.h) that accepts the frames that meet all conditions. */
-    private static MemorySegment filter(Arena arena, List<Condition> conditions) {
-        int[][] program = new int[2 * conditions.size() + 2][];
-        int next = 0;
-        for (Condition condition : conditions) {
-            int toDrop = program.length - next - 3;
-            program[next++] = new int[] {condition.load(), 0, 0, condition.offset()};
-            program[next++] = new int[] {
-                JUMP_IF_EQUAL, condition.equal() ? 0 : toDrop, condition.equal() ? toDrop : 0, condition.value()
-            };
+    private static Condition word(int offset, int value) {
+        return new Condition(LOAD_WORD, offset, value, true);
+    }
+
+    /**
+     * Makes the kernel drop the ARP packets or advertisements of some senders, in place of those of the last call. It
+     * compares the last four bytes of each address.
+     */
+    public void ignore(List<Sender> senders) throws LinuxException {
+        List<List<Condition>> rules = new ArrayList<>(unwanted(interfaceIndex, kind));
+        for (Sender sender : senders) {
+            byte[] address = sender.address().bytes();
+            // A load beyond the end of a frame would drop it.
+            if ((address.length == Integer.BYTES) != (kind.etherType == Kind.ARP_TO_ALL.etherType)) {
+                continue;
+            }
+            rules.add(List.of(
+                    word(ETHERNET_SOURCE_END, (int) sender.mac().value()),
+                    word(
+                            address.length == Integer.BYTES ? ARP_SENDER_END : ND_TARGET_END,
+                            ByteBuffer.wrap(address).getInt(address.length - Integer.BYTES))));
         }
-        program[next++] = new int[] {RETURN, 0, 0, FRAME_BYTES_MAX};
-        program[next] = new int[] {RETURN, 0, 0, 0};
+        try (Arena own = Arena.ofConfined()) {
+            Libc.setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, filter(own, rules));
+        }
+    }
+
+    /** Builds a classic BPF filter (linux/filter.h) that drops a frame if it meets all conditions of any rule. */
+    private static MemorySegment filter(Arena arena, List<List<Condition>> rules) {
+        List<int[]> instructions = new ArrayList<>();
+        for (List<Condition> rule : rules) {
+            int toNextRule = 2 * rule.size() - 1;
+            for (Condition condition : rule) {
+                instructions.add(new int[] {condition.load(), 0, 0, condition.offset()});
+                instructions.add(new int[] {
+                    JUMP_IF_EQUAL,
+                    condition.equal() ? 0 : toNextRule,
+                    condition.equal() ? toNextRule : 0,
+                    condition.value()
+                });
+                toNextRule -= 2;
+            }
+            instructions.add(new int[] {RETURN, 0, 0, 0});
+        }
+        instructions.add(new int[] {RETURN, 0, 0, FRAME_BYTES_MAX});
+        int[][] program = instructions.toArray(int[][]::new);
         MemorySegment filters = arena.allocate((long) FILTER_BYTES * program.length, 8);
         for (int i = 0; i < program.length; i++) {
             long at = (long) FILTER_BYTES * i;

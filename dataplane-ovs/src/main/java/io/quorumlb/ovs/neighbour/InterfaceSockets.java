@@ -4,6 +4,8 @@ import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.Pollable;
 import io.quorumlb.linux.network.NetworkInterfaces;
 import io.quorumlb.linux.socket.PacketSocket;
+import io.quorumlb.linux.socket.PacketSocket.Kind;
+import io.quorumlb.linux.socket.PacketSocket.Sender;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
@@ -12,23 +14,41 @@ import io.quorumlb.ovs.packet.NeighbourFrame;
 import io.quorumlb.ovs.packet.NeighbourRequest;
 import io.quorumlb.ovs.packet.NeighbourUpdate;
 import io.quorumlb.ovs.packet.NeighbourUpdate.Origin;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
-/** The ARP and ND packet sockets of one interface. One thread opens, reads and closes them; any thread may send. */
+/**
+ * The ARP and ND packet sockets of one interface. Broadcasts have their own sockets, so that a flood of them displaces
+ * no response to the node. One thread opens, reads and closes the sockets; any thread may send.
+ */
 final class InterfaceSockets {
     private static final int FRAMES_PER_ROUND_MAX = 64;
     private static final int NO_INDEX = -1;
+    private static final List<Kind> BROADCASTS = List.of(Kind.ARP_TO_ALL, Kind.ADVERTISEMENT_TO_ALL);
+    private static final List<Kind> KINDS =
+            List.of(Kind.ARP_TO_HOST, Kind.ADVERTISEMENT_TO_HOST, Kind.ARP_TO_ALL, Kind.ADVERTISEMENT_TO_ALL);
+
+    /** The sender of a host that checks whether an address is free (RFC 5227). */
+    private static final IpAddress PROBING = new Ipv4Address(0);
 
     private final String name;
+    private final Consumer<NeighbourMove> moves;
+    private final Map<Kind, PacketSocket> sockets = new EnumMap<>(Kind.class);
+    private final MoveDetector detector = new MoveDetector();
+    private final FloodFilter floods = new FloodFilter();
     private int index = NO_INDEX;
-    private Optional<PacketSocket> arp = Optional.empty();
-    private Optional<PacketSocket> advertisements = Optional.empty();
 
     InterfaceSockets(String name) {
+        this(name, _ -> {});
+    }
+
+    /** @param moves receives the moves of all hosts on the link, during {@link #read} */
+    InterfaceSockets(String name, Consumer<NeighbourMove> moves) {
         this.name = name;
+        this.moves = moves;
     }
 
     String name() {
@@ -41,10 +61,7 @@ final class InterfaceSockets {
     }
 
     List<Pollable> channels() {
-        return Stream.of(arp, advertisements)
-                .flatMap(Optional::stream)
-                .map(Pollable.class::cast)
-                .toList();
+        return List.copyOf(sockets.values());
     }
 
     /** Opens the sockets, or reopens them if the interface was recreated. Returns an error message on failure. */
@@ -53,15 +70,14 @@ final class InterfaceSockets {
             int now = NetworkInterfaces.index(name);
             if (now != index) {
                 close();
-            }
-            if (arp.isEmpty()) {
-                arp = Optional.of(PacketSocket.open(now, PacketSocket.Kind.ARP));
-                advertisements = Optional.of(PacketSocket.open(now, PacketSocket.Kind.NEIGHBOUR_ADVERTISEMENT));
+                for (Kind kind : KINDS) {
+                    sockets.put(kind, PacketSocket.open(now, kind));
+                }
                 index = now;
             }
             return Optional.empty();
         } catch (LinuxException e) {
-            if (!e.noInterface() && advertisements.isPresent()) {
+            if (!e.noInterface() && index != NO_INDEX) {
                 // The process has no free file descriptor for the lookup. The open sockets keep working.
                 return Optional.empty();
             }
@@ -72,10 +88,11 @@ final class InterfaceSockets {
 
     /** Sends a request and returns true on success. */
     synchronized boolean send(NeighbourRequest request) {
-        Optional<PacketSocket> socket = request.target() instanceof Ipv4Address ? arp : advertisements;
+        PacketSocket socket =
+                sockets.get(request.target() instanceof Ipv4Address ? Kind.ARP_TO_HOST : Kind.ADVERTISEMENT_TO_HOST);
         try {
-            if (socket.isPresent()) {
-                socket.get().send(request.frame());
+            if (socket != null) {
+                socket.send(request.frame());
                 return true;
             }
         } catch (LinuxException _) {
@@ -87,49 +104,94 @@ final class InterfaceSockets {
 
     /** Reads a bounded number of pending frames. Closes the sockets on an error. */
     void read(Consumer<NeighbourUpdate> updates) {
+        long now = System.nanoTime();
+        boolean filterChanged = floods.expire(now);
         try {
-            if (arp.isPresent()) {
-                read(
-                        arp.get(),
-                        frame -> ArpFrame.parse(frame).ifPresent(it -> report(it.sender(), it.senderMac(), updates)));
-            }
-            if (advertisements.isPresent()) {
-                read(
-                        advertisements.get(),
-                        frame -> NeighbourFrame.parse(frame).ifPresent(it -> onAdvertisement(it, updates)));
+            for (Map.Entry<Kind, PacketSocket> socket : sockets.entrySet()) {
+                boolean broadcast = BROADCASTS.contains(socket.getKey());
+                for (int i = 0; i < FRAMES_PER_ROUND_MAX; i++) {
+                    Optional<byte[]> frame = socket.getValue().read();
+                    if (frame.isEmpty()) {
+                        break;
+                    }
+                    Claim claim = parse(frame.get())
+                            .filter(it -> it.mac().isUnicast())
+                            .orElse(null);
+                    if (claim != null) {
+                        updates.accept(new NeighbourUpdate(name, claim.address(), claim.mac(), Origin.NETWORK));
+                        detect(claim, broadcast, now).ifPresent(moves);
+                        filterChanged |= broadcast && floods.onFrame(new Sender(claim.source(), claim.address()), now);
+                    }
+                }
             }
         } catch (LinuxException _) {
             // The interface is down or gone. The next call of open() reopens the sockets.
             close();
         }
+        if (filterChanged) {
+            sockets.forEach(this::ignoreFloods);
+        }
     }
 
-    private static void read(PacketSocket socket, Consumer<byte[]> frames) throws LinuxException {
-        for (int i = 0; i < FRAMES_PER_ROUND_MAX; i++) {
-            Optional<byte[]> frame = socket.read();
-            if (frame.isEmpty()) {
-                return;
+    /** Records an entry of the kernel's neighbour table, as the previous MAC address of a later move. */
+    void onKernelEntry(IpAddress address, MacAddress mac) {
+        detector.onHint(address, mac);
+    }
+
+    /**
+     * A frame's statement that an address has a MAC address.
+     *
+     * @param source the frame's Ethernet source
+     * @param announced true for gratuitous ARP and for an unsolicited advertisement that replaces a cached address
+     */
+    private record Claim(MacAddress source, IpAddress address, MacAddress mac, boolean announced) {}
+
+    private static Optional<Claim> parse(byte[] frame) {
+        return ArpFrame.parse(frame)
+                .map(arp -> new Claim(arp.source(), arp.sender(), arp.senderMac(), isGratuitous(arp)))
+                .or(() -> NeighbourFrame.parse(frame).orElse(null) instanceof NeighbourFrame.Advertisement it
+                        ? it.targetMac()
+                                .map(mac -> new Claim(
+                                        it.source(),
+                                        it.target(),
+                                        mac,
+                                        it.flags().override() && !it.flags().solicited()))
+                        : Optional.empty());
+    }
+
+    private static boolean isGratuitous(ArpFrame arp) {
+        return arp.sender().equals(arp.target())
+                || (arp.operation() == ArpFrame.Operation.REPLY
+                        && !arp.destination().isUnicast());
+    }
+
+    private Optional<NeighbourMove> detect(Claim claim, boolean broadcast, long now) {
+        if (claim.address().equals(PROBING)) {
+            return Optional.empty();
+        }
+        if (claim.announced()) {
+            return detector.onAnnouncement(claim.address(), claim.mac(), now);
+        }
+        if (broadcast && claim.address() instanceof Ipv4Address) {
+            return detector.onRequest(claim.address(), claim.mac(), now);
+        }
+        detector.onHint(claim.address(), claim.mac());
+        return Optional.empty();
+    }
+
+    private void ignoreFloods(Kind kind, PacketSocket socket) {
+        try {
+            if (BROADCASTS.contains(kind)) {
+                socket.ignore(floods.ignored());
             }
-            frames.accept(frame.get());
-        }
-    }
-
-    private void onAdvertisement(NeighbourFrame frame, Consumer<NeighbourUpdate> updates) {
-        if (frame instanceof NeighbourFrame.Advertisement it) {
-            it.targetMac().ifPresent(mac -> report(it.target(), mac, updates));
-        }
-    }
-
-    private void report(IpAddress address, MacAddress mac, Consumer<NeighbourUpdate> updates) {
-        if (mac.isUnicast()) {
-            updates.accept(new NeighbourUpdate(name, address, mac, Origin.NETWORK));
+        } catch (LinuxException _) {
+            // The kernel lacks memory for the filter. The old one stays, and the reads are bounded anyway.
         }
     }
 
     synchronized void close() {
-        Stream.of(arp, advertisements).flatMap(Optional::stream).forEach(InterfaceSockets::closeQuietly);
-        arp = Optional.empty();
-        advertisements = Optional.empty();
+        sockets.values().forEach(InterfaceSockets::closeQuietly);
+        sockets.clear();
         index = NO_INDEX;
     }
 

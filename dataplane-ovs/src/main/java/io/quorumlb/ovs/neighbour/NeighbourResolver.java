@@ -27,8 +27,8 @@ import java.util.function.Consumer;
 
 /**
  * Sends ARP requests and neighbour solicitations from the node's internal ports, and receives replies, unsolicited
- * announcements and kernel neighbour updates. Only recently requested addresses are reported, so unrelated traffic
- * costs a bounded number of reads and no memory. Thread-safe.
+ * announcements and kernel neighbour updates. Updates are reported only for recently requested addresses,
+ * and moves for all. Unrelated traffic costs a bounded number of reads and bounded memory. Thread-safe.
  */
 public final class NeighbourResolver implements AutoCloseable {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
@@ -48,10 +48,13 @@ public final class NeighbourResolver implements AutoCloseable {
     private volatile boolean closed;
 
     private NeighbourResolver(
-            Collection<String> interfaces, Consumer<List<NeighbourUpdate>> listener, Consumer<String> problems) {
+            Collection<String> interfaces,
+            Consumer<List<NeighbourUpdate>> listener,
+            Consumer<NeighbourMove> moves,
+            Consumer<String> problems) {
         this.listener = listener;
         this.problems = problems;
-        interfaces.forEach(name -> sockets.put(name, new InterfaceSockets(name)));
+        interfaces.forEach(name -> sockets.put(name, new InterfaceSockets(name, moves)));
     }
 
     /**
@@ -59,11 +62,15 @@ public final class NeighbourResolver implements AutoCloseable {
      *
      * @param interfaces names of the node's internal ports; they need not exist yet
      * @param listener receives deduplicated updates, at most a few hundred at a time
+     * @param moves receives each new MAC address that a host announces; it must not block
      * @param problems receives each new error message once, and an empty string when the errors have cleared
      */
     public static NeighbourResolver start(
-            Collection<String> interfaces, Consumer<List<NeighbourUpdate>> listener, Consumer<String> problems) {
-        var watch = new NeighbourResolver(interfaces, listener, problems);
+            Collection<String> interfaces,
+            Consumer<List<NeighbourUpdate>> listener,
+            Consumer<NeighbourMove> moves,
+            Consumer<String> problems) {
+        var watch = new NeighbourResolver(interfaces, listener, moves, problems);
         Thread.ofPlatform().name("neighbours").daemon().start(watch::run);
         return watch;
     }
@@ -111,12 +118,24 @@ public final class NeighbourResolver implements AutoCloseable {
     private String openAll(Optional<NeighbourSubscription> changes) {
         List<String> failures = new ArrayList<>();
         for (InterfaceSockets socket : sockets.values()) {
+            int before = socket.index();
             socket.open().ifPresent(failures::add);
+            if (socket.index() != before) {
+                readKernelTable(socket);
+            }
         }
         if (changes.isEmpty()) {
             failures.add("cannot subscribe to kernel neighbour updates");
         }
         return String.join("; ", failures);
+    }
+
+    private static void readKernelTable(InterfaceSockets socket) {
+        try {
+            Neighbours.read(socket.name()).forEach(socket::onKernelEntry);
+        } catch (LinuxException _) {
+            // The interface is gone. The kernel's later updates serve the same purpose.
+        }
     }
 
     private Optional<NeighbourSubscription> subscribe() {
@@ -181,6 +200,7 @@ public final class NeighbourResolver implements AutoCloseable {
             if (socket.index() == neighbour.interfaceIndex()
                     && neighbour.state().isUsable()
                     && mac.isUnicast()) {
+                socket.onKernelEntry(address, mac);
                 collect(new NeighbourUpdate(socket.name(), address, mac, Origin.KERNEL), updates);
             }
         }

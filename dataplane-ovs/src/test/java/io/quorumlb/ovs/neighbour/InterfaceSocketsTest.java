@@ -16,7 +16,7 @@ class InterfaceSocketsTest {
     void keepsReceivingWithoutFreeFileDescriptors() {
         assumeTrue("root".equals(System.getProperty("user.name")), "packet sockets need root");
         assertEquals(
-                "2 sockets, in the way: Optional.empty",
+                "4 sockets, in the way: Optional.empty",
                 OvsTools.run(List.of(
                                 "prlimit",
                                 "--nofile=256:256",

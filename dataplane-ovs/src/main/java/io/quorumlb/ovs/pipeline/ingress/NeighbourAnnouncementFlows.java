@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.pipeline.ingress;
 
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Ipv6Address;
@@ -14,6 +15,7 @@ import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.priority.IngressPriority;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -21,10 +23,12 @@ import java.util.TreeSet;
 
 /**
  * Table 0: passes gratuitous ARP and neighbour advertisements from members and routers to the node's kernel.
- * Announcements for other addresses are dropped.
+ * Source NAT also follows the MAC addresses of clients, so it needs the broadcasts of all hosts. Those get the zero MAC
+ * address as their destination: the controller's sockets receive them, and the kernel neither learns nor responds.
  */
 public final class NeighbourAnnouncementFlows {
     private static final long COOKIE = Cookie.of(Cookie.Kind.INGRESS, 0, 0);
+    private static final long BROADCAST = 0xffff_ffff_ffffL;
 
     private NeighbourAnnouncementFlows() {}
 
@@ -42,6 +46,25 @@ public final class NeighbourAnnouncementFlows {
                 add(port.port(), addresses, flows);
             }
         });
+        // Only then does the switch drop the broadcasts of other VLANs.
+        if (intent.links().vlanAware()
+                && intent.pools().stream().anyMatch(pool -> pool.forwarding() == Forwarding.SOURCE_NAT)) {
+            addOtherHosts(intent.uplink(), flows);
+            intent.segments().values().forEach(segment -> addOtherHosts(segment.port(), flows));
+        }
+    }
+
+    private static void addOtherHosts(Port port, FlowList flows) {
+        List<Match> broadcasts = List.of(
+                Headers.arp().with(Field.IN_PORT, port.number()).with(Field.ETH_DST, BROADCAST),
+                ResponderFlows.advertisements(port).with(Field.ETH_DST, ResponderFlows.ALL_NODES_MAC));
+        port.internal()
+                .ifPresent(internal -> broadcasts.forEach(match -> flows.add(
+                        IngressPriority.OTHER_ANNOUNCEMENT,
+                        match,
+                        COOKIE,
+                        Instruction.ApplyActions.of(
+                                new Action.SetField(Field.ETH_DST, 0), new Action.Output(internal)))));
     }
 
     private static void add(Port port, SortedSet<IpAddress> addresses, FlowList flows) {

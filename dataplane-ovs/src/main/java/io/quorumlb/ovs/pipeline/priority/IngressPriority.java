@@ -46,6 +46,9 @@ public final class IngressPriority {
     /** Gratuitous ARP and neighbour advertisements from members and routers. */
     public static final Priority NEIGHBOUR_ANNOUNCEMENT = Priority.of(INGRESS, 980);
 
+    /** Broadcast ARP and neighbour advertisements from all other hosts, for source NAT. */
+    public static final Priority OTHER_ANNOUNCEMENT = Priority.of(INGRESS, 970);
+
     /** Echo requests to VIPs and gateway addresses. */
     public static final Priority ECHO_REQUEST = Priority.of(INGRESS, 950);
 

@@ -281,6 +281,7 @@ public final class Node {
                 var neighbours = NeighbourResolver.start(
                         interfaces,
                         updates -> controller.deliver(new NodeEvent.NeighbourUpdates(updates)),
+                        _ -> {},
                         kernel::logWatchState);
                 var performer = controller.performer(
                         ports(fenced, links, peers, datapath, meters, kernel, limits, neighbours));

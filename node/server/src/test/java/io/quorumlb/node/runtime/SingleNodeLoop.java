@@ -68,6 +68,7 @@ final class SingleNodeLoop implements AutoCloseable {
         neighbours = NeighbourResolver.start(
                 interfaces,
                 sightings -> inbox.deliver(new NodeEvent.NeighbourUpdates(sightings)),
+                _ -> {},
                 kernel::logWatchState);
         datapath = new OvsDatapath(
                 new OvsBridge(networks.rundir(), networks.bridge()),
