@@ -12,7 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Decides which entries of one part of the connection table are repeated to the peers, and which are deleted.
+ * Decides which entries of one part of the connection table are repeated to the peers, and which are deleted. It
+ * takes the entries in batches, and its memory does not grow with the part.
  *
  * <p>An entry that has disappeared causes no copy. A switch restart or a flush looks the same as the end of a
  * connection, and the peers' copies are then all that is left. If a closing copy is lost, the peer's entry ages out.
@@ -46,23 +47,18 @@ public final class Sweep {
     private static final long UDP_EXPIRY_TOLERANCE_SECONDS = 1;
 
     /**
-     * The actions for one part.
+     * The actions for one batch of entries.
      *
      * @param repeat the entries to send to the peers as {@link CopyKind#RESTORE}
      * @param halfClosed the entries to send to the peers as {@link CopyKind#CLOSE}, which refreshes their closed copies
      * @param expired the entries that nothing has refreshed for too long
      * @param obsolete the entries that no flow uses
-     * @param urgent whether the part has entries whose copies expire unless the period is at most {@link #URGENT_PERIOD}
-     * @param notes the notes for the next sweep of the part, valid once the actions are done
      */
     public record Decision(
             List<ConnectionEntry> repeat,
             List<ConnectionEntry> halfClosed,
             List<ConnectionEntry> expired,
-            List<ConnectionEntry> obsolete,
-            boolean urgent,
-            EntryCounts counts,
-            SweepNotes notes) {
+            List<ConnectionEntry> obsolete) {
         public Decision {
             repeat = List.copyOf(repeat);
             halfClosed = List.copyOf(halfClosed);
@@ -71,46 +67,68 @@ public final class Sweep {
         }
     }
 
+    /**
+     * The result of a part's sweep, which is valid once the actions are done.
+     *
+     * @param urgent whether the part has entries whose copies expire unless the period is at most {@link #URGENT_PERIOD}
+     */
+    public record Result(SweepNotes notes, EntryCounts counts, boolean urgent) {
+        /** Stands for a part that has not been swept. */
+        public static final Result NONE = new Result(SweepNotes.NONE, EntryCounts.NONE, false);
+    }
+
     private final SweepRules rules;
-    private final long now;
+    private final Result previous;
+    private final SweepNotes notes;
     private final List<ConnectionEntry> repeat = new ArrayList<>();
     private final List<ConnectionEntry> halfClosed = new ArrayList<>();
     private final List<ConnectionEntry> expired = new ArrayList<>();
     private final List<ConnectionEntry> obsolete = new ArrayList<>();
-    private final List<Note> notes = new ArrayList<>();
     private final SortedMap<EntryCounts.Key, Long> counts = new TreeMap<>();
-    private int tcpRepeatsLeft;
+    private long now;
+    private long total;
+    private long tcpRepeatsLeft;
     private boolean urgent;
 
-    private Sweep(SweepRules rules, long now, int tcpRepeatsMax) {
+    /**
+     * Starts the sweep of a part.
+     *
+     * @param previous the result of the part's last sweep
+     * @param nowSeconds the time on a monotonic clock
+     * @param tcpRepeatsMax further TCP entries wait for the next sweep, so that they do not delay those of UDP
+     */
+    public Sweep(Result previous, SweepRules rules, long nowSeconds, long tcpRepeatsMax) {
+        this.previous = previous;
         this.rules = rules;
-        this.now = now;
+        this.notes = new SweepNotes(nowSeconds);
         this.tcpRepeatsLeft = tcpRepeatsMax;
     }
 
     /**
-     * Returns the actions for the entries of a part.
+     * Returns the actions for the next entries of the part.
      *
-     * @param notes the notes of the part's last sweep
-     * @param nowSeconds the time of the listing, on a monotonic clock
-     * @param tcpRepeatsMax further TCP entries wait for the next sweep, so that they do not delay those of UDP
+     * @param nowSeconds the time at which they were listed
      */
-    public static Decision decide(
-            List<StoredEntry> entries, SweepNotes notes, SweepRules rules, long nowSeconds, int tcpRepeatsMax) {
-        var sweep = new Sweep(rules, nowSeconds, tcpRepeatsMax);
-        for (StoredEntry stored : entries) {
+    public Decision decide(List<StoredEntry> batch, long nowSeconds) {
+        now = nowSeconds;
+        total += batch.size();
+        for (StoredEntry stored : batch) {
             long key = SweepNotes.key(stored.entry());
-            sweep.visit(stored.entry(), key, nowSeconds + stored.secondsLeft(), notes.find(key))
-                    .ifPresent(sweep.notes::add);
+            visit(
+                            stored.entry(),
+                            key,
+                            now + stored.secondsLeft(),
+                            previous.notes().find(key))
+                    .ifPresent(notes::add);
         }
-        return new Decision(
-                sweep.repeat,
-                sweep.halfClosed,
-                sweep.expired,
-                sweep.obsolete,
-                sweep.urgent,
-                new EntryCounts(entries.size(), sweep.counts),
-                new SweepNotes(sweep.notes));
+        var decision = new Decision(repeat, halfClosed, expired, obsolete);
+        List.of(repeat, halfClosed, expired, obsolete).forEach(List::clear);
+        return decision;
+    }
+
+    /** Returns the result after the last batch. */
+    public Result finish() {
+        return new Result(notes, new EntryCounts(total, counts), urgent);
     }
 
     /** Returns the entry's next note. */
@@ -172,7 +190,7 @@ public final class Sweep {
         } else {
             boolean due = last.map(note ->
                             older(note, TCP_INTERVALS.get(Math.min(note.repeats(), TCP_INTERVALS.size()) - 1)))
-                    .orElse(true);
+                    .orElseGet(() -> !notes.isFull() || isTurnOf(fresh.key()));
             if (!due || tcpRepeatsLeft == 0) {
                 return last;
             }
@@ -180,6 +198,14 @@ public final class Sweep {
         }
         repeat.add(entry);
         return Optional.of(fresh);
+    }
+
+    /** Spreads the entries that get no note evenly over the longest interval. */
+    private boolean isTurnOf(long key) {
+        long interval = TCP_INTERVALS.getLast().toSeconds();
+        long offset = Math.floorMod(key, interval);
+        return Math.floorDiv(notes.startedAt() + offset, interval)
+                != Math.floorDiv(previous.notes().startedAt() + offset, interval);
     }
 
     private Note age(ConnectionEntry entry, Note fresh, Optional<Note> last) {

@@ -3,20 +3,29 @@ package io.quorumlb.ovs.connection;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Ipv6Address;
-import java.util.Arrays;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 
 /**
- * What the sweep remembers about the entries of one part, in about 50 bytes per entry. Losing the notes is safe: entries are
- * then repeated sooner and deleted later.
+ * What one sweep of a part remembers about its entries: a hash table of at most 16 MiB. Losing notes is safe: entries
+ * are then repeated sooner and deleted later. Only the {@link Sweep} that creates the notes adds to them.
  */
 public final class SweepNotes {
     /** The notes before the first sweep. */
-    public static final SweepNotes NONE = new SweepNotes(List.of());
+    public static final SweepNotes NONE = new SweepNotes(0);
+
+    private static final int SLOTS_MAX = 1 << 20;
+
+    /** The number of notes from which the table is full. */
+    static final int NOTES_MAX = SLOTS_MAX / 4 * 3;
 
     private static final long MULTIPLIER = 0x9e37_79b9_7f4a_7c15L;
+
+    // A note's value, from the lowest bit: phase plus one, repeats, age and remaining time. 0 marks a free slot.
+    private static final int PHASE_BITS = 3;
+    private static final int REPEATS_BITS = 3;
+    private static final int TIME_BITS = 29;
+    private static final long TIME_MAX = (1L << (TIME_BITS - 1)) - 1;
+    private static final Phase[] PHASES = Phase.values();
 
     /** The sweep's last observation or action. */
     enum Phase {
@@ -32,23 +41,98 @@ public final class SweepNotes {
      * The note on one entry. Times are in seconds on the sweep's clock.
      *
      * @param key the entry's {@link #key}
-     * @param repeats the number of repeats so far
+     * @param repeats the number of repeats so far; it is stored up to 7
      * @param since the time of the last repeat, of the last refresh, or at which the entry became obsolete
      * @param expiresAt the time at which conntrack was then going to expire the entry
      */
     record Note(long key, Phase phase, int repeats, long since, long expiresAt) {}
 
-    private final long[] keys;
-    private final List<Note> notes;
+    private final long startedAt;
 
-    SweepNotes(List<Note> unsorted) {
-        notes = unsorted.stream().sorted(Comparator.comparingLong(Note::key)).toList();
-        keys = notes.stream().mapToLong(Note::key).toArray();
+    /** Pairs of key and value, with linear probing. */
+    private long[] slots = new long[2 * 4];
+
+    private int size;
+
+    /** Creates the empty notes of a sweep that starts at a time, in seconds. */
+    SweepNotes(long startedAt) {
+        this.startedAt = startedAt;
+    }
+
+    long startedAt() {
+        return startedAt;
+    }
+
+    boolean isFull() {
+        return size >= NOTES_MAX;
+    }
+
+    /** Stores a note, unless the table is full. */
+    void add(Note note) {
+        if (isFull()) {
+            return;
+        }
+        if (size >= slots.length / 2 / 4 * 3 && slots.length < 2 * SLOTS_MAX) {
+            grow();
+        }
+        long value = pack(note.expiresAt()) << TIME_BITS | pack(note.since());
+        value = value << REPEATS_BITS | Math.min(note.repeats(), (1 << REPEATS_BITS) - 1);
+        put(note.key(), value << PHASE_BITS | code(note.phase()));
+    }
+
+    @SuppressWarnings("EnumOrdinal") // The code never leaves this table.
+    private static int code(Phase phase) {
+        return phase.ordinal() + 1;
     }
 
     Optional<Note> find(long key) {
-        int index = Arrays.binarySearch(keys, key);
-        return index < 0 ? Optional.empty() : Optional.of(notes.get(index));
+        long value = slots[indexOf(key) + 1];
+        if (value == 0) {
+            return Optional.empty();
+        }
+        long times = value >>> (PHASE_BITS + REPEATS_BITS);
+        return Optional.of(new Note(
+                key,
+                PHASES[(int) (value & ((1 << PHASE_BITS) - 1)) - 1],
+                (int) (value >>> PHASE_BITS) & ((1 << REPEATS_BITS) - 1),
+                unpack(times & ((1L << TIME_BITS) - 1)),
+                unpack(times >>> TIME_BITS)));
+    }
+
+    /** Keeps times within eight years of the start. */
+    private long pack(long time) {
+        return Math.clamp(time - startedAt, -TIME_MAX, TIME_MAX) + TIME_MAX;
+    }
+
+    private long unpack(long packed) {
+        return packed - TIME_MAX + startedAt;
+    }
+
+    private void put(long key, long value) {
+        int index = indexOf(key);
+        size += slots[index + 1] == 0 ? 1 : 0;
+        slots[index] = key;
+        slots[index + 1] = value;
+    }
+
+    /** Returns the index of the key, or of the free slot that would take it. */
+    private int indexOf(long key) {
+        int index = (2 * (int) (key >>> Integer.SIZE)) & (slots.length - 1);
+        while (slots[index + 1] != 0 && slots[index] != key) {
+            index = (index + 2) & (slots.length - 1);
+        }
+        return index;
+    }
+
+    private void grow() {
+        long[] old = slots;
+        slots = new long[2 * old.length];
+        size = 0;
+        for (int index = 0; index < old.length; index += 2) {
+            if (old[index + 1] != 0) {
+                put(old[index], old[index + 1]);
+            }
+        }
     }
 
     /** Returns a hash of all that a copy carries, so an entry that changes its member is a new one. */

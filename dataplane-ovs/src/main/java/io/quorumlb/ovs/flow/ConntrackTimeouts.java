@@ -17,6 +17,12 @@ public record ConntrackTimeouts(Duration tcp, Duration udp, Duration closedTcp) 
     /** The requirement of a node without a connection table. */
     public static final ConntrackTimeouts NONE = new ConntrackTimeouts(Duration.ZERO, Duration.ZERO);
 
+    /**
+     * A member in TIME_WAIT can still reply on a shared port, and may ignore a SYN from the same source port. That state
+     * lasts 60 s on Linux, and its timer may fire some seconds late.
+     */
+    public static final Duration MEMBER_TIME_WAIT = Duration.ofSeconds(65);
+
     // The defaults of the userspace datapath, in seconds (lib/conntrack-tp.c).
     private static final int TCP_ESTABLISHED = 86_400;
     private static final int TCP_HALF_CLOSED = 900;

@@ -2,9 +2,7 @@ package io.quorumlb.ovs.install;
 
 import io.quorumlb.ovs.connection.CopyKind;
 import io.quorumlb.ovs.connection.EntryCounts;
-import io.quorumlb.ovs.connection.StoredEntry;
 import io.quorumlb.ovs.connection.Sweep;
-import io.quorumlb.ovs.connection.SweepNotes;
 import io.quorumlb.ovs.connection.SweepRules;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,16 +33,11 @@ public final class ConnectionSweeper {
 
     private static final int LARGE_TABLE_SHARE = 4;
 
-    /** The result of a part's last sweep. */
-    private record Part(SweepNotes notes, EntryCounts counts, boolean urgent) {
-        static final Part UNSEEN = new Part(SweepNotes.NONE, EntryCounts.NONE, false);
-    }
-
     private final ConnectionTable table;
     private final LongSupplier nanoTime;
     private final AtomicLong repeated = new AtomicLong();
     private volatile EntryCounts counts = EntryCounts.NONE;
-    private List<Part> parts = List.of();
+    private List<Sweep.Result> parts = List.of();
     private int next;
 
     /** The number of parts in a row that were empty while nothing was tracked. */
@@ -79,24 +72,30 @@ public final class ConnectionSweeper {
         // A part that cannot be read must not block the others.
         next = (next + 1) % parts.size();
         long start = nanoTime.getAsLong();
-        List<StoredEntry> entries = table.read(index);
-        Sweep.Decision decision = Sweep.decide(
-                entries,
-                parts.get(index).notes(),
+        Sweep.Result previous = parts.get(index);
+        var sweep = new Sweep(
+                previous,
                 rules,
                 TimeUnit.NANOSECONDS.toSeconds(start),
-                Math.max(TCP_REPEATS_PER_PASS / parts.size(), entries.size() / LARGE_TABLE_SHARE));
-        Duration listing = Duration.ofNanos(nanoTime.getAsLong() - start);
-        perform(decision, rules);
-        counts = counts.replacing(parts.get(index).counts(), decision.counts());
-        parts.set(index, new Part(decision.notes(), decision.counts(), decision.urgent()));
-        unusedParts = entries.isEmpty() && !rules.tracking() ? unusedBefore + 1 : 0;
-        return delay(listing, Duration.ofNanos(nanoTime.getAsLong() - start));
+                Math.max(TCP_REPEATS_PER_PASS / parts.size(), previous.counts().total() / LARGE_TABLE_SHARE));
+        var actingNanos = new AtomicLong();
+        table.stream(index, batch -> {
+            Sweep.Decision decision = sweep.decide(batch, TimeUnit.NANOSECONDS.toSeconds(nanoTime.getAsLong()));
+            long decided = nanoTime.getAsLong();
+            perform(decision, rules);
+            actingNanos.addAndGet(nanoTime.getAsLong() - decided);
+        });
+        Sweep.Result result = sweep.finish();
+        counts = counts.replacing(previous.counts(), result.counts());
+        parts.set(index, result);
+        unusedParts = result.counts().total() == 0 && !rules.tracking() ? unusedBefore + 1 : 0;
+        Duration elapsed = Duration.ofNanos(nanoTime.getAsLong() - start);
+        return delay(elapsed.minusNanos(actingNanos.get()), elapsed);
     }
 
     private void resize(int size) {
         if (size != parts.size()) {
-            parts = new ArrayList<>(Collections.nCopies(size, Part.UNSEEN));
+            parts = new ArrayList<>(Collections.nCopies(size, Sweep.Result.NONE));
             counts = EntryCounts.NONE;
         }
     }
@@ -115,7 +114,7 @@ public final class ConnectionSweeper {
 
     /** The pause always lasts as long as the listing, even if UDP copies expire as a result. */
     private Duration delay(Duration listing, Duration elapsed) {
-        Duration periodMax = parts.stream().anyMatch(Part::urgent) ? Sweep.URGENT_PERIOD : PERIOD_MAX;
+        Duration periodMax = parts.stream().anyMatch(Sweep.Result::urgent) ? Sweep.URGENT_PERIOD : PERIOD_MAX;
         long share = Math.clamp(
                 listing.multipliedBy(PERIOD_PER_LISTING_TIME).toNanos(),
                 PERIOD_MIN.toNanos() / parts.size(),

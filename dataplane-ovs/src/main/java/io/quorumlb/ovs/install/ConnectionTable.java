@@ -16,6 +16,12 @@ import java.util.stream.Collectors;
  * its entries.
  */
 public interface ConnectionTable {
+    /** Receives the batches of a listing, which may be empty. */
+    @FunctionalInterface
+    interface BatchConsumer<T, E extends Exception> {
+        void accept(List<T> batch) throws DatapathException, E;
+    }
+
     /**
      * Returns the number of parts in which the table is read; at least 1.
      *
@@ -30,6 +36,18 @@ public interface ConnectionTable {
      * @throws DatapathException if the part cannot be read in full
      */
     List<StoredEntry> read(int part) throws DatapathException;
+
+    /**
+     * Passes the entries of one part to a consumer, in at least one batch. Unlike {@link #read}, it takes bounded memory
+     * for a part of any size. The consumer may block and may change the table; entries that change meanwhile may be
+     * missing or appear twice.
+     *
+     * @throws DatapathException if the part cannot be read in full
+     */
+    default <E extends Exception> void stream(int part, BatchConsumer<StoredEntry, E> consumer)
+            throws DatapathException, E {
+        consumer.accept(read(part));
+    }
 
     /**
      * Returns the client entries of a pool with client affinity, in no particular order.

@@ -1,12 +1,20 @@
 package io.quorumlb.ovs.install;
 
 import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.conntrack.ConntrackDump;
+import io.quorumlb.linux.conntrack.ConntrackEntry;
+import io.quorumlb.linux.conntrack.ConntrackRequest.Bits;
+import io.quorumlb.linux.conntrack.ConntrackSockets;
+import io.quorumlb.linux.conntrack.ConntrackTuple;
+import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.ConntrackListing;
 import io.quorumlb.ovs.connection.StoredEntry;
 import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.install.ConnectionTable.BatchConsumer;
 import io.quorumlb.ovs.unixctl.UnixControl;
 import io.quorumlb.ovs.unixctl.UnixControlException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -17,18 +25,17 @@ import org.jspecify.annotations.Nullable;
  * seconds.
  */
 final class ConntrackReader implements AutoCloseable {
-    /** The entries of a listing take about 100 bytes of heap each. */
-    private static final int KERNEL_ENTRIES_MAX = 1 << 20;
+    private static final int KERNEL_BATCH_SIZE = 4096;
 
     /** A control connection, and the type that the bridge had when it was opened. */
     private record Session(UnixControl control, DatapathType datapath) {}
 
     private final OvsBridge bridge;
-    private final OvsDatapath.KernelZones kernel;
+    private final ConntrackSockets kernel;
     private final ReentrantLock lock = new ReentrantLock(true);
     private volatile @Nullable Session session;
 
-    ConntrackReader(OvsBridge bridge, OvsDatapath.KernelZones kernel) {
+    ConntrackReader(OvsBridge bridge, ConntrackSockets kernel) {
         this.kernel = kernel;
         this.bridge = bridge;
     }
@@ -45,19 +52,37 @@ final class ConntrackReader implements AutoCloseable {
         }
     }
 
-    /** Returns the entries of the connection table in a zone. */
-    List<StoredEntry> read(int zone) throws DatapathException {
+    /** Passes the entries of the connection table in a zone to a consumer, which may block without delaying others. */
+    <E extends Exception> void stream(int zone, BatchConsumer<StoredEntry, E> consumer) throws DatapathException, E {
+        if (datapath() != DatapathType.SYSTEM) {
+            consumer.accept(readUserspace(zone));
+        } else {
+            streamKernel(zone, consumer);
+        }
+    }
+
+    <E extends Exception> void streamKernel(int zone, BatchConsumer<StoredEntry, E> consumer)
+            throws DatapathException, E {
+        try (var dump = new ConntrackDump(kernel, zone, Bits.NONE)) {
+            while (!dump.isDone()) {
+                consumer.accept(nextBatch(dump));
+            }
+        } catch (LinuxException failed) {
+            throw failure("list conntrack zone " + zone, failed);
+        }
+    }
+
+    /** The zone's limit bounds the result. */
+    private List<StoredEntry> readUserspace(int zone) throws DatapathException {
         lock.lock();
         try {
-            Session open = session();
-            return open.datapath() == DatapathType.SYSTEM
-                    ? fromKernel(zone)
-                    : open.control()
-                            .call("dpctl/dump-conntrack", "-s", "netdev@ovs-netdev", "zone=" + zone)
-                            .lines()
-                            .flatMap(line -> ConntrackListing.parse(line).stream())
-                            .toList();
-        } catch (UnixControlException | LinuxException | IllegalArgumentException failed) {
+            return session()
+                    .control()
+                    .call("dpctl/dump-conntrack", "-s", "netdev@ovs-netdev", "zone=" + zone)
+                    .lines()
+                    .flatMap(line -> ConntrackListing.parse(line).stream())
+                    .toList();
+        } catch (UnixControlException | IllegalArgumentException failed) {
             close();
             throw failure("list conntrack zone " + zone, failed);
         } finally {
@@ -65,21 +90,27 @@ final class ConntrackReader implements AutoCloseable {
         }
     }
 
-    private List<StoredEntry> fromKernel(int zone) throws LinuxException {
-        return kernel.read(zone, KERNEL_ENTRIES_MAX).stream()
-                .map(found -> new StoredEntry(
-                        new ConnectionEntry(
-                                found.protocol(),
-                                found.source(),
-                                found.sourcePort(),
-                                found.destination(),
-                                found.destinationPort(),
-                                found.mark(),
-                                found.labelHigh(),
-                                found.labelLow()),
-                        found.secondsLeft()))
-                .filter(stored -> stored.entry().listener() != 0)
-                .toList();
+    /** Returns the next entries of the connection table in a dump; about {@link #KERNEL_BATCH_SIZE} before its end. */
+    private static List<StoredEntry> nextBatch(ConntrackDump dump) throws LinuxException {
+        List<StoredEntry> batch = new ArrayList<>();
+        while (!dump.isDone() && batch.size() < KERNEL_BATCH_SIZE) {
+            for (ConntrackEntry found : dump.next()) {
+                ConntrackTuple tuple = found.original();
+                var entry = new ConnectionEntry(
+                        tuple.protocol() == Protocol.TCP.number() ? Protocol.TCP : Protocol.UDP,
+                        tuple.source(),
+                        tuple.sourcePort(),
+                        tuple.destination(),
+                        tuple.destinationPort(),
+                        found.mark(),
+                        found.labelHigh(),
+                        found.labelLow());
+                if (!found.isTranslated() && entry.listener() != 0) {
+                    batch.add(new StoredEntry(entry, found.secondsLeft()));
+                }
+            }
+        }
+        return batch;
     }
 
     private Session session() throws UnixControlException {

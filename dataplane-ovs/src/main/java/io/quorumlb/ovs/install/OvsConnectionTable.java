@@ -77,7 +77,15 @@ final class OvsConnectionTable implements ConnectionTable {
 
     @Override
     public List<StoredEntry> read(int part) throws DatapathException {
-        return reader.read(zones.table(reader.datapath()).get(part));
+        List<StoredEntry> entries = new ArrayList<>();
+        stream(part, entries::addAll);
+        return entries;
+    }
+
+    @Override
+    public <E extends Exception> void stream(int part, BatchConsumer<StoredEntry, E> consumer)
+            throws DatapathException, E {
+        reader.stream(zones.table(reader.datapath()).get(part), consumer);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.quorumlb.ovs.install;
 
-import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.datapath.KernelConntrack;
+import io.quorumlb.linux.conntrack.ConntrackSockets;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
@@ -47,13 +46,6 @@ public final class OvsDatapath implements Datapath {
     /** The highest table that Open vSwitch lets a controller use. None of our flows leads to it. */
     private static final int SCRATCH_TABLE = 253;
 
-    /** Lists the kernel's conntrack entries in the network namespace of the switch. */
-    @FunctionalInterface
-    public interface KernelZones {
-        /** See {@link KernelConntrack#read}. */
-        List<KernelConntrack.Entry> read(int zone, int entriesMax) throws LinuxException;
-    }
-
     private final OvsBridge bridge;
     private final CookieOwner owner;
     private final OpenFlowClient client;
@@ -98,7 +90,7 @@ public final class OvsDatapath implements Datapath {
             ConntrackZones zones,
             SwitchWatcher watcher,
             Supplier<Optional<SwitchIntent>> intent) {
-        this(bridge, owner, zones, watcher, intent, KernelConntrack::read);
+        this(bridge, owner, zones, watcher, intent, ConntrackSockets.LOCAL);
     }
 
     /** Creates the datapath of a switch in another network namespace than the caller's. */
@@ -108,7 +100,7 @@ public final class OvsDatapath implements Datapath {
             ConntrackZones zones,
             SwitchWatcher watcher,
             Supplier<Optional<SwitchIntent>> intent,
-            KernelZones kernel) {
+            ConntrackSockets kernel) {
         this.packetInHandler = new PacketInHandler(owner, zones, intent);
         this.bridge = bridge;
         this.zoneManager = new ConntrackZoneControl(bridge, zones);

@@ -4,6 +4,7 @@ import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.CopyKind;
 import io.quorumlb.ovs.connection.StoredClient;
 import io.quorumlb.ovs.connection.StoredEntry;
+import io.quorumlb.ovs.install.ConnectionTable.BatchConsumer;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -41,23 +42,29 @@ public final class TableMerge {
         return table.parts() + pools.size();
     }
 
-    /** Returns the entries of one of the {@link #parts} that another switch needs. */
-    public static List<ConnectionEntry> read(ConnectionTable table, List<Integer> pools, int part)
-            throws DatapathException {
+    /** Passes the entries of one of the {@link #parts} that another switch needs to a consumer, in at least one batch. */
+    public static <E extends Exception> void stream(
+            ConnectionTable table, List<Integer> pools, int part, BatchConsumer<ConnectionEntry, E> consumer)
+            throws DatapathException, E {
         int pool = part - table.parts();
-        return pool < 0
-                ? established(table, part)
-                : table.clients(pools.get(pool)).stream()
-                        .map(StoredClient::entry)
-                        .toList();
+        if (pool < 0) {
+            established(table, part, consumer);
+        } else {
+            consumer.accept(table.clients(pools.get(pool)).stream()
+                    .map(StoredClient::entry)
+                    .toList());
+        }
     }
 
     /** Includes closed entries, whose connections may be half-closed. */
-    private static List<ConnectionEntry> established(ConnectionTable table, int part) throws DatapathException {
-        return table.read(part).stream()
-                .map(StoredEntry::entry)
-                .filter(entry -> entry.is(ConnectionEntry.ESTABLISHED))
-                .toList();
+    private static <E extends Exception> void established(
+            ConnectionTable table, int part, BatchConsumer<ConnectionEntry, E> consumer) throws DatapathException, E {
+        table.<E>stream(
+                part,
+                batch -> consumer.accept(batch.stream()
+                        .map(StoredEntry::entry)
+                        .filter(entry -> entry.is(ConnectionEntry.ESTABLISHED))
+                        .toList()));
     }
 
     /**
@@ -67,15 +74,18 @@ public final class TableMerge {
     public void distrustExistingEntries() throws DatapathException {
         int parts = table.parts();
         for (int part = 0; part < parts; part++) {
-            for (ConnectionEntry entry : established(table, part)) {
-                if (entry.is(ConnectionEntry.CARRIED) && !entry.is(ConnectionEntry.CLOSED)) {
-                    carriedConnections.set(connectionHash(entry));
-                    carriedEntries.set(entryHash(entry));
-                }
-                if (isOpenSourceNatCopy(entry)) {
-                    unconfirmedCopies.set(entryHash(entry));
-                }
-            }
+            established(
+                    table,
+                    part,
+                    batch -> batch.forEach(entry -> {
+                        if (entry.is(ConnectionEntry.CARRIED) && !entry.is(ConnectionEntry.CLOSED)) {
+                            carriedConnections.set(connectionHash(entry));
+                            carriedEntries.set(entryHash(entry));
+                        }
+                        if (isOpenSourceNatCopy(entry)) {
+                            unconfirmedCopies.set(entryHash(entry));
+                        }
+                    }));
         }
     }
 
@@ -115,11 +125,13 @@ public final class TableMerge {
         }
         int parts = table.parts();
         for (int part = 0; part < parts; part++) {
-            List<ConnectionEntry> ended = established(table, part).stream()
-                    .filter(entry -> isOpenSourceNatCopy(entry) && unconfirmedCopies.get(entryHash(entry)))
-                    .toList();
-            table.delete(ended);
-            rechecking |= !ended.isEmpty();
+            established(table, part, batch -> {
+                List<ConnectionEntry> ended = batch.stream()
+                        .filter(entry -> isOpenSourceNatCopy(entry) && unconfirmedCopies.get(entryHash(entry)))
+                        .toList();
+                table.delete(ended);
+                rechecking |= !ended.isEmpty();
+            });
         }
         return rechecking;
     }

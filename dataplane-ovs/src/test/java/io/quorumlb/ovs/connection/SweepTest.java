@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.ovs.connection.Sweep.Decision;
 import io.quorumlb.ovs.connection.SweepRules.Relevance;
 import io.quorumlb.ovs.connection.TestEntries.Rules;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SweepTest {
     private static final int DAY = 86_400;
 
-    private SweepNotes notes = SweepNotes.NONE;
+    private Sweep.Result result = Sweep.Result.NONE;
     private SweepRules rules = Rules.CURRENT;
     private int tcpRepeatsMax = 100;
 
@@ -44,9 +46,9 @@ class SweepTest {
                 entry(TCP, 4, LIVE | CLOSED),
                 entry(UDP, 5, ESTABLISHED));
         assertEquals(List.of(live), decision.repeat());
-        assertEquals(5, decision.counts().total());
-        assertEquals(Optional.of(4L), decision.counts().of(POOL, TCP));
-        assertEquals(Optional.of(1L), decision.counts().of(POOL, UDP));
+        assertEquals(5, result.counts().total());
+        assertEquals(Optional.of(4L), result.counts().of(POOL, TCP));
+        assertEquals(Optional.of(1L), result.counts().of(POOL, UDP));
     }
 
     @Test
@@ -72,7 +74,7 @@ class SweepTest {
         int last = 0;
         for (int now = 0; now < 300; now += period) {
             Decision decision = sweep(now, 90, entry(UDP, 1, LIVE));
-            assertTrue(decision.urgent());
+            assertTrue(result.urgent());
             assertTrue(now - last < Sweep.UDP_REFRESH.toSeconds(), "at " + now);
             last = decision.repeat().isEmpty() ? last : now;
         }
@@ -111,7 +113,7 @@ class SweepTest {
         rules = new Rules(true, Relevance.IGNORED);
         Decision first = sweep(0, DAY, entry(TCP, 1, LIVE));
         assertEquals(List.of(), first.repeat());
-        assertEquals(Optional.empty(), first.counts().of(POOL, TCP));
+        assertEquals(Optional.empty(), result.counts().of(POOL, TCP));
         assertEquals(List.of(4_200), times(entry(TCP, 1, LIVE), 4_200, _ -> 0, Decision::expired));
     }
 
@@ -146,7 +148,31 @@ class SweepTest {
         var _ = sweep(0, DAY, entry(TCP, 1, LIVE), entry(UDP, 2, LIVE));
         Decision decision = sweep(10, DAY);
         assertEquals(List.of(), decision.halfClosed());
-        assertFalse(decision.urgent());
+        assertFalse(result.urgent());
+    }
+
+    @Test
+    void entriesBeyondTheNotesTakeTurnsAndNoneIsStarved() {
+        int extra = 3_000;
+        int[] repeats = new int[SweepNotes.NOTES_MAX + extra];
+        ConnectionEntry model = entry(TCP, 1, LIVE);
+        // Two passes that divide one interval of 25 minutes, after a first one that fills the notes.
+        for (int now : List.of(0, 750, 1_500)) {
+            var sweep = new Sweep(result, rules, now, Long.MAX_VALUE);
+            for (int client = 0; client < repeats.length; client++) {
+                var entry = new ConnectionEntry(
+                        TCP, new Ipv4Address(client), 1, model.vip(), 80, model.mark(), 0, model.labelLow());
+                repeats[client] += sweep.decide(List.of(new StoredEntry(entry, DAY)), now)
+                        .repeat()
+                        .size();
+            }
+            result = sweep.finish();
+        }
+        assertEquals(repeats.length, result.counts().total());
+        assertEquals(
+                SweepNotes.NOTES_MAX,
+                IntStream.of(repeats).filter(count -> count == 3).count());
+        assertEquals(extra, IntStream.of(repeats).filter(count -> count == 1).count());
     }
 
     /** Sweeps every ten seconds from the start, and returns the times at which an action includes the entry. */
@@ -155,7 +181,7 @@ class SweepTest {
             int end,
             IntUnaryOperator lastRefresh,
             Function<Decision, List<ConnectionEntry>> action) {
-        notes = SweepNotes.NONE;
+        result = Sweep.Result.NONE;
         List<Integer> times = new ArrayList<>();
         for (int now = 0; now <= end; now += 10) {
             if (action.apply(sweep(now, lastRefresh.applyAsInt(now) + DAY - now, entry))
@@ -167,15 +193,13 @@ class SweepTest {
     }
 
     private Decision sweep(int now, int secondsLeft, ConnectionEntry... entries) {
-        Decision decision = Sweep.decide(
+        var sweep = new Sweep(result, rules, now, tcpRepeatsMax);
+        Decision decision = sweep.decide(
                 Stream.of(entries)
                         .map(entry -> new StoredEntry(entry, secondsLeft))
                         .toList(),
-                notes,
-                rules,
-                now,
-                tcpRepeatsMax);
-        notes = decision.notes();
+                now);
+        result = sweep.finish();
         return decision;
     }
 }

@@ -2,7 +2,7 @@ package io.quorumlb.ovs.testbed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlb.linux.datapath.KernelConntrack;
+import io.quorumlb.linux.conntrack.ConntrackSockets;
 import io.quorumlb.linux.redirect.SharedInterface;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
@@ -97,7 +97,7 @@ public final class FlatNode implements AutoCloseable {
                     new ConntrackZones.Unconfigured(),
                     SwitchWatcher.none(),
                     () -> intent,
-                    (zone, entriesMax) -> host.namespace().call(() -> KernelConntrack.read(zone, entriesMax)));
+                    () -> host.namespace().call(ConntrackSockets.LOCAL::open));
             marks = PrivateSwitch.onKernel() ? new NamespaceMarks(host.namespace(), SHARED.name()) : SlotMarks.NONE;
             DualStackLab.connected(datapath.markedBy(marks));
         }

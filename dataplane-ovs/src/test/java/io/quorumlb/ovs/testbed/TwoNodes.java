@@ -1,6 +1,6 @@
 package io.quorumlb.ovs.testbed;
 
-import io.quorumlb.linux.datapath.KernelConntrack;
+import io.quorumlb.linux.conntrack.ConntrackSockets;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.PoolDefinition;
@@ -276,7 +276,7 @@ public final class TwoNodes implements AutoCloseable {
                 new ConntrackZones.Unconfigured(),
                 SwitchWatcher.none(),
                 () -> Optional.of(intent),
-                (zone, entriesMax) -> hosts.get(node - 1).call(() -> KernelConntrack.read(zone, entriesMax))));
+                () -> hosts.get(node - 1).call(ConntrackSockets.LOCAL::open)));
     }
 
     /** Returns the namespace of the client. */

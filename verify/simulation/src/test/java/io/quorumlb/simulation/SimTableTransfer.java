@@ -6,6 +6,7 @@ import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.TableMerge;
+import java.util.ArrayList;
 import java.util.List;
 
 /** One transfer of a peer's connection table. Time passes between reading each part and writing it. */
@@ -60,7 +61,8 @@ final class SimTableTransfer {
             node.deliver(life, new NodeEvent.TableTransferred(pull.number(), entries, complete));
             return;
         }
-        List<ConnectionEntry> read = TableMerge.read(peer.ovs.connections(), pools, part);
+        List<ConnectionEntry> read = new ArrayList<>();
+        TableMerge.stream(peer.ovs.connections(), pools, part, read::addAll);
         entries += read.size();
         later(() -> {
             merge.write(read);

@@ -1,5 +1,6 @@
 package io.quorumlb.node.limits;
 
+import io.quorumlb.ovs.flow.ConntrackTimeouts;
 import java.util.Locale;
 
 /**
@@ -10,7 +11,7 @@ import java.util.Locale;
  * @param closedSeconds the time for which a closed TCP connection keeps its entries
  */
 public record ConntrackCapacity(long entries, long closedSeconds) {
-    private static final long ENTRIES_PER_CONNECTION = 3;
+    private static final long ENTRIES_PER_CONNECTION = 2;
     private static final long SOURCE_PORTS = 64_512;
     private static final long LINUX_TIME_WAIT_SECONDS = 120;
 
@@ -27,12 +28,12 @@ public record ConntrackCapacity(long entries, long closedSeconds) {
                         ? current
                         : Math.max(current, LimitSizes.conntrackEntries(proc.memoryBytes())),
                 Math.max(
-                        1,
+                        ConntrackTimeouts.MEMBER_TIME_WAIT.toSeconds(),
                         proc.sysctl("net.netfilter.nf_conntrack_tcp_timeout_time_wait")
                                 .orElse(LINUX_TIME_WAIT_SECONDS)));
     }
 
-    /** Describes the capacity with source NAT, which takes the most entries, in two lines. */
+    /** Describes the capacity with source NAT, the default mode, in two lines. */
     public String describe() {
         long connections = entries / ENTRIES_PER_CONNECTION;
         return String.format(

@@ -7,8 +7,11 @@ final class LimitSizes {
 
     private static final long CONNTRACK_MEMORY_DIVISOR = 8;
     private static final long CONNTRACK_STEP = 1 << 16;
-    /** The most entries that the controller can list in one zone. */
-    private static final long CONNTRACK_ENTRIES_MAX = 1 << 20;
+    /** Limits the buckets, which are allocated at once and which each dump scans, even if the table is empty. */
+    private static final long CONNTRACK_ENTRIES_MAX = 1 << 24;
+
+    /** A larger table shares its buckets. */
+    private static final long UNSHARED_BUCKETS_MAX = 1 << 20;
 
     private static final long ENTRIES_PER_BUCKET_MAX = 4;
     /** Bounds the memory that other software, or a flood of solicitations, can make the node grant. */
@@ -28,9 +31,10 @@ final class LimitSizes {
         return Math.min(Math.ceilDiv(entries, CONNTRACK_STEP) * CONNTRACK_STEP, CONNTRACK_ENTRIES_MAX);
     }
 
-    /** Returns a bucket for each entry, and more for an administrator's higher limit as far as that fits in memory. */
+    /** Returns the buckets for the entries, and more for an administrator's higher limit as far as that fits in memory. */
     static long conntrackBuckets(long memoryBytes, long entries, long limit) {
-        return Math.max(entries, Math.min(limit, memoryBytes / CONNTRACK_ENTRY_BYTES) / ENTRIES_PER_BUCKET_MAX);
+        long largest = Math.max(entries, Math.min(limit, memoryBytes / CONNTRACK_ENTRY_BYTES));
+        return Math.max(Math.min(entries, UNSHARED_BUCKETS_MAX), largest / ENTRIES_PER_BUCKET_MAX);
     }
 
     /** Returns {@code gc_thresh2} for the node's neighbours and the table's entries; {@code gc_thresh3} is twice that. */

@@ -121,12 +121,17 @@ class KernelLimitsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"980000,262144", "2010000,524288", "4009000,1048576", "264000000,1048576"})
-    void conntrackIsSizedFromMemory(long kilobytes, long entries) throws IOException {
+    @CsvSource({
+        "980000,262144,262144",
+        "4009000,1048576,1048576",
+        "8300000,2097152,1048576",
+        "264000000,16777216,4194304"
+    })
+    void conntrackIsSizedFromMemory(long kilobytes, long entries, long buckets) throws IOException {
         write("meminfo", "MemTotal: %d kB".formatted(kilobytes));
         assertEquals(entries, ConntrackCapacity.read(new ProcFiles(root)).entries());
         reconciled(DatapathType.SYSTEM);
-        assertEquals(List.of(entries, entries), values(CONNTRACK_ENTRIES, CONNTRACK_BUCKETS));
+        assertEquals(List.of(entries, buckets), values(CONNTRACK_ENTRIES, CONNTRACK_BUCKETS));
     }
 
     @Test
@@ -141,11 +146,11 @@ class KernelLimitsTest {
 
     @Test
     void capacityFollowsTheRealTimeoutAndAReadOnlyLimit() throws IOException {
-        set("net.netfilter.nf_conntrack_tcp_timeout_time_wait", 60);
+        set("net.netfilter.nf_conntrack_tcp_timeout_time_wait", 70);
         Files.setPosixFilePermissions(file(CONNTRACK_ENTRIES), PosixFilePermissions.fromString("r--r--r--"));
         assertEquals("""
-                Capacity with source NAT: 21,845 connections, counting closed ones for 60 s (nf_conntrack_max is 65536)
-                  that is at most 364 new TCP connections per second, and 364 per member and source address\
+                Capacity with source NAT: 32,768 connections, counting closed ones for 70 s (nf_conntrack_max is 65536)
+                  that is at most 468 new TCP connections per second, and 468 per member and source address\
                 """, ConntrackCapacity.read(new ProcFiles(root)).describe());
     }
 

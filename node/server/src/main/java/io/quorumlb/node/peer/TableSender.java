@@ -14,18 +14,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Streams this node's connection table to a peer. It reads the next part only when the peer has taken the previous one,
+ * Streams this node's connection table to a peer. It reads the next batch only when the peer has taken the previous one,
  * and leaves the switch at least half of the time. Thread-safe.
  */
 public final class TableSender implements Consumer<ServerCallStreamObserver<ListConnectionsResponse>> {
     /** About 50 kB. */
     static final int ENTRIES_PER_MESSAGE = 1000;
 
-    /** Each transfer holds a part of the table in memory. */
+    /** Each transfer holds a batch of entries in memory. */
     private static final int TRANSFERS_MAX = 2;
 
     private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(10);
@@ -78,24 +79,33 @@ public final class TableSender implements Consumer<ServerCallStreamObserver<List
         int parts = TableMerge.parts(table, pools);
         for (int part = 0; part < parts; part++) {
             long start = System.nanoTime();
-            List<ConnectionEntry> entries = TableMerge.read(table, pools, part);
-            long end = System.nanoTime();
-            // An empty part gets a message too, which shows the peer that the transfer progresses.
-            for (int first = 0; first == 0 || first < entries.size(); first += ENTRIES_PER_MESSAGE) {
-                awaitReady(response);
-                var message = ListConnectionsResponse.newBuilder();
-                entries.subList(first, Math.min(entries.size(), first + ENTRIES_PER_MESSAGE))
-                        .forEach(entry -> message.addConnections(ConnectionCodec.toWire(entry)));
-                response.onNext(message.build());
-            }
+            var sendingNanos = new AtomicLong();
+            TableMerge.<InterruptedException>stream(table, pools, part, batch -> {
+                long received = System.nanoTime();
+                send(batch, response);
+                sendingNanos.addAndGet(System.nanoTime() - received);
+            });
+            long readingNanos = System.nanoTime() - start - sendingNanos.get();
             if (part + 1 < parts) {
-                TimeUnit.NANOSECONDS.sleep((end - start) - (System.nanoTime() - end));
+                TimeUnit.NANOSECONDS.sleep(readingNanos - sendingNanos.get());
             }
         }
         response.onNext(ListConnectionsResponse.newBuilder()
                 .setComplete(state.get().isCompleteSince(before))
                 .build());
         response.onCompleted();
+    }
+
+    /** An empty batch gets a message too, which shows the peer that the transfer progresses. */
+    private static void send(List<ConnectionEntry> entries, ServerCallStreamObserver<ListConnectionsResponse> response)
+            throws InterruptedException {
+        for (int first = 0; first == 0 || first < entries.size(); first += ENTRIES_PER_MESSAGE) {
+            awaitReady(response);
+            var message = ListConnectionsResponse.newBuilder();
+            entries.subList(first, Math.min(entries.size(), first + ENTRIES_PER_MESSAGE))
+                    .forEach(entry -> message.addConnections(ConnectionCodec.toWire(entry)));
+            response.onNext(message.build());
+        }
     }
 
     /** Polls, because gRPC runs a call's handlers only after this thread has returned. */

@@ -16,12 +16,6 @@ import java.util.function.Function;
  * peer's copy can be one refresh period older than the last packet, so that period is added.
  */
 public final class RequiredTimeouts {
-    /**
-     * A member in TIME_WAIT can still reply on a shared port, and may ignore a SYN from the same source port. That state
-     * lasts 60 s on Linux, and its timer may fire some seconds late.
-     */
-    private static final Duration MEMBER_TIME_WAIT = Duration.ofSeconds(65);
-
     private RequiredTimeouts() {}
 
     /** Returns the timeouts; {@link ConntrackTimeouts#NONE} while the cluster has no connection table. */
@@ -35,7 +29,7 @@ public final class RequiredTimeouts {
                 state.model().pools().values().stream()
                                 .anyMatch(pool -> pool.forwarding() == Forwarding.SOURCE_NAT
                                         || SharedMemberPorts.exist(state.model(), pool))
-                        ? MEMBER_TIME_WAIT
+                        ? ConntrackTimeouts.MEMBER_TIME_WAIT
                         : Duration.ZERO);
     }
 
