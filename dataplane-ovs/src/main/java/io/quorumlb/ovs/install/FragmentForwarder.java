@@ -53,7 +53,7 @@ final class FragmentForwarder {
                         new Arrival(received.port(), FragmentFlows.restoreArrival(received::register)),
                         nowNanos)
                 .ifPresent(packet -> responses.add(enter(packet.arrival(), IpFragment.join(packet.parts()), intent)));
-        if (!FragmentFlows.isRelayed(received.cookie())
+        if (FragmentFlows.mayBeSeparated(received.cookie())
                 && buffer.lacksFirst(fragment.get().packet())) {
             intent.replication()
                     .flatMap(replication -> relay(received, replication.receivers(), nowNanos))
@@ -82,7 +82,7 @@ final class FragmentForwarder {
                         .toList()));
     }
 
-    /** A reply's listener is known only after its translation, so {@link #onExit} checks that. */
+    /** The listener of a {@code nat} pool's reply is known only after its translation, so {@link #onExit} checks that. */
     private static PacketInResponse enter(Arrival arrival, byte[] whole, SwitchIntent intent) {
         Optional<Tuple> parsed = tuple(whole);
         if (parsed.isEmpty()) {
@@ -111,7 +111,7 @@ final class FragmentForwarder {
             return TransportFrame.parse(whole).map(headers -> new OutgoingFrame(headers.bytes(), resume)).stream()
                     .toList();
         }
-        boolean accepted = table == PipelineTable.EGRESS.id()
+        boolean accepted = table != PipelineTable.RETURN_EGRESS.id()
                 || tuple(whole)
                         .filter(reply -> FragmentFlows.accepts(intent, reversed(reply)))
                         .isPresent();

@@ -1,6 +1,7 @@
 package io.quorumlb.ovs.kernel;
 
 import io.quorumlb.ovs.install.KernelSlotMarksTest;
+import io.quorumlb.ovs.neighbour.AnnouncementPacketsTest;
 import io.quorumlb.ovs.pipeline.RealPacketsTest;
 import io.quorumlb.ovs.pipeline.SwitchLifecycleTest;
 import io.quorumlb.ovs.pipeline.admission.ConnectionRatePacketsTest;
@@ -10,6 +11,8 @@ import io.quorumlb.ovs.pipeline.claim.OwnedVipPacketsTest;
 import io.quorumlb.ovs.pipeline.direct.DirectPacketsTest;
 import io.quorumlb.ovs.pipeline.filter.SourceFilterPacketsTest;
 import io.quorumlb.ovs.pipeline.fragment.FragmentPacketsTest;
+import io.quorumlb.ovs.pipeline.fragment.SharedPathMtuPacketsTest;
+import io.quorumlb.ovs.pipeline.limit.ClientLimitPacketsTest;
 import io.quorumlb.ovs.pipeline.sharedport.ReplyEntryPacketsTest;
 import io.quorumlb.ovs.pipeline.slot.SlotMarkPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatFailoverPacketsTest;
@@ -51,7 +54,12 @@ class KernelDatapathTest {
         HANDOVER(ConnectionTablePacketsTest.class, SweepPacketsTest.class),
         SOURCE_NAT(SourceNatPacketsTest.class, SourceNatFailoverPacketsTest.class),
         SLOT_MARK(KernelSlotMarksTest.class, SlotMarkPacketsTest.class),
-        ADMISSION(SourceFilterPacketsTest.class, FragmentPacketsTest.class),
+        ADMISSION(
+                SourceFilterPacketsTest.class,
+                FragmentPacketsTest.class,
+                SharedPathMtuPacketsTest.class,
+                ClientLimitPacketsTest.class,
+                AnnouncementPacketsTest.class),
         SHARED_STATE(ReplyEntryPacketsTest.class, AffinityPacketsTest.class);
 
         @SuppressWarnings("ImmutableEnumChecker") // an unmodifiable list

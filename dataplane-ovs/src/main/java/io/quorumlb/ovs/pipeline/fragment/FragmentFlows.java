@@ -5,9 +5,11 @@ import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.Instruction;
@@ -33,6 +35,7 @@ import io.quorumlb.ovs.pipeline.layout.Registers;
 import io.quorumlb.ovs.pipeline.limit.ControllerLimit;
 import io.quorumlb.ovs.pipeline.listener.ListenerSelection;
 import io.quorumlb.ovs.pipeline.match.ActionList;
+import io.quorumlb.ovs.pipeline.match.ConntrackState;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.RegisterFlags;
 import io.quorumlb.ovs.pipeline.priority.ClientHopPriority;
@@ -48,13 +51,17 @@ import java.util.stream.Stream;
 /**
  * Sends the fragments of the listeners that accept them to the controller. The reassembled packet passes the whole
  * pipeline like any other, but with a flag, which returns it to the controller before it would leave.
+ *
+ * <p>Fragments to a source address are always reassembled, by conntrack on the kernel datapath. A member keeps one path
+ * MTU for that address, so a single client can make it fragment its responses to all.
  */
 public final class FragmentFlows {
     /** The meters that drop fragments. */
     public static final List<Meter> METERS = Stream.of(
                     ControllerLimit.REQUEST_FRAGMENTS,
                     ControllerLimit.REPLY_FRAGMENTS,
-                    ControllerLimit.RELAYED_FRAGMENTS)
+                    ControllerLimit.RELAYED_FRAGMENTS,
+                    ControllerLimit.SOURCE_FRAGMENTS)
             .flatMap(ControllerLimit::meters)
             .toList();
 
@@ -82,19 +89,62 @@ public final class FragmentFlows {
 
     /** Adds all flows. They belong to no pool, because a fragment has only addresses, which pools can share. */
     public static void add(SwitchIntent intent, FlowList flows) {
-        if (intent.fragments().isEmpty()) {
+        var fragments = new FragmentFlows(intent, flows);
+        if (intent.hasSourceNatPool()) {
+            intent.segments().values().forEach(fragments::addSources);
+        }
+        if (!intent.fragments().isEmpty()) {
+            intent.listeners().stream()
+                    .filter(listener -> intent.fragments().contains(listener.id()))
+                    .forEach(fragments::addListener);
+            intent.replication().ifPresent(fragments::addPeers);
+            fragments.addExits(
+                    EgressPriority.REASSEMBLED, ReturnEgressPriority.REASSEMBLED, ClientHopPriority.REASSEMBLED);
+        } else if (intent.hasSourceNatPool() && intent.datapath() == DatapathType.NETDEV) {
+            fragments.addExits(ClientHopPriority.REASSEMBLED);
+        } else {
             return;
         }
-        var fragments = new FragmentFlows(intent, flows);
-        intent.listeners().stream()
-                .filter(listener -> intent.fragments().contains(listener.id()))
-                .forEach(fragments::addListener);
-        intent.replication().ifPresent(fragments::addPeers);
-        fragments.addExits();
         flows.addTables(Feature.FRAGMENT);
         for (Cookie.Kind kind : List.of(Cookie.Kind.FRAGMENT, Cookie.Kind.REASSEMBLY_FAILED)) {
             flows.add(FragmentDropPriority.COUNT, Match.of().with(Field.REG13, kind.code()), Cookie.of(kind, 0, 0));
         }
+    }
+
+    /** Linux fragments the packet again on output, into parts no larger than those that it received. */
+    private void addSources(SegmentPort segment) {
+        Port port = segment.port();
+        boolean kernel = intent.datapath() == DatapathType.SYSTEM;
+        Stream.concat(segment.sources().stream(), segment.peerSources().stream())
+                .forEach(source -> {
+                    Match match = Headers.to(fragments(port, source), source);
+                    if (kernel) {
+                        flows.add(
+                                IngressPriority.SOURCE_FRAGMENT,
+                                match,
+                                Cookie.of(Cookie.Kind.REASSEMBLE, 0, 0),
+                                Instruction.ApplyActions.of(
+                                        new Action.Conntrack(intent.zones().memberSide(), PipelineTable.INGRESS.id())));
+                    } else {
+                        reassemble(IngressPriority.SOURCE_FRAGMENT, match, ControllerLimit.SOURCE_FRAGMENTS);
+                    }
+                });
+        if (!kernel) {
+            segment.relayed().forEach((source, owner) -> addRelay(port, source, owner));
+        }
+    }
+
+    /** The whole reply would exceed the link's MTU. It is tracked once its lookup has failed. */
+    private void addRelay(Port port, IpAddress source, MacAddress owner) {
+        intercept(
+                IngressPriority.RELAY_REASSEMBLED,
+                Headers.to(IngressFlows.toNode(port, source.family()), source)
+                        .with(Field.CT_STATE, ConntrackState.TRACKED, ConntrackState.TRACKED),
+                new Action.DecTtl(),
+                new Action.SetField(Field.ETH_SRC, port.mac().value()),
+                new Action.SetField(Field.ETH_DST, owner.value()),
+                new Action.SetField(Registers.OUT_PORT, port.number()),
+                TO_CONTROLLER);
     }
 
     private void addListener(ServedListener listener) {
@@ -109,9 +159,9 @@ public final class FragmentFlows {
                         Headers.to(fragments(port, vip), vip),
                         ControllerLimit.REQUEST_FRAGMENTS));
         listener.pools().stream().flatMap(id -> intent.pool(id).stream()).forEach(pool -> {
-            if (pool.forwarding() == Forwarding.NAT || pool.forwarding() == Forwarding.SOURCE_NAT) {
+            if (pool.forwarding() == Forwarding.NAT) {
                 pool.members().forEach(this::addReplies);
-            } else {
+            } else if (pool.forwarding() != Forwarding.SOURCE_NAT) {
                 // These replies are only routed, which needs no ports.
                 dedicated.forEach(port -> flows.add(
                         IngressPriority.ROUTED_FRAGMENT,
@@ -176,25 +226,31 @@ public final class FragmentFlows {
                 meters.then(TO_CONTROLLER).apply());
     }
 
-    private void addExits() {
-        for (Priority exit :
-                List.of(EgressPriority.REASSEMBLED, ReturnEgressPriority.REASSEMBLED, ClientHopPriority.REASSEMBLED)) {
+    private void addExits(Priority... exits) {
+        for (Priority exit : exits) {
             intercept(exit, Match.of(), TO_CONTROLLER);
         }
     }
 
-    private void intercept(Priority priority, Match packets, Action action) {
+    private void intercept(Priority priority, Match packets, Action... actions) {
         flows.add(
                 priority,
                 REASSEMBLED.in(packets),
                 Cookie.of(Cookie.Kind.REFRAGMENT, 0, priority.table().id()),
-                Instruction.ApplyActions.of(action));
+                Instruction.ApplyActions.of(actions));
     }
 
     /** Returns true if a packet-in's fragment came from another node. */
     public static boolean isRelayed(long cookie) {
         return Cookie.object(cookie)
                 == ControllerLimit.RELAYED_FRAGMENTS.total().id();
+    }
+
+    /** Returns true if the other parts of a packet-in's fragment may have reached another node. */
+    public static boolean mayBeSeparated(long cookie) {
+        return !isRelayed(cookie)
+                && Cookie.object(cookie)
+                        != ControllerLimit.SOURCE_FRAGMENTS.total().id();
     }
 
     /** Returns the table that has returned a reassembled packet. */
@@ -222,8 +278,11 @@ public final class FragmentFlows {
         return restore(INGRESS_FIELDS, registers);
     }
 
-    /** Returns the actions with which the parts of a returned packet continue in its {@link #exitTable}. */
+    /** Returns the actions with which the parts of a returned packet continue from its {@link #exitTable}. */
     public static List<Action> resume(int table, ToLongFunction<Field> registers) {
+        if (table == PipelineTable.INGRESS.id()) {
+            return List.of(new Action.Output((int) registers.applyAsLong(Registers.OUT_PORT)));
+        }
         var actions = new ActionList(restoreArrival(registers)).then(restore(EGRESS_REGISTERS, registers));
         if (table == PipelineTable.SEND_COPY.id()) {
             long[] words = LABEL_WORDS.stream().mapToLong(registers).toArray();

@@ -1,6 +1,5 @@
 package io.quorumlb.ovs.pipeline.ingress;
 
-import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Ipv6Address;
@@ -47,8 +46,7 @@ public final class NeighbourAnnouncementFlows {
             }
         });
         // Only then does the switch drop the broadcasts of other VLANs.
-        if (intent.links().vlanAware()
-                && intent.pools().stream().anyMatch(pool -> pool.forwarding() == Forwarding.SOURCE_NAT)) {
+        if (intent.links().vlanAware() && intent.hasSourceNatPool()) {
             addOtherHosts(intent.uplink(), flows);
             intent.segments().values().forEach(segment -> addOtherHosts(segment.port(), flows));
         }

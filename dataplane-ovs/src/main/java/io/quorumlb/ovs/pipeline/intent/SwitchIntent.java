@@ -189,6 +189,11 @@ public record SwitchIntent(
         return portOf(vip).number() == uplink.number() ? nextHop(vip.family()).or(() -> ofSegment) : ofSegment;
     }
 
+    /** Returns true if a pool uses source NAT. */
+    public boolean hasSourceNatPool() {
+        return pools.stream().anyMatch(pool -> pool.forwarding() == Forwarding.SOURCE_NAT);
+    }
+
     /** Returns the port on which a VIP's requests arrive: its segment's for an owned VIP, otherwise the uplink. */
     public Port portOf(IpAddress vip) {
         return segmentOf(vip).map(SegmentPort::port).orElse(uplink);

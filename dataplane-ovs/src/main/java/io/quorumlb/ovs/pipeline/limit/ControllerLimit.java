@@ -36,7 +36,9 @@ public enum ControllerLimit {
     /** Fragments from the members of {@code nat} pools. */
     REPLY_FRAGMENTS(0x5181, 2000, 200),
     /** Fragments that a peer has passed on. */
-    RELAYED_FRAGMENTS(0x5182, 2000, 200);
+    RELAYED_FRAGMENTS(0x5182, 2000, 200),
+    /** Fragments to a source address, on the userspace datapath. Their client is unknown, so members form the groups. */
+    SOURCE_FRAGMENTS(0x5183, 4000, 1000);
 
     static final int GROUP_BITS = 5;
 

@@ -52,6 +52,9 @@ public final class IngressPriority {
     /** Echo requests to VIPs and gateway addresses. */
     public static final Priority ECHO_REQUEST = Priority.of(INGRESS, 950);
 
+    /** Fragments: to a source address. Above the next, because a peer may relay them. */
+    public static final Priority SOURCE_FRAGMENT = Priority.of(INGRESS, 937);
+
     /** Fragments: later fragments from a peer. */
     public static final Priority RELAYED_FRAGMENT = Priority.of(INGRESS, 936);
 
@@ -69,6 +72,9 @@ public final class IngressPriority {
 
     /** Other ICMP to a VIP. */
     public static final Priority VIP_ICMP = Priority.of(INGRESS, 920);
+
+    /** Fragments: returns a reassembled reply to the controller before it is relayed. */
+    public static final Priority RELAY_REASSEMBLED = Priority.of(INGRESS, 918);
 
     /** Source NAT: looks up the replies to another node's source address. */
     public static final Priority TO_PEER_SOURCE = Priority.of(INGRESS, 917);

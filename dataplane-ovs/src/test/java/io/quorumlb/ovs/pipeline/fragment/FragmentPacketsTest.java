@@ -176,8 +176,9 @@ public class FragmentPacketsTest {
         FlatNode other = network.node(2);
         node.install(intent(1, pool(mode, family)));
         other.install(intent(2, pool(mode, family)));
-        // Foreign flows stand in for the router. They also divert the later fragments of replies.
-        for (int host : List.of(1, 21, 22)) {
+        // Foreign flows stand in for the router. They also divert the later fragments of replies, except those to a
+        // source address, which has one owner.
+        for (int host : mode == Forwarding.SOURCE_NAT ? List.of(1) : List.of(1, 21, 22)) {
             node.ovs()
                     .ofctl(
                             "add-flow",
