@@ -7,8 +7,7 @@ import io.quorumlb.net.Protocol;
  * An entry of the connection table: a conntrack entry from a client to a VIP, without translation.
  *
  * <p>The mark holds the member ID and the flags. The label holds the listener ID (bits 0-15), the pool ID (16-31) and a
- * detail (32-63): the epoch of the handover or, with source NAT, the {@link SourceAddressId}. Source NAT also stores the
- * client's MAC address (64-111) and the source port (112-127).
+ * detail (32-63): the epoch of the handover. Copies also carry the upper half, which only earlier releases set.
  *
  * @param mark the conntrack mark
  * @param labelHigh bits 64-127 of the conntrack label
@@ -38,20 +37,17 @@ public record ConnectionEntry(
     /** In the mark: this switch has counted the connection for its draining member. */
     public static final int COUNTED = 1 << 28;
 
-    /** In the mark: this switch's own source NAT entries translate the connection. */
-    public static final int NATIVE = 1 << 27;
-
     /** The lowest label bit of the pool ID. */
     public static final int POOL_OFFSET = 16;
 
     /** The lowest label bit of the detail. */
     public static final int DETAIL_OFFSET = 32;
 
-    /** The lowest label bit of the client's MAC address. */
-    public static final int CLIENT_MAC_OFFSET = 64;
+    /** The lowest label bit that a copy carries in its inner source address. */
+    public static final int INNER_SOURCE_OFFSET = 64;
 
-    /** The lowest label bit of the source port. */
-    public static final int SOURCE_PORT_OFFSET = 112;
+    /** The lowest label bit that a copy carries in its inner destination address. */
+    public static final int INNER_DESTINATION_OFFSET = 112;
 
     /** Returns the form in which an entry of client affinity is copied: a UDP flow from the client to itself. */
     public static ConnectionEntry ofClient(int pool, IpAddress client, int member) {

@@ -70,6 +70,13 @@ public enum Field {
     CT_MARK("ct_mark", OxmClass.NXM_1, 107, 32, Format.HEX),
     /** The conntrack label of the packet's connection. */
     CT_LABEL("ct_label", OxmClass.NXM_1, 108, 128, Format.HEX),
+    /** The addresses and ports of the original direction of the packet's connection. Only packet-ins have them. */
+    CT_IPV4_SRC("ct_nw_src", OxmClass.NXM_1, 120, 32, Format.IPV4),
+    CT_IPV4_DST("ct_nw_dst", OxmClass.NXM_1, 121, 32, Format.IPV4),
+    CT_IPV6_SRC("ct_ipv6_src", OxmClass.NXM_1, 122, 128, Format.IPV6),
+    CT_IPV6_DST("ct_ipv6_dst", OxmClass.NXM_1, 123, 128, Format.IPV6),
+    CT_TP_SRC("ct_tp_src", OxmClass.NXM_1, 124, 16, Format.DECIMAL),
+    CT_TP_DST("ct_tp_dst", OxmClass.NXM_1, 125, 16, Format.DECIMAL),
     /** The VXLAN network identifier or GRE key. */
     TUN_ID("tun_id", OxmClass.OPENFLOW_BASIC, 38, 64, Format.HEX),
     /** The outer source address of a packet from a tunnel. */

@@ -42,6 +42,16 @@ public record Tuple(IpAddress source, IpAddress destination, int protocol, int s
         return protocol == TCP || protocol == UDP || protocol == SCTP;
     }
 
+    /** Returns the tuple of the opposite direction. */
+    public Tuple reversed() {
+        return new Tuple(destination, source, protocol, destinationPort, sourcePort);
+    }
+
+    /** Returns this tuple with another source. */
+    public Tuple from(IpAddress address, int port) {
+        return new Tuple(address, destination, protocol, port, destinationPort);
+    }
+
     private static void checkPort(String name, int port) {
         if (port < 0 || port > PORT_MAX) {
             throw new IllegalArgumentException("%s must be 0..%d, got %d".formatted(name, PORT_MAX, port));

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Manages the conntrack zones that a bridge's flows use. A zone is configured and flushed before the first flow uses
- * it, and flushed again after the last one. The zones of the connection table are configured, but never
- * flushed: the sweep deletes their stale entries. Zones outside the node's own range are never touched. Not thread-safe,
+ * it, and flushed again after the last one. The zones of the connection table and of source NAT are configured, but never
+ * flushed: the controller deletes their stale entries. Zones outside the node's own range are never touched. Not thread-safe,
  * except for {@link #count}.
  */
 final class ConntrackZoneControl {
@@ -117,7 +117,8 @@ final class ConntrackZoneControl {
         SortedSet<Integer> released = without(before, after);
         // Cleared here because the change may be committed without reaching end().
         clean.removeAll(released);
-        released.removeIf(zone -> holdsTable(zone, after));
+        // The controller needs the entries of source NAT to reset their connections.
+        released.removeIf(zone -> holdsTable(zone, after) || isSourceNat(zone));
         return new Change(changed, next, released);
     }
 
@@ -222,9 +223,6 @@ final class ConntrackZoneControl {
         for (int zone : acquired) {
             if (zone == TABLE) {
                 zones.table(DatapathType.NETDEV).forEach(shard -> limits.put(shard, TrackedConnections.SHARD_MAX));
-            } else if (zone == zones.memberSide()) {
-                // It also holds the reply entries of the other nodes' connections.
-                limits.put(zone, TrackedConnections.SOURCE_NAT_MAX + TrackedConnections.TABLE_MAX);
             } else {
                 limits.putIfAbsent(
                         zone, isSourceNat(zone) ? TrackedConnections.SOURCE_NAT_MAX : TrackedConnections.MAX);

@@ -131,7 +131,7 @@ final class IcmpErrorForwarder {
                 ports ? error.senderPort() : 0);
     }
 
-    /** Returns the listener of the client's packets. {@link SourceNatErrors} handles source NAT. */
+    /** Returns the listener of the client's packets. Conntrack translates the errors of source NAT. */
     private static Optional<ServedListener> listener(SwitchIntent intent, IcmpError error) {
         OptionalInt id = PacketPath.predicted(intent, clientTuple(error)).listener();
         return intent.listeners().stream()

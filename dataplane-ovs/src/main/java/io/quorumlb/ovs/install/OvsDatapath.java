@@ -8,6 +8,7 @@ import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.InstalledFlow;
+import io.quorumlb.ovs.flow.InstalledMeter;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.flow.SlotFlows;
@@ -55,6 +56,7 @@ public final class OvsDatapath implements Datapath {
     private final ConntrackZoneControl zoneManager;
     private final ConntrackReader conntrack;
     private final ConnectionTable connections;
+    private final OvsNatSwitch sourceNat;
     private final ReentrantLock callLock = new ReentrantLock(true);
     private volatile @Nullable OpenFlowConnection connection;
     private volatile @Nullable UnixControl control;
@@ -101,7 +103,8 @@ public final class OvsDatapath implements Datapath {
             SwitchWatcher watcher,
             Supplier<Optional<SwitchIntent>> intent,
             ConntrackSockets kernel) {
-        this.packetInHandler = new PacketInHandler(owner, zones, intent);
+        this.sourceNat = new OvsNatSwitch(bridge, this::execute, this::meterDrops);
+        this.packetInHandler = new PacketInHandler(owner, sourceNat::onPacketIn, intent);
         this.bridge = bridge;
         this.zoneManager = new ConntrackZoneControl(bridge, zones);
         this.conntrack = new ConntrackReader(bridge, kernel);
@@ -253,6 +256,23 @@ public final class OvsDatapath implements Datapath {
         return connections;
     }
 
+    /** Returns the switch as the controller of source NAT uses it. */
+    public NatSwitch sourceNat() {
+        return sourceNat;
+    }
+
+    private long meterDrops(int meter) throws DatapathException {
+        lock();
+        try {
+            InstalledMeter installed = connect().readMeters().get(meter);
+            return installed == null ? 0 : installed.droppedPackets();
+        } catch (OpenFlowException failed) {
+            throw failure("read", failed);
+        } finally {
+            callLock.unlock();
+        }
+    }
+
     private void execute(List<? extends PacketInResponse> requests) throws DatapathException {
         lock();
         try {
@@ -316,6 +336,7 @@ public final class OvsDatapath implements Datapath {
         open = client.connect(bridge.managementSocket());
         open.setPacketInHandler(packetInHandler::handle);
         connection = open;
+        sourceNat.onConnect();
         LOG.info("bridge {}: connected to {} with OpenFlow 1.5", bridge.name(), bridge.managementSocket());
         if (closed) {
             open.close();

@@ -1,7 +1,6 @@
 package io.quorumlb.ovs.install;
 
 import io.quorumlb.ovs.flow.Action;
-import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.openflow.IncomingFrame;
 import io.quorumlb.ovs.openflow.OutgoingFrame;
@@ -15,24 +14,25 @@ import io.quorumlb.ovs.pipeline.tracking.ErrorMemberFlows;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Handles packet-ins: rejects clients, forwards ICMP errors and fragments, responds to neighbour solicitations and releases source NAT
- * connections.
+ * Handles packet-ins: rejects clients, forwards ICMP errors and fragments, responds to neighbour solicitations and passes on
+ * those of source NAT.
  */
 final class PacketInHandler {
     private final CookieOwner owner;
-    private final ConntrackZones zones;
+    private final Consumer<IncomingFrame> sourceNat;
     private final Supplier<Optional<SwitchIntent>> intent;
     private final LongAdder rejections = new LongAdder();
     private final LongAdder errorsForwarded = new LongAdder();
     private final FragmentForwarder fragments = new FragmentForwarder();
 
-    PacketInHandler(CookieOwner owner, ConntrackZones zones, Supplier<Optional<SwitchIntent>> intent) {
+    PacketInHandler(CookieOwner owner, Consumer<IncomingFrame> sourceNat, Supplier<Optional<SwitchIntent>> intent) {
         this.owner = owner;
-        this.zones = zones;
+        this.sourceNat = sourceNat;
         this.intent = intent;
     }
 
@@ -58,23 +58,13 @@ final class PacketInHandler {
             errorsForwarded.add(forwarded.isEmpty() ? 0 : 1);
             Optional<OutgoingFrame> lookUp =
                     intent.get().flatMap(installed -> IcmpErrorForwarder.lookUp(packet.frame(), installed));
-            Optional<PacketInResponse> sourceNat =
-                    intent.get().flatMap(installed -> SourceNatErrors.lookUp(packet, installed));
-            return Stream.concat(forwarded.stream(), Stream.concat(lookUp.stream(), sourceNat.stream()))
-                    .toList();
+            return Stream.concat(forwarded.stream(), lookUp.stream()).toList();
         }
         if (Cookie.isKind(cookie, Cookie.Kind.ERROR_MEMBER)) {
             int member = (int) packet.register(ErrorMemberFlows.MEMBER);
             return intent.get()
                     .map(installed -> IcmpErrorForwarder.toRecordedMember(packet.frame(), member, installed))
                     .orElse(List.of());
-        }
-        if (Cookie.isKind(cookie, Cookie.Kind.COPY_ERROR)) {
-            List<PacketInResponse> translated =
-                    intent.get().flatMap(installed -> SourceNatErrors.translate(packet, installed)).stream()
-                            .toList();
-            errorsForwarded.add(translated.size());
-            return translated;
         }
         if (Cookie.isKind(cookie, Cookie.Kind.REASSEMBLE)) {
             return intent.get()
@@ -86,12 +76,15 @@ final class PacketInHandler {
                     .map(installed -> FragmentForwarder.onExit(packet, installed))
                     .orElse(List.of());
         }
-        if (Cookie.isKind(cookie, Cookie.Kind.RELEASE)) {
-            return SourceNatResponder.release(packet, zones);
+        if (Cookie.isKind(cookie, Cookie.Kind.RELEASE)
+                || Cookie.isKind(cookie, Cookie.Kind.NO_CONNECTION)
+                || Cookie.isKind(cookie, Cookie.Kind.REPORT)) {
+            sourceNat.accept(packet);
+            return List.of();
         }
         if (Cookie.isKind(cookie, Cookie.Kind.ICMP_REPAIR)) {
             List<OutgoingFrame> repaired =
-                    SourceNatResponder.repair(packet).stream().toList();
+                    Icmpv6Responder.repair(packet).stream().toList();
             errorsForwarded.add(repaired.size());
             return repaired;
         }

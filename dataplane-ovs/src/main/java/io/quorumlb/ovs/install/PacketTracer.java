@@ -8,7 +8,6 @@ import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.openflow.OpenFlowException;
 import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
-import io.quorumlb.ovs.pipeline.sourcenat.SourceNatFlows;
 import io.quorumlb.ovs.pipeline.trace.PacketPath;
 import io.quorumlb.ovs.pipeline.trace.TraceReader;
 import io.quorumlb.ovs.unixctl.UnixControl;
@@ -56,13 +55,8 @@ public final class PacketTracer {
         // Any source MAC address works: no hash reads it.
         MacAddress router = intent.nextHop(tuple.source().family()).orElse(own);
         try (var control = UnixControl.open(bridge.controlSocket(), bridge.timeout())) {
-            String packet = "in_port=%d,pkt_mark=%#x,%s=%d,%s"
-                    .formatted(
-                            port.number(),
-                            SlotFormula.mark(tuple),
-                            SourceNatFlows.STAGE.ovsName(),
-                            SourceNatFlows.TRACED,
-                            flowSyntax(tuple, router, own));
+            String packet = "in_port=%d,pkt_mark=%#x,%s"
+                    .formatted(port.number(), SlotFormula.mark(tuple), flowSyntax(tuple, router, own));
             String output = trace(control, packet);
             PacketPath traced = read(control, output);
             Matcher group = GROUP.matcher(output);

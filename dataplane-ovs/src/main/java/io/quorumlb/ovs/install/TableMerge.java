@@ -21,12 +21,6 @@ public final class TableMerge {
     private final BitSet carriedConnections = new BitSet();
     private final BitSet carriedEntries = new BitSet();
 
-    /** The earlier copies of source NAT connections that the other switch has not listed so far. */
-    private final BitSet unconfirmedCopies = new BitSet();
-
-    /** True during the second listing, which only corrects the deletions after the first. */
-    private boolean rechecking;
-
     /** Creates a merge that keeps the entries of the connections that this switch carries. */
     public TableMerge(ConnectionTable table, long tag) {
         this.table = table;
@@ -82,63 +76,18 @@ public final class TableMerge {
                             carriedConnections.set(connectionHash(entry));
                             carriedEntries.set(entryHash(entry));
                         }
-                        if (isOpenSourceNatCopy(entry)) {
-                            unconfirmedCopies.set(entryHash(entry));
-                        }
                     }));
         }
     }
 
     /** Writes some of the other switch's entries. */
     public void write(List<ConnectionEntry> entries) throws DatapathException {
-        if (rechecking) {
-            table.restore(
-                    tag,
-                    entries.stream()
-                            .filter(entry ->
-                                    !entry.is(ConnectionEntry.CLOSED) && unconfirmedCopies.get(entryHash(entry)))
-                            .toList());
-            return;
-        }
         Map<Boolean, List<ConnectionEntry>> byConflict = entries.stream()
                 .collect(Collectors.partitioningBy(entry -> !entry.isClient()
                         && carriedConnections.get(connectionHash(entry))
                         && !carriedEntries.get(entryHash(entry))));
         table.receive(tag, CopyKind.OPEN, byConflict.getOrDefault(true, List.of()));
         table.restore(tag, byConflict.getOrDefault(false, List.of()));
-        entries.stream()
-                .filter(entry -> !entry.is(ConnectionEntry.CLOSED))
-                .forEach(entry -> unconfirmedCopies.clear(entryHash(entry)));
-    }
-
-    /**
-     * Deletes the distrusted copies of source NAT connections that have ended. A repeat or a later transfer would spread
-     * them, and direct the replies of their source port's next connection to the wrong client.
-     *
-     * @param complete whether all entries of a complete table have been written
-     * @return true if the caller must list and write the other table once more: a client may have reopened a deleted
-     *     connection with the same ports after its part was listed
-     */
-    public boolean finish(boolean complete) throws DatapathException {
-        if (rechecking || !complete || unconfirmedCopies.isEmpty()) {
-            return false;
-        }
-        int parts = table.parts();
-        for (int part = 0; part < parts; part++) {
-            established(table, part, batch -> {
-                List<ConnectionEntry> ended = batch.stream()
-                        .filter(entry -> isOpenSourceNatCopy(entry) && unconfirmedCopies.get(entryHash(entry)))
-                        .toList();
-                table.delete(ended);
-                rechecking |= !ended.isEmpty();
-            });
-        }
-        return rechecking;
-    }
-
-    private static boolean isOpenSourceNatCopy(ConnectionEntry entry) {
-        // Only source NAT uses the label's upper half.
-        return entry.labelHigh() != 0 && !entry.is(ConnectionEntry.NATIVE | ConnectionEntry.CLOSED);
     }
 
     private static int connectionHash(ConnectionEntry entry) {

@@ -45,6 +45,11 @@ public final class IncomingFrame {
         return fields.term(field).map(Match.Term::high).orElse(0L);
     }
 
+    /** Returns the number of the frame's bytes. */
+    public int length() {
+        return frame.length;
+    }
+
     /** Returns the frame, possibly truncated. */
     public byte[] frame() {
         return frame.clone();

@@ -20,7 +20,7 @@ public final class OutgoingFrame implements PacketInResponse {
         this.actions = List.copyOf(actions);
     }
 
-    byte[] bytes() {
+    public byte[] bytes() {
         return bytes.clone();
     }
 

@@ -173,8 +173,7 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
         }
         Function<IncomingFrame, List<? extends PacketInResponse>> handler = packetInHandler;
         Optional<Match.Term> port = packet.fields().term(Field.IN_PORT);
-        // Drop the packet while the channel is busy with flow changes. The sender will retransmit.
-        if (handler == null || port.isEmpty() || !from.channel().isWritable()) {
+        if (handler == null || port.isEmpty()) {
             return;
         }
         List<? extends PacketInResponse> responses;
@@ -192,7 +191,10 @@ final class SwitchHandler extends SimpleChannelInboundHandler<Message> {
             handlerFailed = true;
             return;
         }
-        responses.forEach(response -> send(from, (xid, out) -> encode(response, xid, out)));
+        // Drop the responses while the channel is busy with flow changes. The sender will retransmit.
+        if (from.channel().isWritable()) {
+            responses.forEach(response -> send(from, (xid, out) -> encode(response, xid, out)));
+        }
     }
 
     static void encode(PacketInResponse response, int xid, ByteBuf out) {

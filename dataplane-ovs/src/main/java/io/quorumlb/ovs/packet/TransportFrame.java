@@ -73,11 +73,16 @@ public record TransportFrame(
 
     /** Returns the frame with other TCP flags than SYN. */
     public byte[] bytes(int tcpFlags) {
-        byte[] transport = transport(tcpFlags, 0);
+        return bytes(new TcpHeader(0, 0, tcpFlags));
+    }
+
+    /** Returns the frame with a given TCP header, which UDP ignores. */
+    public byte[] bytes(TcpHeader tcp) {
+        byte[] transport = transport(tcp, 0);
         int checksum =
                 InternetChecksum.of(InternetChecksum.withPseudoHeader(from.bytes(), to.bytes(), protocol, transport));
         // UDP transmits a checksum of zero as all ones.
-        transport = transport(tcpFlags, protocol == UDP && checksum == 0 ? 0xffff : checksum);
+        transport = transport(tcp, protocol == UDP && checksum == 0 ? 0xffff : checksum);
         byte[] header = from.family() == IpFamily.IPV4
                 ? ipv4(transport.length, InternetChecksum.of(ipv4(transport.length, 0)))
                 : ipv6(transport.length);
@@ -90,7 +95,7 @@ public record TransportFrame(
                 .frame();
     }
 
-    private byte[] transport(int tcpFlags, int checksum) {
+    private byte[] transport(TcpHeader tcp, int checksum) {
         if (protocol == UDP) {
             return new FrameWriter(UDP_BYTES)
                     .uint16(sourcePort)
@@ -102,9 +107,9 @@ public record TransportFrame(
         return new FrameWriter(TCP_BYTES)
                 .uint16(sourcePort)
                 .uint16(destinationPort)
-                .uint32(0)
-                .uint32(0)
-                .uint16(TCP_DATA_OFFSET | tcpFlags)
+                .uint32(tcp.sequence())
+                .uint32(tcp.acknowledgement())
+                .uint16(TCP_DATA_OFFSET | tcp.flags())
                 .uint16(WINDOW)
                 .uint16(checksum)
                 .frame();

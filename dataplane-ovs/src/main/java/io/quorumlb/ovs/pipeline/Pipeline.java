@@ -123,6 +123,9 @@ public final class Pipeline {
         if (modes.size() > 1 || intent.tunnels().isPresent()) {
             SourceNatReplyFlows.addRelays(intent, pipeline.flows);
         }
+        if (!modes.contains(Forwarding.SOURCE_NAT)) {
+            SourceNatReplyFlows.addAfterLastPool(intent, pipeline.flows);
+        }
         SlotFunctions.fingerprint().forEach(pipeline.flows::add);
         intent.pools().stream().filter(pool -> selected.test(pool.id())).forEach(pipeline::addPool);
         // One pool with a shared member port brings the tables for all of them into use.
@@ -187,7 +190,7 @@ public final class Pipeline {
         return Stream.concat(
                         Stream.of(ControllerLimit.values()).flatMap(ControllerLimit::meters),
                         Stream.of(
-                                SourceNatFlows.RELEASE_METER,
+                                SourceNatFlows.RELEASE_METER, SourceNatFlows.UNKNOWN_METER, SourceNatFlows.RELAY_METER, SourceNatFlows.REPORT_METER,
                                 CopyFlows.METER,
                                 CopyFlows.SYN_METER,
                                 AffinityFlows.METER))

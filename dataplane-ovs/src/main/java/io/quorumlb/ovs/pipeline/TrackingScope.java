@@ -3,6 +3,7 @@ package io.quorumlb.ovs.pipeline;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.connection.ConnectionEntry;
+import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.connection.SweepRules.Relevance;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
@@ -32,21 +33,19 @@ public final class TrackingScope {
     public boolean isEmpty() {
         return sharingListeners.isEmpty()
                 && listeners.values().stream().noneMatch(ServedListener::remembered)
-                && pools.values().stream()
-                        .allMatch(pool -> epoch(pool) == 0 && pool.forwarding() != Forwarding.SOURCE_NAT);
+                && pools.values().stream().allMatch(pool -> epoch(pool) == 0);
     }
 
     /** Returns what an entry means to the flows. */
     public Relevance relevance(ConnectionEntry entry) {
         ServedListener listener = listeners.get(entry.listener());
         ServedPool pool = pools.get(entry.pool());
-        if (listener == null || pool == null) {
+        // Only nodes of an earlier release send entries of source NAT pools.
+        if (listener == null || pool == null || pool.forwarding() == Forwarding.SOURCE_NAT) {
             return Relevance.OBSOLETE;
         }
         boolean udp = entry.protocol() == Protocol.UDP;
-        boolean always = pool.forwarding() == Forwarding.SOURCE_NAT
-                || sharingListeners.contains(listener.id())
-                || (udp && listener.remembered());
+        boolean always = sharingListeners.contains(listener.id()) || (udp && listener.remembered());
         if (!always && epoch(pool) == 0) {
             return Relevance.OBSOLETE;
         }
@@ -56,6 +55,6 @@ public final class TrackingScope {
     }
 
     private static int epoch(ServedPool pool) {
-        return pool.tracking().epoch();
+        return pool.slotTracking().map(PoolTracking::epoch).orElse(0);
     }
 }

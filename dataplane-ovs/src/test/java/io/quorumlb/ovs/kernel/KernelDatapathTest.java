@@ -17,6 +17,7 @@ import io.quorumlb.ovs.pipeline.sharedport.ReplyEntryPacketsTest;
 import io.quorumlb.ovs.pipeline.slot.SlotMarkPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatFailoverPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatPacketsTest;
+import io.quorumlb.ovs.pipeline.sourcenat.SourceNatResetPacketsTest;
 import io.quorumlb.ovs.pipeline.tracking.ConnectionTablePacketsTest;
 import io.quorumlb.ovs.pipeline.tracking.SweepPacketsTest;
 import io.quorumlb.testing.Repository;
@@ -52,7 +53,7 @@ class KernelDatapathTest {
                 ConnectionRatePacketsTest.class,
                 SegmentClientPacketsTest.class),
         HANDOVER(ConnectionTablePacketsTest.class, SweepPacketsTest.class),
-        SOURCE_NAT(SourceNatPacketsTest.class, SourceNatFailoverPacketsTest.class),
+        SOURCE_NAT(SourceNatPacketsTest.class, SourceNatFailoverPacketsTest.class, SourceNatResetPacketsTest.class),
         SLOT_MARK(KernelSlotMarksTest.class, SlotMarkPacketsTest.class),
         ADMISSION(
                 SourceFilterPacketsTest.class,

@@ -244,6 +244,8 @@ class EveryEncoderTest {
                     DP_HASH -> Match.of();
             case IP_PROTO, IP_FRAG, IP_TTL, IPV4_SRC, IPV4_DST -> ipv4;
             case IPV6_SRC, IPV6_DST -> ipv6;
+            case CT_IPV4_SRC, CT_IPV4_DST, CT_TP_SRC, CT_TP_DST -> ipv4.with(Field.CT_STATE, 0x21, 0x21);
+            case CT_IPV6_SRC, CT_IPV6_DST -> ipv6.with(Field.CT_STATE, 0x21, 0x21);
             case NSH_SPI, NSH_SI, NSH_C1, NSH_C2, NSH_C3, NSH_C4 -> Match.of().with(Field.ETH_TYPE, 0x894f);
             case TCP_SRC, TCP_DST, TCP_FLAGS -> ipv4.with(Field.IP_PROTO, 6);
             case UDP_SRC, UDP_DST -> ipv4.with(Field.IP_PROTO, 17);
@@ -330,7 +332,13 @@ class EveryEncoderTest {
                     TCP_FLAGS,
                     CT_STATE,
                     CT_MARK,
-                    CT_LABEL -> true;
+                    CT_LABEL,
+                    CT_IPV4_SRC,
+                    CT_IPV4_DST,
+                    CT_IPV6_SRC,
+                    CT_IPV6_DST,
+                    CT_TP_SRC,
+                    CT_TP_DST -> true;
         };
     }
 

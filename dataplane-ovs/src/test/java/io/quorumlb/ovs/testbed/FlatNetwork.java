@@ -65,7 +65,8 @@ public final class FlatNetwork implements AutoCloseable {
             members.add(behindRouter("member3", FlatFixture.FAR_MEMBERS, FlatFixture.MEMBERS + 3));
             for (int number = 1; number <= nodeCount; number++) {
                 FlatHost host = onLink("node" + number, FlatFixture.NODES + number);
-                var node = new FlatNode(number, host, Files.createDirectory(directory.resolve(host.name())));
+                var node =
+                        new FlatNode(number, host, Files.createDirectory(directory.resolve(host.name())), this::nodes);
                 cleanups.addFirst(node::close);
                 nodes.add(node);
             }
@@ -175,11 +176,19 @@ public final class FlatNetwork implements AutoCloseable {
     /** Disconnects a host from the link without a loss of carrier. */
     public void disconnect(FlatHost host) {
         link.ip("link", "set", "dev", host.name(), "nomaster");
+        setFailed(host, true);
     }
 
     /** Undoes {@link #disconnect}. */
     public void reconnect(FlatHost host) {
         link.ip("link", "set", "dev", host.name(), "master", "lan0");
+        setFailed(host, false);
+    }
+
+    private void setFailed(FlatHost host, boolean failed) {
+        nodes.stream()
+                .filter(node -> node.host().equals(host))
+                .forEach(node -> node.nat().setFailed(failed));
     }
 
     @Override

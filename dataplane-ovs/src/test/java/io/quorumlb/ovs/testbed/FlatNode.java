@@ -26,9 +26,11 @@ import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.slot.SlotFunctions;
 import io.quorumlb.testing.Await;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A node of a {@link FlatNetwork}: a host whose only interface is shared with an Open vSwitch by tc filters. */
@@ -38,12 +40,14 @@ public final class FlatNode implements AutoCloseable {
     private final int number;
     private final FlatHost host;
     private final PrivateSwitch ovs;
+    private final FlatNatController nat;
     private final SortedSet<IpAddress> redirected = new TreeSet<>();
     private volatile Optional<SwitchIntent> intent = Optional.empty();
     private @Nullable OvsDatapath datapath;
     private SlotMarks marks = SlotMarks.NONE;
 
-    FlatNode(int number, FlatHost host, Path directory) {
+    FlatNode(int number, FlatHost host, Path directory, Supplier<List<FlatNode>> cluster) {
+        nat = new FlatNatController(this, cluster);
         this.number = number;
         this.host = host;
         var _ = host.namespace().call(() -> {
@@ -84,6 +88,10 @@ public final class FlatNode implements AutoCloseable {
         return ovs;
     }
 
+    public FlatNatController nat() {
+        return nat;
+    }
+
     public OvsBridge bridge() {
         return new OvsBridge(ovs.directory(), PrivateSwitch.BRIDGE, Await.HANG, Await.HANG);
     }
@@ -100,6 +108,7 @@ public final class FlatNode implements AutoCloseable {
                     () -> host.namespace().call(ConntrackSockets.LOCAL::open));
             marks = PrivateSwitch.onKernel() ? new NamespaceMarks(host.namespace(), SHARED.name()) : SlotMarks.NONE;
             DualStackLab.connected(datapath.markedBy(marks));
+            nat.start(datapath);
         }
         return datapath;
     }
@@ -133,6 +142,7 @@ public final class FlatNode implements AutoCloseable {
         if (!remaining.isEmpty()) {
             throw new AssertionError("the flow dump differs from the installed flows: " + remaining);
         }
+        nat.onInstalled(desired);
     }
 
     /** Returns the changes that the switch needs to match an intent. */
@@ -164,6 +174,7 @@ public final class FlatNode implements AutoCloseable {
     /** Closes the controller's connection, as a crash would. The next call of {@link #datapath} opens a new one. */
     public void stopController() {
         if (datapath != null) {
+            nat.stop();
             datapath.close();
             marks.close();
             datapath = null;

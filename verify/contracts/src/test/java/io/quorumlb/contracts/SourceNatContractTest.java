@@ -10,8 +10,6 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
-import io.quorumlb.ovs.connection.ConnectionEntry;
-import io.quorumlb.ovs.connection.SourceAddressId;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
@@ -116,31 +114,6 @@ class SourceNatContractTest {
             for (int i = 0; i < 2; i++) {
                 assertEquals(endpoints(forwarded), endpoints(send(ovs, datagram).orElseThrow()));
                 assertEquals(endpoints(returned), endpoints(send(ovs, response).orElseThrow()));
-            }
-
-            // A connection that this node had opened before a restart.
-            long detail = 1L << SourceAddressId.BITS | SourceAddressId.of(source);
-            var restored = new ConnectionEntry(
-                    Protocol.TCP,
-                    client,
-                    4713,
-                    vip,
-                    80,
-                    ConnectionEntry.ESTABLISHED | 71,
-                    2000L << (ConnectionEntry.SOURCE_PORT_OFFSET - Long.SIZE) | clientMac.value(),
-                    detail << ConnectionEntry.DETAIL_OFFSET | 7 << ConnectionEntry.POOL_OFFSET | 1);
-            for (Datapath datapath : List.of(real, model)) {
-                datapath.connections().restore(TrackingFixture.TAG, List.of(restored));
-            }
-            assertEquals(
-                    List.of(vip, 80, client, 4713, clientMac),
-                    endpoints(send(ovs, reply.with(Field.TCP_DST, 2000).with(Field.TCP_FLAGS, ACK))
-                            .orElseThrow()));
-            for (int flags : new int[] {ACK, RST}) {
-                assertEquals(
-                        List.of(source, 2000, member, 8080, memberMac),
-                        endpoints(send(ovs, request.with(Field.TCP_SRC, 4713).with(Field.TCP_FLAGS, flags))
-                                .orElseThrow()));
             }
 
             ovs.appctl("revalidator/purge");

@@ -53,11 +53,6 @@ final class SimTableTransfer {
     private void transfer(int part) throws DatapathException {
         if (part == TableMerge.parts(peer.ovs.connections(), pools)) {
             boolean complete = peer.state().datapath().table().isCompleteSince(peerTable);
-            if (merge.finish(complete)) {
-                entries = 0;
-                transfer(0);
-                return;
-            }
             node.deliver(life, new NodeEvent.TableTransferred(pull.number(), entries, complete));
             return;
         }

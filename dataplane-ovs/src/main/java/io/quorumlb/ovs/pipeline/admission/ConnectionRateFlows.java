@@ -2,7 +2,6 @@ package io.quorumlb.ovs.pipeline.admission;
 
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
 
-import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
@@ -29,9 +28,6 @@ import java.util.TreeMap;
  * Table 9: limits a listener's new connections per second with a meter. A TCP connection is new with its SYN. A UDP flow
  * is new while conntrack does not know it, and is recorded once the meter has passed a datagram. All other packets
  * bypass the meter.
- *
- * <p>With source NAT, only packets of unknown connections reach this table. Each of them takes a source port, so TCP
- * passes the meter whatever its flags.
  */
 public final class ConnectionRateFlows {
     private static final int SYN = 0x02;
@@ -88,11 +84,7 @@ public final class ConnectionRateFlows {
         Action meter = new Action.ToMeter(meterOf(listener.id()));
         if (listener.traffic().transport().orElse(Protocol.TCP) == Protocol.TCP) {
             Match tcp = rate.packets(Protocol.TCP);
-            boolean tracked = intent.forwardingOf(listener) == Forwarding.SOURCE_NAT;
-            rate.pass(
-                    ConnectionRatePriority.NEW_CONNECTION,
-                    tracked ? tcp : tcp.with(Field.TCP_FLAGS, SYN, SYN | ACK),
-                    meter);
+            rate.pass(ConnectionRatePriority.NEW_CONNECTION, tcp.with(Field.TCP_FLAGS, SYN, SYN | ACK), meter);
         }
         if (listener.matchesUdp()) {
             rate.addUdp(intent.zones().admitted(), meter);

@@ -86,7 +86,7 @@ public enum DropCause {
                     RELEASE,
                     PEER,
                     ICMP_REPAIR,
-                    COPY_ERROR,
+                    REPORT,
                     DIRECT_REPLY,
                     TUNNEL,
                     PROBE,
@@ -136,7 +136,7 @@ public enum DropCause {
                     case RECEIVE_COPY, APPLY_COPY -> MALFORMED;
                     case CLAIM_SENDER, CLAIM_REVISION -> NOT_OURS;
                     case SLOT_FUNCTION -> NO_GENERATION;
-                    case UN_DNAT, MEMBER_REPLY, CLIENT_REPLY -> NO_REPLY;
+                    case UN_DNAT, CLIENT_REPLY -> NO_REPLY;
                     case KNOWN_MEMBER -> NO_CONNECTION;
                     case TUNNEL -> NO_TUNNEL;
                     case EGRESS, CLIENT_HOP -> NO_SEGMENT;
@@ -159,24 +159,12 @@ public enum DropCause {
                             ECHO,
                             ADVERTISEMENT,
                             CONNECTION,
-                            STORED_CONNECTION,
+                            SENDER,
                             UPKEEP,
-                            NEW_LABEL,
                             REPLY_UPKEEP,
-                            MEMBER_RESET,
-                            CLIENT_ERROR,
-                            NEW_ENTRY,
-                            STORED_SOURCE,
-                            STORED_MEMBER,
-                            COPY_DESTINATION,
-                            COPY_SOURCE,
-                            COPY_TRANSLATED,
-                            COPY_RESERVATION,
-                            COPY_REPLY,
                             UNKNOWN_CONNECTION,
-                            NEW_CONNECTION,
                             DRAIN,
-                            RELEASE,
+                            REPORT,
                             SOURCE,
                             PORT_CHECK,
                             TRANSLATED,

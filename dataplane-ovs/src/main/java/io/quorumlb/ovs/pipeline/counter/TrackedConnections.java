@@ -27,7 +27,7 @@ public record TrackedConnections(
      */
     public static final int MAX = 1 << 18;
 
-    /** The entry limit of the source NAT connections that a switch accepts, over all pools. */
+    /** The entry limit of the source NAT connections of all pools, with the other nodes' copies. */
     public static final int SOURCE_NAT_MAX = 1 << 19;
 
     /** The entry limit of a shard of the connection table. It bounds the pause in which the switch lists the shard. */

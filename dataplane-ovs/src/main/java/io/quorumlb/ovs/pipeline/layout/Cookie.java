@@ -91,7 +91,7 @@ public final class Cookie {
         NO_SOURCE_PORT(0x29),
         /** A counted drop: the conntrack zone of source NAT is full. */
         CONNTRACK_FULL(0x2a),
-        /** A counted drop: the packet belongs to no source NAT connection and cannot open one. */
+        /** A counted drop: the packet belongs to no source NAT connection and cannot open one. The controller may get it. */
         NO_CONNECTION(0x2b),
         /** A packet of a connection whose member is down or deleted; the controller deletes its entries. */
         RELEASE(0x2c),
@@ -99,8 +99,8 @@ public final class Cookie {
         PEER(0x2d),
         /** A translated ICMPv6 error, which the controller repairs. */
         ICMP_REPAIR(0x2e),
-        /** An ICMP error of a source NAT connection without NAT entries, which the controller translates. */
-        COPY_ERROR(0x2f),
+        /** Reports a source NAT connection to the controller. */
+        REPORT(0x2f),
         /** Routes a reply that a member of a direct pool sends from the VIP. */
         DIRECT_REPLY(0x30),
         /** Carries a probe of a VIP at a member's MAC address, or its reply. */

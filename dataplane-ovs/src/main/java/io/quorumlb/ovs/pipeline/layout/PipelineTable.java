@@ -53,40 +53,30 @@ public enum PipelineTable {
     FINGERPRINT(40, Feature.SLOT),
     /** Source NAT: separates known connections from unknown ones. */
     CONNECTION(50, Feature.SOURCE_NAT),
-    /** Source NAT: chooses between the NAT entries and the entry in the connection table. */
-    STORED_CONNECTION(51, Feature.SOURCE_NAT),
-    /** Source NAT: handles a packet without a usable entry in the connection table. */
+    /** Source NAT: records a new MAC address or port of the client. */
+    SENDER(51, Feature.SOURCE_NAT),
+    /** Source NAT: opens a connection, or relays the packet to the peers. */
     UNKNOWN_CONNECTION(52, Feature.SOURCE_NAT),
-    /** Source NAT: marks an entry as carried, or closes it. */
-    UPKEEP(53, Feature.SOURCE_NAT),
-    /** Source NAT: sends a first packet on to the slot function. */
-    NEW_CONNECTION(54, Feature.SOURCE_NAT),
+    /** Source NAT: reports a client-side entry to the controller, on the userspace datapath. */
+    REPORT(53, Feature.SOURCE_NAT),
     /** Source NAT: counts the connections of draining members. */
     DRAIN(55, Feature.SOURCE_NAT),
-    /** Source NAT: translates the destination of a known connection, or releases it. */
+    /** Source NAT: passes a known connection if its member keeps it, or releases it. */
     KNOWN_MEMBER(56, Feature.SOURCE_NAT),
-    /** Source NAT: reports the member side of a released connection. */
-    RELEASE(57, Feature.SOURCE_NAT),
+    /** Source NAT: reports that a connection is in use, or ends. */
+    UPKEEP(57, Feature.SOURCE_NAT),
     /** Source NAT: translates the source. */
     SOURCE(58, Feature.SOURCE_NAT),
     /** Source NAT: detects port exhaustion on the kernel datapath. */
     PORT_CHECK(59, Feature.SOURCE_NAT),
     /** Source NAT: passes only translated packets. */
     TRANSLATED(60, Feature.SOURCE_NAT),
-    /** Source NAT: puts a new translation into a label, and undoes it. */
-    NEW_LABEL(61, Feature.SOURCE_NAT),
-    /** Source NAT: passes replies of known connections to the client side. */
-    MEMBER_REPLY(62, Feature.SOURCE_NAT),
     /** Source NAT: counts replies. */
     CLIENT_REPLY(63, Feature.SOURCE_NAT),
     /** Source NAT: sends a reply to the client or its router. */
     CLIENT_HOP(64, Feature.SOURCE_NAT),
-    /** Source NAT: finds a reply's client, and keeps the entry alive. */
+    /** Source NAT: finds a reply's client, and reports the end of a connection. */
     REPLY_UPKEEP(65, Feature.SOURCE_NAT),
-    /** Source NAT: closes the entry of a connection that the member has reset. */
-    MEMBER_RESET(66, Feature.SOURCE_NAT),
-    /** Source NAT: reports the entry that an ICMP error from a client's side concerns. */
-    CLIENT_ERROR(67, Feature.SOURCE_NAT),
     /** Passes the replies to probes of a VIP to the host. */
     PROBE_REPLY(70, Feature.DIRECT),
     /** Decides whether a packet needs the connection table. */
@@ -115,22 +105,6 @@ public enum PipelineTable {
     RECEIVE_COPY(90, Feature.TRACKING),
     /** Applies a copy to the connection table. */
     APPLY_COPY(91, Feature.TRACKING),
-    /** Source NAT: writes the entry of a new translation. */
-    NEW_ENTRY(92, Feature.SOURCE_NAT),
-    /** Source NAT: accepts an entry whose source address exists. */
-    STORED_SOURCE(93, Feature.SOURCE_NAT),
-    /** Source NAT: accepts an entry whose member keeps its connections. */
-    STORED_MEMBER(94, Feature.SOURCE_NAT),
-    /** Source NAT: writes an entry's member and ports into the packet. */
-    COPY_DESTINATION(95, Feature.SOURCE_NAT),
-    /** Source NAT: writes an entry's source address into the packet. */
-    COPY_SOURCE(96, Feature.SOURCE_NAT),
-    /** Source NAT: forwards a rewritten request, or turns it into the key of its reply entry. */
-    COPY_TRANSLATED(97, Feature.SOURCE_NAT),
-    /** Source NAT: stores a reply entry, which also reserves its source port. */
-    COPY_RESERVATION(98, Feature.SOURCE_NAT),
-    /** Source NAT: finds the port towards the client of a rewritten reply. */
-    COPY_REPLY(99, Feature.SOURCE_NAT),
     /** Reports the member of an ICMP error's connection to the controller. */
     ERROR_MEMBER(100, Feature.TRACKING),
     /** Subroutine: writes the reply entry of a connection to a shared member port. */

@@ -112,7 +112,7 @@ public final class ListenerFlows {
             return new Instruction[] {new Instruction.ApplyActions(actions), goTo(next)};
         }
         actions.addAll(AffinityFlows.refresh(intent, slots));
-        actions.addAll(SourceNatFlows.lookUp(intent, next));
+        actions.addAll(SourceNatFlows.lookUp(intent, listener, next));
         return new Instruction[] {new Instruction.ApplyActions(actions)};
     }
 

@@ -7,6 +7,7 @@ import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
 /** Computes the listener that {@link ListenerFlows table 8} selects for a packet. */
@@ -18,7 +19,12 @@ public final class ListenerSelection {
 
     /** Returns the listener of a packet; empty if none matches. */
     public static Optional<ServedListener> of(SwitchIntent intent, Tuple tuple) {
-        return intent.listeners().stream()
+        return of(intent.listeners(), tuple);
+    }
+
+    /** Returns the listener of a packet among some that include all those of its VIP. */
+    public static Optional<ServedListener> of(List<ServedListener> listeners, Tuple tuple) {
+        return listeners.stream()
                 .filter(listener -> matches(listener, tuple))
                 .min(Comparator.comparingInt(listener -> width(listener.traffic())));
     }

@@ -30,6 +30,11 @@ public final class TcpFlags {
         return tcp(family, ACK, FIN | SYN | RST | ACK);
     }
 
+    /** Matches the packets to which a reset can respond with the exact sequence number. */
+    public static Match ack(IpFamily family) {
+        return tcp(family, ACK, RST | ACK);
+    }
+
     /** Returns two matches without a common packet, which together cover FIN and RST. */
     public static List<Match> finOrRst(IpFamily family) {
         return List.of(fin(family), rst(family));

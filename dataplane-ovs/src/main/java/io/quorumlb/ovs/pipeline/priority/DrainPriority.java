@@ -7,9 +7,6 @@ import io.quorumlb.ovs.pipeline.layout.Priority;
 
 /** The priorities of table 55, {@link PipelineTable#DRAIN}. */
 public final class DrainPriority {
-    /** Kernel datapath: a retransmitted SYN. */
-    public static final Priority RETRY = Priority.of(DRAIN, 200);
-
     /** Passes a listener's packets for the pool that serves it now. */
     public static final Priority CURRENT_POOL = Priority.of(DRAIN, 100);
 

@@ -85,6 +85,9 @@ public final class IngressPriority {
     /** Source NAT: looks up the replies to this node's source address, and relays those to another node's. */
     public static final Priority TO_SOURCE = Priority.of(INGRESS, 915);
 
+    /** Source NAT: once it has no pool, sends the TCP packets for this node's source address to the controller. */
+    public static final Priority TO_FORMER_SOURCE = Priority.of(INGRESS, 911);
+
     /** Drops other traffic to a gateway address. */
     public static final Priority GATEWAY_DROP = Priority.of(INGRESS, 910);
 

@@ -7,21 +7,6 @@ import io.quorumlb.ovs.pipeline.layout.Priority;
 
 /** The priorities of table 88, {@link PipelineTable#REPLY_ENTRY}. */
 public final class ReplyEntryPriority {
-    /** Source NAT: the member-side NAT entry serves as the reply entry. */
-    public static final Priority SOURCE_NAT_NATIVE = Priority.of(REPLY_ENTRY, 200);
-
-    /** Source NAT: the second pass has found the translation of an abandoned handshake. */
-    public static final Priority SOURCE_NAT_ABANDONED = Priority.of(REPLY_ENTRY, 190);
-
-    /** Source NAT: ends any other second pass. */
-    public static final Priority SOURCE_NAT_CHECKED = Priority.of(REPLY_ENTRY, 180);
-
-    /** Source NAT: derives the entry of a new TCP connection, and starts that second pass. */
-    public static final Priority SOURCE_NAT_OPEN = Priority.of(REPLY_ENTRY, 110);
-
-    /** Source NAT: derives the entry. */
-    public static final Priority SOURCE_NAT = Priority.of(REPLY_ENTRY, 100);
-
     /** Shared ports: derives the entry for one listener and member. */
     public static final Priority SHARED_PORT = Priority.of(REPLY_ENTRY, 100);
 

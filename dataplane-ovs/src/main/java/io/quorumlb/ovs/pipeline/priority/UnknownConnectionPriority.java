@@ -7,13 +7,16 @@ import io.quorumlb.ovs.pipeline.layout.Priority;
 
 /** The priorities of table 52, {@link PipelineTable#UNKNOWN_CONNECTION}. */
 public final class UnknownConnectionPriority {
-    /** This switch has NAT entries for the connection. */
-    public static final Priority TRANSLATED = Priority.of(UNKNOWN_CONNECTION, 200);
+    /** Drops a packet that a peer has relayed. */
+    public static final Priority RELAYED = Priority.of(UNKNOWN_CONNECTION, 200);
 
-    /** Drops ICMP errors, which the controller gets too. */
+    /** Relays ICMP errors. */
     public static final Priority ICMP = Priority.of(UNKNOWN_CONNECTION, 100);
 
-    /** Drops new connections while the connection table is being filled. */
+    /** Relays TCP packets without SYN while the node is being filled. */
+    public static final Priority FILLING_RELAY = Priority.of(UNKNOWN_CONNECTION, 61);
+
+    /** Drops new connections while the node is being filled. */
     public static final Priority FILLING = Priority.of(UNKNOWN_CONNECTION, 60);
 
     /** Tunnels: an established connection that has overflowed stays in the tunnel. */
@@ -22,11 +25,17 @@ public final class UnknownConnectionPriority {
     /** Tunnels: the listener overflows to its fallback pool. */
     public static final Priority OVERFLOW = Priority.of(UNKNOWN_CONNECTION, 55);
 
-    /** Drops the packets that cannot open a connection. */
-    public static final Priority INVALID = Priority.of(UNKNOWN_CONNECTION, 50);
+    /** Relays a TCP reset. */
+    public static final Priority RESET = Priority.of(UNKNOWN_CONNECTION, 40);
+
+    /** Relays any other TCP packet without SYN, and sends it to the controller. */
+    public static final Priority ESTABLISHED = Priority.of(UNKNOWN_CONNECTION, 30);
 
     /** Opens a connection. */
-    public static final Priority NEW = Priority.of(UNKNOWN_CONNECTION, 10);
+    public static final Priority NEW = Priority.of(UNKNOWN_CONNECTION, 20);
+
+    /** Drops the packets that cannot open a connection. */
+    public static final Priority OTHER = Priority.of(UNKNOWN_CONNECTION, 10);
 
     private UnknownConnectionPriority() {}
 }

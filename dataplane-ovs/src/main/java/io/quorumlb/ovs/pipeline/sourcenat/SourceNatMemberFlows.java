@@ -1,43 +1,33 @@
 package io.quorumlb.ovs.pipeline.sourcenat;
 
-import static io.quorumlb.ovs.pipeline.layout.PipelineTable.call;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
 
-import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
-import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Field;
-import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Nat;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
-import io.quorumlb.ovs.pipeline.intent.SwitchIntent.PoolStatus;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
-import io.quorumlb.ovs.pipeline.layout.ConnectionState;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.layout.Registers;
 import io.quorumlb.ovs.pipeline.match.ActionList;
-import io.quorumlb.ovs.pipeline.match.ConntrackMark;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.TcpFlags;
 import io.quorumlb.ovs.pipeline.priority.DrainPriority;
 import io.quorumlb.ovs.pipeline.priority.MemberPriority;
 import io.quorumlb.ovs.pipeline.slot.SlotSets;
-import io.quorumlb.ovs.pipeline.sourcenat.Priorities.CopyDestinationPriority;
 import io.quorumlb.ovs.pipeline.sourcenat.Priorities.KnownMemberPriority;
-import io.quorumlb.ovs.pipeline.sourcenat.Priorities.StoredMemberPriority;
 import io.quorumlb.ovs.pipeline.sourcenat.Priorities.TranslatedPriority;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.Stage;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -64,13 +54,7 @@ final class SourceNatMemberFlows {
         for (int slot = 0; slot < pool.table().slots(); slot++) {
             leaving.remove(pool.table().owner(slot));
         }
-        leaving.removeAll(lost(Protocol.TCP));
-    }
-
-    private SortedSet<Integer> lost(Protocol transport) {
-        return transport == Protocol.TCP
-                ? pool.tracking().lostTcp()
-                : pool.tracking().lostUdp();
+        leaving.removeAll(pool.tracking().lostTcp());
     }
 
     /**
@@ -104,64 +88,21 @@ final class SourceNatMemberFlows {
                 .with(Field.REG2, member.id())
                 .with(Field.REG3, listener.id());
         int port = listener.memberPort(member);
-        Nat toMember = Nat.destination(member.address(), port);
-        var prepare = new ActionList(toSegment, SourceNatRecordFlows.label(pool.id(), listener.id()));
-        addFirstPacket(requests, member, prepare, toMember);
-        addRewrite(requests, transport, member, port);
-        // A listener that fails open sends new connections to members that are down, and must keep them.
-        if (!lost(transport).contains(member.id()) || failsOpen(listener)) {
-            // Linux translates an unanswered connection only if the action names the side.
-            Action mark =
-                    new Action.SetField(Field.CT_MARK, SourceNatState.KNOWN | member.id(), SourceNatState.KNOWN_MEMBER);
+        addFirstPacket(listener, requests, member, toSegment);
+        if (SourceNatFlows.keepsConnections(listener, pool, member)) {
+            // A UDP flow follows a change of the member's port. A TCP connection can only stay where it is.
+            Match translated = Headers.to(requests, member.address());
             flows.add(
                     KnownMemberPriority.MEMBER,
-                    requests,
+                    transport == Protocol.UDP && port != 0 ? translated.with(Field.UDP_DST, port) : translated,
                     cookie(Cookie.Kind.MEMBER, member),
-                    prepare.then(SourceNatState.commit(zone, mark).with(toMember))
-                            .apply(),
-                    goTo(PipelineTable.SOURCE));
-            addCopies(listener, member);
+                    Instruction.ApplyActions.of(toSegment),
+                    goTo(PipelineTable.UPKEEP));
             if (listener.handover().isPresent() && !leaving.contains(member.id())) {
                 addFormerPoolCounter(listener, member);
             }
         }
         SourceNatReplyFlows.add(listener, transport, pool.id(), member, flows);
-    }
-
-    /** Accepts the member's entries in the connection table. */
-    private void addCopies(ServedListener listener, ServedMember member) {
-        flows.add(
-                StoredMemberPriority.MEMBER,
-                Match.of()
-                        .with(Field.REG3, listener.id())
-                        .with(Field.CT_MARK, member.id(), ConntrackMark.MEMBER)
-                        .with(Field.CT_LABEL, listener.id(), (1L << ConnectionEntry.POOL_OFFSET) - 1),
-                cookie(Cookie.Kind.MEMBER, member),
-                new ActionList(ConnectionState.loadEntry())
-                        .then(Registers.PATH.on(SourceNatState.COPIED).set(), call(PipelineTable.UPKEEP))
-                        .apply());
-    }
-
-    private void addRewrite(Match requests, Protocol transport, ServedMember member, int port) {
-        flows.add(
-                CopyDestinationPriority.MEMBER,
-                requests,
-                cookie(Cookie.Kind.SOURCE_NAT, member),
-                new ActionList(Headers.setDestination(member.address()))
-                        .then(
-                                port == 0
-                                        ? List.of()
-                                        : List.of(new Action.SetField(Headers.destinationPort(transport), port)))
-                        .then(
-                                new Action.Move(
-                                        ConnectionState.LABEL,
-                                        ConnectionEntry.SOURCE_PORT_OFFSET,
-                                        Headers.sourcePort(transport),
-                                        0,
-                                        Short.SIZE),
-                                SourceNatCopyFlows.loadSource())
-                        .apply(),
-                goTo(PipelineTable.COPY_SOURCE));
     }
 
     /** Packets for a pool that no longer serves the listener keep the listener's handover open. */
@@ -174,27 +115,30 @@ final class SourceNatMemberFlows {
         flows.add(DrainPriority.OLDER, ofMember.apply(Match.of()), cookie, next);
     }
 
-    private boolean failsOpen(ServedListener listener) {
-        return listener.poolId() == pool.id()
-                && pool.status() == PoolStatus.EMPTY
-                && listener.whenEmpty() instanceof EmptyPolicy.FailOpen;
-    }
-
     /** Linux drops a packet that it cannot commit. The userspace datapath does not, so it recirculates for a check. */
-    private void addFirstPacket(Match requests, ServedMember member, ActionList prepare, Nat toMember) {
-        List<Action> record = new ArrayList<>();
-        record.add(new Action.SetField(Field.CT_MARK, SourceNatState.KNOWN | member.id()));
-        record.addAll(SourceNatState.saveClient());
-        boolean checked = intent.datapath() == DatapathType.NETDEV;
-        int next = checked ? PipelineTable.SOURCE.id() : Action.Conntrack.NO_RECIRCULATION;
-        Instruction commit = prepare.then(
-                        SourceNatState.slotToBucket(severalSources),
-                        new Action.Conntrack(zone, next, true, record).with(toMember))
-                .apply();
-        flows.add(new Flow(
-                MemberPriority.MEMBER.key(requests),
-                cookie(Cookie.Kind.MEMBER, member),
-                checked ? List.of(commit) : List.of(commit, goTo(PipelineTable.SOURCE))));
+    private void addFirstPacket(ServedListener listener, Match requests, ServedMember member, Action toSegment) {
+        int mark = ClientSideLayout.KNOWN | ClientSideLayout.REPORTING | member.id();
+        List<Action> record = new ActionList(new Action.SetField(Field.CT_MARK, Integer.toUnsignedLong(mark)))
+                .then(SourceNatState.saveSender())
+                .then(SourceNatState.saveBucket())
+                .actions();
+        Nat toMember = Nat.destination(member.address(), listener.memberPort(member));
+        var actions = new ActionList(toSegment, SourceNatState.slotToBucket(severalSources));
+        long cookie = cookie(Cookie.Kind.MEMBER, member);
+        if (intent.datapath() == DatapathType.NETDEV) {
+            actions = actions.then(
+                    Registers.PATH.on(SourceNatState.CHECK).set(),
+                    new Action.Conntrack(zone, PipelineTable.UPKEEP.id(), true, record).with(toMember));
+            flows.add(MemberPriority.MEMBER, requests, cookie, actions.apply());
+            return;
+        }
+        actions = actions.then(
+                new Action.Conntrack(zone, Action.Conntrack.NO_RECIRCULATION, true, record).with(toMember));
+        if (listener.matchesUdp() && !SourceNatState.isSingleExchange(listener)) {
+            // Only the change of an existing entry raises the event.
+            actions = actions.then(SourceNatState.report(intent, ClientSideLayout.CARRIED, 0));
+        }
+        flows.add(MemberPriority.MEMBER, requests, cookie, actions.apply(), goTo(PipelineTable.SOURCE));
     }
 
     /** Adds the flows that do not depend on a listener. */
@@ -218,7 +162,7 @@ final class SourceNatMemberFlows {
     }
 
     /**
-     * Counts a leaving member's TCP connections once when they are active, and once when the client ends them. The
+     * Counts a leaving member's copied TCP connections once when they are active, and once when the client ends them. The
      * first count follows a recirculation: the switch credits a datapath flow's last packets to the flows that would
      * match them now, which would turn the packets just before the drain into connections.
      */
@@ -228,7 +172,7 @@ final class SourceNatMemberFlows {
         long counter = cookie(Cookie.Kind.HANDOVER, member);
         IpFamily family = member.address().family();
         for (Match ending : TcpFlags.finOrRst(family)) {
-            Match counted = SourceNatState.marked(ending, ConnectionState.COUNTED, ConnectionState.CLOSED);
+            Match counted = SourceNatState.marked(ending, ClientSideLayout.COUNTED, ClientSideLayout.CLIENT_FIN);
             flows.add(DrainPriority.ENDED, counted.with(Field.REG2, member.id()), counter, next);
         }
         flows.add(DrainPriority.SEEN, Stage.FIRST_IN_DRAIN.of(ofMember), counter, next);
@@ -236,18 +180,17 @@ final class SourceNatMemberFlows {
                 DrainPriority.MARK_COUNTED,
                 SourceNatState.marked(
                                 TcpFlags.plainAck(family),
-                                ConnectionState.ESTABLISHED,
-                                ConnectionState.COUNTED | ConnectionState.CLOSED)
+                                ClientSideLayout.COPIED,
+                                ClientSideLayout.COUNTED | ClientSideLayout.CLIENT_FIN)
                         .with(Field.REG2, member.id()),
                 Cookie.of(Cookie.Kind.HANDOVER, pool.id(), 0),
                 Instruction.ApplyActions.of(
                         Stage.FIRST_IN_DRAIN.set(),
                         new Action.Conntrack(
-                                Action.Conntrack.ZONE_IN_REGISTER,
+                                zone,
                                 PipelineTable.DRAIN.id(),
                                 true,
-                                List.of(new Action.SetField(
-                                        Field.CT_MARK, ConnectionState.COUNTED, ConnectionState.COUNTED)))));
+                                List.of(SourceNatState.mark(ClientSideLayout.COUNTED, 0)))));
         // This traffic keeps the handover open, and with it the flows of a deleted member.
         flows.add(DrainPriority.OLDER, ofMember, Cookie.of(Cookie.Kind.HANDOVER, pool.id(), 0), next);
     }

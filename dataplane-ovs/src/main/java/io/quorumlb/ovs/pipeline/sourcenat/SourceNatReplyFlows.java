@@ -2,7 +2,12 @@ package io.quorumlb.ovs.pipeline.sourcenat;
 
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.call;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
-import static io.quorumlb.ovs.pipeline.layout.Registers.PATH;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLIENT_FIN;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.MEMBER_FIN;
+import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.marked;
 
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
@@ -25,7 +30,6 @@ import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
-import io.quorumlb.ovs.pipeline.layout.ConnectionState;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
@@ -34,58 +38,62 @@ import io.quorumlb.ovs.pipeline.layout.Registers;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.ConntrackMark;
 import io.quorumlb.ovs.pipeline.match.ConntrackState;
-import io.quorumlb.ovs.pipeline.match.HeaderStack;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.PortBlocks;
-import io.quorumlb.ovs.pipeline.match.RegisterFlags;
 import io.quorumlb.ovs.pipeline.match.TcpFlags;
 import io.quorumlb.ovs.pipeline.priority.ClientHopPriority;
 import io.quorumlb.ovs.pipeline.priority.IngressPriority;
 import io.quorumlb.ovs.pipeline.sourcenat.Priorities.ClientReplyPriority;
-import io.quorumlb.ovs.pipeline.sourcenat.Priorities.CopyReplyPriority;
-import io.quorumlb.ovs.pipeline.sourcenat.Priorities.MemberReplyPriority;
-import io.quorumlb.ovs.pipeline.sourcenat.Priorities.MemberResetPriority;
 import io.quorumlb.ovs.pipeline.sourcenat.Priorities.ReplyUpkeepPriority;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.Stage;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
-/**
- * Reverses both translations of source NAT for packets to a source address, and sends them to the client. A reply
- * without NAT entries is rewritten from its {@linkplain SourceNatCopyFlows reply entry}.
- */
+/** Tables 63 to 65: reverse both translations of the packets to a source address, and send them to the client. */
 public final class SourceNatReplyFlows {
     private SourceNatReplyFlows() {}
 
-    static void addShared(SwitchIntent intent, List<ServedListener> listeners, FlowList flows) {
+    static void addShared(SwitchIntent intent, FlowList flows) {
         for (SegmentPort segment : intent.segments().values()) {
             segment.sources().forEach(source -> addSource(intent, segment.port(), source, flows));
-            segment.peerSources().forEach(source -> addPeerSource(intent, segment.port(), source, flows));
+            segment.peerSources().forEach(source -> addPeerSource(intent, segment, source, flows));
         }
-        listeners.forEach(listener -> addCopies(intent, listener, flows));
         for (IpFamily family : IpFamily.values()) {
-            flows.add(
-                    MemberReplyPriority.TRANSLATED,
-                    ConntrackState.valid(Headers.ip(family), ConntrackState.REPLY)
-                            .with(Field.CT_MARK, SourceNatState.KNOWN, SourceNatState.KNOWN),
-                    SourceNatFlows.COOKIE,
-                    untranslate(intent.zones().clientSide(), PipelineTable.CLIENT_REPLY));
             addErrors(intent, family, flows);
             addUpkeep(intent, family, flows);
             EgressFlows.dropExpired(ClientHopPriority.EXPIRED, Headers.ip(family), flows);
             addClientHops(intent, family, flows);
         }
         addRoutes(intent, flows);
-        flows.add(MemberResetPriority.OTHER, Match.of(), SourceNatFlows.COOKIE);
-        add(CopyReplyPriority.OTHER, Match.of(), new ActionList(call(PipelineTable.CLIENT_REPLY)), flows);
+        flows.add(
+                ReplyUpkeepPriority.OTHER,
+                Match.of(),
+                SourceNatFlows.COOKIE,
+                new ActionList(SourceNatState.toClient())
+                        .then(call(PipelineTable.CLIENT_HOP))
+                        .apply());
     }
 
     /**
-     * Passes the packets for another node's source address to that node, unless the connection table has their
+     * Passes the members' TCP packets to the controller on a switch without source NAT. It resets the connections of the
+     * last deleted pool with them.
+     */
+    public static void addAfterLastPool(SwitchIntent intent, FlowList flows) {
+        for (SegmentPort segment : intent.segments().values()) {
+            for (IpAddress source : segment.probedByEcho() ? segment.sources() : List.<IpAddress>of()) {
+                flows.add(
+                        IngressPriority.TO_FORMER_SOURCE,
+                        toNode(TcpFlags.ack(source.family()), segment.port(), source),
+                        SourceNatFlows.NO_CONNECTION,
+                        SourceNatFlows.toController(SourceNatFlows.UNKNOWN_METER)
+                                .apply());
+            }
+        }
+    }
+
+    /**
+     * Passes the packets for another node's source address to that node, unless this switch has their
      * connection. The node may run and open connections although its address has failed over.
      */
     public static void addRelays(SwitchIntent intent, FlowList flows) {
@@ -104,125 +112,72 @@ public final class SourceNatReplyFlows {
     }
 
     private static void addSource(SwitchIntent intent, Port port, IpAddress source, FlowList flows) {
-        addLookUps(
-                intent,
-                port,
-                source,
-                IngressPriority.TO_SOURCE,
-                Headers.transport(source.family(), Protocol.TCP),
-                flows);
+        addLookUps(intent, port, source, IngressPriority.TO_SOURCE, flows);
+        flows.add(
+                ClientReplyPriority.UNKNOWN,
+                Headers.to(TcpFlags.ack(source.family()), source),
+                SourceNatFlows.NO_CONNECTION,
+                SourceNatFlows.toController(SourceNatFlows.RELEASE_METER).apply());
     }
 
-    /** A SYN-ACK belongs to no recorded connection, even if an earlier one from its source port still has an entry. */
-    private static void addPeerSource(SwitchIntent intent, Port port, IpAddress source, FlowList flows) {
-        addLookUps(intent, port, source, IngressPriority.TO_PEER_SOURCE, TcpFlags.withoutSyn(source.family()), flows);
-        add(
-                MemberReplyPriority.PEER_SOURCE,
-                Headers.to(Headers.ip(source.family()), source),
-                new ActionList(Stage.LOOKED_UP.set(), call(PipelineTable.INGRESS)),
-                flows);
-    }
-
-    private static void addLookUps(
-            SwitchIntent intent, Port port, IpAddress source, Priority priority, Match tcp, FlowList flows) {
-        List<Match> kinds = new ArrayList<>(ResponderFlows.errors(source.family()));
-        kinds.addAll(List.of(tcp, Headers.transport(source.family(), Protocol.UDP)));
-        for (Match kind : kinds) {
+    /** The address's node may be gone, so the node that has taken it over resets the unknown connections. */
+    private static void addPeerSource(SwitchIntent intent, SegmentPort segment, IpAddress source, FlowList flows) {
+        addLookUps(intent, segment.port(), source, IngressPriority.TO_PEER_SOURCE, flows);
+        var relay = new ActionList(Stage.LOOKED_UP.set(), call(PipelineTable.INGRESS));
+        add(ClientReplyPriority.PEER_SOURCE, Headers.to(Headers.ip(source.family()), source), relay, flows);
+        if (segment.gateways().contains(source)) {
             flows.add(
-                    priority,
-                    Stage.NONE
-                            .of(Headers.to(kind, source))
-                            .with(Field.IN_PORT, port.number())
-                            .with(Field.ETH_DST, port.mac().value()),
-                    SourceNatFlows.COOKIE,
-                    untranslate(intent.zones().memberSide(), PipelineTable.MEMBER_REPLY));
+                    ClientReplyPriority.UNKNOWN,
+                    Headers.to(TcpFlags.ack(source.family()), source),
+                    SourceNatFlows.NO_CONNECTION,
+                    new ActionList(SourceNatFlows.toController(SourceNatFlows.RELEASE_METER)
+                                    .cloned())
+                            .then(relay.actions())
+                            .apply());
         }
     }
 
-    /** Rewrites a reply from its reply entry, and looks up the connection's entry for the client's MAC address. */
-    private static void addCopies(SwitchIntent intent, ServedListener listener, FlowList flows) {
-        IpFamily family = listener.vip().family();
-        listener.traffic().transport().ifPresent(transport -> {
-            Field client = Headers.destination(family);
-            Field clientPort = Headers.destinationPort(transport);
-            ActionList rewrite = new ActionList(
-                    new Action.Move(Field.CT_LABEL, 0, client, 0, client.bits()),
-                    new Action.Move(Field.CT_MARK, 0, clientPort, 0, Short.SIZE),
-                    Headers.setSource(listener.vip()));
-            if (listener.singlePort().isPresent()) {
-                rewrite = rewrite.then(new Action.SetField(
-                        Headers.sourcePort(transport), listener.singlePort().getAsInt()));
-            }
-            add(
-                    MemberReplyPriority.COPIED,
-                    ConntrackState.valid(Headers.transport(family, transport), 0)
-                            .with(Field.CT_MARK, (long) listener.id() << Short.SIZE, 0xffffL << Short.SIZE),
-                    rewrite.then(copied(intent, listener.vip()))
-                            .then(ConnectionState.selectZone(intent, clientPort))
-                            .then(ConnectionState.lookUp(PipelineTable.COPY_REPLY)),
-                    flows);
-        });
+    /** A packet that the member side does not know is unknown on the client side too, so one recirculation suffices. */
+    private static void addLookUps(
+            SwitchIntent intent, Port port, IpAddress source, Priority priority, FlowList flows) {
+        List<Match> kinds = new ArrayList<>(ResponderFlows.errors(source.family()));
+        for (Protocol transport : Protocol.values()) {
+            kinds.add(Headers.transport(source.family(), transport));
+        }
+        var untranslate = new ActionList(
+                new Action.Conntrack(intent.zones().memberSide(), Action.Conntrack.NO_RECIRCULATION).with(Nat.EXISTING),
+                new Action.Conntrack(intent.zones().clientSide(), PipelineTable.CLIENT_REPLY.id()).with(Nat.EXISTING));
+        kinds.forEach(kind -> add(priority, Stage.NONE.of(toNode(kind, port, source)), untranslate, flows));
     }
 
-    /** Returns the actions that prepare a rewritten reply for {@link PipelineTable#COPY_REPLY}. */
-    static List<Action> copied(SwitchIntent intent, IpAddress vip) {
-        return List.of(
-                PATH.on(SourceNatState.COPIED).set(),
-                new Action.SetField(Registers.OUT_PORT, intent.portOf(vip).number()));
+    private static Match toNode(Match packets, Port port, IpAddress source) {
+        return Headers.to(packets, source)
+                .with(Field.IN_PORT, port.number())
+                .with(Field.ETH_DST, port.mac().value());
     }
 
-    /** A reply keeps the connection's entry alive, and a reset closes it. A TCP client's ACKs do the former anyway. */
+    /** A TCP client acknowledges what it receives, so only a UDP reply needs to mark its connection as carried. */
     private static void addUpkeep(SwitchIntent intent, IpFamily family, FlowList flows) {
-        Action send = call(PipelineTable.CLIENT_HOP);
-        Action sendFirst = new ActionList(send).cloned();
-        RegisterFlags copied = PATH.on(SourceNatState.COPIED);
-        ActionList copy = new ActionList(SourceNatState.toClientMac());
-        Match reset = TcpFlags.rst(family);
-        add(
-                ReplyUpkeepPriority.COPIED_RESET,
-                copied.in(reset),
-                copy.then(sendFirst, call(PipelineTable.MEMBER_RESET)),
-                flows);
-        add(
-                ReplyUpkeepPriority.MARK_CARRIED,
-                SourceNatState.marked(copied.in(Headers.ip(family)), 0, ConnectionState.CARRIED),
-                copy.then(sendFirst, SourceNatLookupFlows.markCarried()),
-                flows);
-        add(ReplyUpkeepPriority.COPIED, copied.match(), copy.then(send), flows);
+        int copied = SourceNatState.reportsEnd(intent);
+        for (int missing : List.of(CLIENT_FIN, MEMBER_FIN)) {
+            report(intent, ReplyUpkeepPriority.RESET, marked(TcpFlags.rst(family), copied, missing), CLOSED, flows);
+        }
+        report(intent, ReplyUpkeepPriority.FIN, marked(TcpFlags.fin(family), copied, MEMBER_FIN), MEMBER_FIN, flows);
+        Match udp = Headers.transport(family, Protocol.UDP);
+        report(intent, ReplyUpkeepPriority.CARRIED, marked(udp, COPIED, CARRIED), CARRIED, flows);
+    }
 
-        ActionList translated = new ActionList(SourceNatState.toClient());
+    private static void report(SwitchIntent intent, Priority priority, Match match, int bits, FlowList flows) {
         add(
-                ReplyUpkeepPriority.RESET,
-                reset,
-                translated
-                        .then(sendFirst, PATH.on(SourceNatState.NATIVE).set())
-                        .then(ConnectionState.selectZone(intent, Field.TCP_DST))
-                        .then(ConnectionState.lookUp(PipelineTable.MEMBER_RESET)),
-                flows);
-        add(
-                ReplyUpkeepPriority.UDP,
-                Headers.transport(family, Protocol.UDP),
-                translated
-                        .then(ConnectionState.selectZone(intent, Field.UDP_DST))
-                        .then(
-                                new Action.Conntrack(
-                                        Action.Conntrack.ZONE_IN_REGISTER, Action.Conntrack.NO_RECIRCULATION),
-                                send),
-                flows);
-        add(ReplyUpkeepPriority.OTHER, Match.of(), translated.then(send), flows);
-        add(
-                MemberResetPriority.CLOSE,
-                SourceNatState.marked(reset, ConnectionState.ESTABLISHED, ConnectionState.CLOSED),
-                new ActionList(HeaderStack.reverse(family, Protocol.TCP)).then(SourceNatRecordFlows.close()),
+                priority,
+                match,
+                new ActionList(SourceNatState.toClient())
+                        .then(SourceNatState.report(intent, bits, 0), call(PipelineTable.CLIENT_HOP)),
                 flows);
     }
 
     private static void add(Priority priority, Match match, ActionList actions, FlowList flows) {
         flows.add(priority, match, SourceNatFlows.COOKIE, actions.apply());
-    }
-
-    private static Instruction untranslate(int zone, PipelineTable next) {
-        return Instruction.ApplyActions.of(new Action.Conntrack(zone, next.id()).with(Nat.EXISTING));
     }
 
     /** Adds the flows that pass and count a member's replies for one listener. */
@@ -248,12 +203,7 @@ public final class SourceNatReplyFlows {
 
     private static void addErrors(SwitchIntent intent, IpFamily family, FlowList flows) {
         Match related = ConntrackState.valid(Headers.icmp(family), ConntrackState.RELATED | ConntrackState.REPLY);
-        flows.add(
-                ClientReplyPriority.COPIED_ERROR,
-                PATH.on(SourceNatState.COPIED).in(related),
-                SourceNatFlows.COOKIE,
-                goTo(PipelineTable.REPLY_UPKEEP));
-        Match errors = related.with(Field.CT_MARK, SourceNatState.KNOWN, SourceNatState.KNOWN);
+        Match errors = marked(related, 0, 0);
         List<Action> actions = new ArrayList<>(SourceNatState.toClient());
         if (family == IpFamily.IPV6 && intent.datapath() == DatapathType.NETDEV) {
             actions.addAll(ResponderFlows.errorToController());
@@ -284,13 +234,6 @@ public final class SourceNatReplyFlows {
             Optional.ofNullable(segment.prefixes().get(family)).ifPresent(prefix -> {
                 Match neighbours = Headers.toNetwork(Headers.ip(family), prefix);
                 addHop(ClientHopPriority.ON_LINK, neighbours, port, Optional.empty(), flows);
-                add(
-                        CopyReplyPriority.ON_LINK,
-                        neighbours.with(Field.CT_LABEL, SourceNatRecordFlows.ON_LINK, SourceNatRecordFlows.ON_LINK),
-                        new ActionList(
-                                new Action.SetField(Registers.OUT_PORT, port.number()),
-                                call(PipelineTable.CLIENT_REPLY)),
-                        flows);
             });
             Optional<MacAddress> router = Optional.ofNullable(segment.router().get(family));
             if (port.number() == uplink.number()) {
@@ -318,7 +261,7 @@ public final class SourceNatReplyFlows {
 
     /** Adds the host's routes. Without a router, a reply returns to the request's sender. */
     private static void addRoutes(SwitchIntent intent, FlowList flows) {
-        for (Port port : ports(intent)) {
+        for (Port port : SourceNatState.ports(intent)) {
             ClientRouteFlows.forEach(
                     intent,
                     port,
@@ -326,12 +269,5 @@ public final class SourceNatReplyFlows {
                     (route, priority) ->
                             addHop(priority, ClientRouteFlows.clients(route), port, route.router(), flows));
         }
-    }
-
-    private static Collection<Port> ports(SwitchIntent intent) {
-        SortedMap<Integer, Port> ports = new TreeMap<>();
-        intent.segments().values().forEach(segment -> ports.put(segment.port().number(), segment.port()));
-        ports.put(intent.uplink().number(), intent.uplink());
-        return ports.values();
     }
 }

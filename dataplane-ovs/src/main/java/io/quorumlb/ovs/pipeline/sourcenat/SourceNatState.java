@@ -2,80 +2,51 @@ package io.quorumlb.ovs.pipeline.sourcenat;
 
 import static io.quorumlb.ovs.pipeline.layout.Registers.OUT_PORT;
 import static io.quorumlb.ovs.pipeline.layout.Registers.PATH;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.LABEL_MAC;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.LABEL_PORT;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.LABEL_STAMP;
 
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
-import io.quorumlb.net.Protocol;
-import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
-import io.quorumlb.ovs.pipeline.layout.Registers;
-import io.quorumlb.ovs.pipeline.match.ConntrackMark;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.ConntrackState;
-import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.RegisterFlags;
-import io.quorumlb.ovs.pipeline.match.TcpFlags;
+import java.util.Collection;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
-/** The layout of source NAT's conntrack marks, labels and registers, with the matches and actions that use them. */
+/** The registers of source NAT, and the matches and actions on its conntrack entries. */
 final class SourceNatState {
     /** The table at which a packet of a new connection continues. */
     static final Field NEXT_TABLE = Field.REG13;
 
-    /** In {@link Registers#PATH}: this switch has a client-side entry for the packet. */
-    static final long HAS_CLIENT_SIDE = 1 << 8;
+    /** In {@link Registers#PATH}: the member side may lack an entry, so table 60 checks the translation. */
+    static final long CHECK = 1 << 8;
 
-    /** In {@link Registers#PATH}: the connection table confirms this switch's NAT entries. */
-    static final long NATIVE = 1 << 9;
+    /** In {@link Registers#PATH}, on the userspace datapath: table 60 reports the member side. */
+    static final long REPORT = 1 << 9;
 
-    /** In {@link Registers#PATH}: flows rewrite the packet from its entry in the connection table. */
-    static final long COPIED = 1 << 10;
+    /** In {@link Registers#PATH}: the request comes from another MAC address or port than the label has. */
+    static final long MOVED = 1 << 10;
 
-    /** In {@link Registers#PATH}: a SYN that opens a connection. */
-    static final long OPENING = 1 << 11;
-
-    /** In {@link Registers#PATH}: the untranslated headers are on the stack, and the translation goes into the table. */
-    static final long RECORD = 1 << 12;
-
-    /** In {@link Registers#PATH}: the packet is a clone from which the reply entry is derived. */
-    static final long DERIVE = 1 << 13;
-
-    /** In {@link Registers#PATH}: the reply entry is written only if it is missing. */
-    static final long REFRESH = 1 << 14;
-
-    /** In {@link Registers#PATH}: the reply entry is written without a lookup, because no NAT entry can have its addresses. */
-    static final long FOREIGN_SOURCE = 1 << 15;
-
-    /** In {@link Registers#PATH}: a traced packet, whose output must not be confused with its copies. */
-    static final long TRACED = 1 << 16;
-
-    /** In {@link Registers#PATH}: a SYN that has found the client-side entry of a recorded connection. */
-    static final long REUSING = 1 << 17;
-
-    /** In the mark of a NAT entry: it translates a connection. On the client side the low 24 bits hold the member ID. */
-    static final long KNOWN = 1L << 27;
-
-    /** In the client side's mark: the connection table has no entry for the latest SYN yet. */
-    static final long UNRECORDED = 1L << 26;
-
-    /** In the member side's mark: a SYN has passed NAT entries that an earlier SYN created. */
-    static final long REUSED = 1L << 25;
-
-    /** In the mark of an entry of the connection table: the client's last packet at this switch was a SYN. */
-    static final long SYN_SEEN = 1L << 26;
-
-    static final long KNOWN_MEMBER = KNOWN | ConntrackMark.MEMBER;
+    /** In {@link Registers#PATH}: a UDP flow of this listener is reported only from its second exchange. */
+    static final long SINGLE_EXCHANGE = 1 << 11;
 
     /** The number of low slot bits that select a source address. */
     static final int BUCKET_BITS = 6;
 
-    /** The client side's label has the client's MAC address where an entry of the connection table has it. */
-    private static final int LABEL_MAC = ConnectionEntry.CLIENT_MAC_OFFSET;
-
-    private static final int LABEL_PORT = 0;
-    private static final int LABEL_BUCKET = 32;
+    /** DNS and NTP. */
+    private static final List<Integer> SINGLE_EXCHANGE_PORTS = List.of(53, 123);
 
     /** Identifies the pass of a packet through a table that it visits twice. It is the lowest byte of {@link Registers#PATH}. */
     enum Stage {
@@ -96,7 +67,9 @@ final class SourceNatState {
         /** Kernel datapath: a retransmitted SYN, after the member-side lookup. */
         RETRY_CHECKED(7),
         /** The first packet of a connection since its member began to drain. */
-        FIRST_IN_DRAIN(8);
+        FIRST_IN_DRAIN(8),
+        /** A request that the lookup has left untranslated, after the second attempt. */
+        RETRANSLATED(9);
 
         private static final long BITS = 0xff;
 
@@ -121,19 +94,27 @@ final class SourceNatState {
 
     private SourceNatState() {}
 
-    /** Restricts a match to valid packets whose entry has some mark bits set and others clear. */
-    static Match marked(Match packets, long set, long clear) {
-        return ConntrackState.valid(packets, 0).with(Field.CT_MARK, set, set | clear);
+    /** Returns true if most flows of a listener are one request and one response, which no copy would help. */
+    static boolean isSingleExchange(ServedListener listener) {
+        return listener.matchesUdp()
+                && SINGLE_EXCHANGE_PORTS.contains(listener.singlePort().orElse(0));
     }
 
-    /** Restricts a match to valid packets of a translated connection. */
-    static Match known(Match packets) {
-        return marked(packets, KNOWN, 0);
+    /** Restricts a match to the packets of a connection whose mark has some bits set and others clear. */
+    static Match marked(Match packets, int set, int clear) {
+        int ones = ClientSideLayout.KNOWN | set;
+        return packets.with(Field.CT_MARK, Integer.toUnsignedLong(ones), Integer.toUnsignedLong(ones | clear));
     }
 
-    /** Returns the matches for the packets that neither open nor close a connection. */
-    static List<Match> midstream(IpFamily family) {
-        return List.of(TcpFlags.plainAck(family), Headers.transport(family, Protocol.UDP));
+    /** Restricts a match to valid packets with some conntrack state bits set and others clear. */
+    static Match inState(Match packets, int set, int clear) {
+        int ones = ConntrackState.TRACKED | set;
+        return packets.with(Field.CT_STATE, ones, ones | ConntrackState.INVALID | clear);
+    }
+
+    /** Returns the action that sets and clears bits of the mark within a commit. */
+    static Action mark(int set, int clear) {
+        return new Action.SetField(Field.CT_MARK, Integer.toUnsignedLong(set), Integer.toUnsignedLong(set | clear));
     }
 
     /** Returns a {@code ct} action that commits and continues with the next action. */
@@ -141,42 +122,40 @@ final class SourceNatState {
         return new Action.Conntrack(zone, Action.Conntrack.NO_RECIRCULATION, true, List.of(onCommit));
     }
 
-    /** Returns the action that changes mark bits of an existing entry. The following flows still see the old mark. */
-    static Action changeMark(int zone, long value, long mask) {
-        return new Action.Clone(List.of(commit(zone, new Action.SetField(Field.CT_MARK, value, mask))));
+    /**
+     * Returns the action that changes the client side's mark and tells the controller. Linux raises an event for the
+     * change; the userspace datapath needs a packet-in.
+     */
+    static Action report(SwitchIntent intent, int set, int clear) {
+        int zone = intent.zones().clientSide();
+        return intent.datapath() == DatapathType.SYSTEM
+                ? commit(zone, mark(set, clear))
+                : new ActionList(new Action.Conntrack(zone, PipelineTable.REPORT.id(), true, List.of(mark(set, clear))))
+                        .cloned();
     }
 
-    /** Returns the actions that store the sender's MAC address, the ingress port and the slot's bucket. */
-    static List<Action> saveClient() {
-        return List.of(
-                save(Field.ETH_SRC, LABEL_MAC),
-                save(Field.IN_PORT, LABEL_PORT),
-                new Action.Move(Field.REG1, 0, Field.CT_LABEL, LABEL_BUCKET, BUCKET_BITS),
-                new Action.Move(
-                        PATH.register(),
-                        Long.numberOfTrailingZeros(OPENING),
-                        Field.CT_MARK,
-                        Long.numberOfTrailingZeros(UNRECORDED),
-                        1));
+    /** Returns the mark bits with which a FIN or RST is reported. On Linux a lookup shows the end of other connections. */
+    static int reportsEnd(SwitchIntent intent) {
+        return intent.datapath() == DatapathType.SYSTEM ? ClientSideLayout.COPIED : 0;
     }
 
-    /** Returns the actions that address a reply to the sender of the connection's first packet. */
+    /** Returns the actions that store the sender's MAC address and the ingress port. */
+    static List<Action> saveSender() {
+        return List.of(save(Field.ETH_SRC, LABEL_MAC), save(Field.IN_PORT, LABEL_PORT));
+    }
+
+    /** Returns the actions that address a reply to the sender of the connection's requests. */
     static List<Action> toClient() {
-        return List.of(toClientMac(), load(LABEL_PORT, OUT_PORT));
+        return List.of(load(LABEL_MAC, Field.ETH_DST), load(LABEL_PORT, OUT_PORT));
     }
 
-    /** Returns the action that loads the Ethernet destination from a client-side entry or one of the table. */
-    static Action toClientMac() {
-        return load(LABEL_MAC, Field.ETH_DST);
+    /** Returns the action that stores the slot's bucket, which selects the source address. */
+    static Action saveBucket() {
+        return new Action.Move(Field.REG1, 0, Field.CT_LABEL, LABEL_STAMP, BUCKET_BITS);
     }
 
-    /** Returns the actions that load a known connection's member and bucket into {@code reg2} and {@code reg1}. */
-    static List<Action> loadMember(boolean severalSources) {
-        return severalSources
-                ? List.of(
-                        ConntrackMark.loadMember(),
-                        new Action.Move(Field.CT_LABEL, LABEL_BUCKET, Field.REG1, 0, BUCKET_BITS))
-                : List.of(ConntrackMark.loadMember());
+    static Action loadBucket() {
+        return new Action.Move(Field.CT_LABEL, LABEL_STAMP, Field.REG1, 0, BUCKET_BITS);
     }
 
     /** Reduces the slot in {@code reg1} to its bucket, so that the datapath needs no further flow per slot. */
@@ -189,6 +168,14 @@ final class SourceNatState {
         return segment.sources().stream()
                 .filter(source -> source.family() == family)
                 .toList();
+    }
+
+    /** Returns the ports on which clients can arrive. */
+    static Collection<Port> ports(SwitchIntent intent) {
+        SortedMap<Integer, Port> ports = new TreeMap<>();
+        intent.segments().values().forEach(segment -> ports.put(segment.port().number(), segment.port()));
+        ports.put(intent.uplink().number(), intent.uplink());
+        return ports.values();
     }
 
     private static Action save(Field field, int offset) {

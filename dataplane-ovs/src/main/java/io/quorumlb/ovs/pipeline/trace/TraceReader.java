@@ -189,7 +189,7 @@ public final class TraceReader {
                     SOURCE_NAT,
                     PEER,
                     ICMP_REPAIR,
-                    COPY_ERROR,
+                    REPORT,
                     DIRECT_REPLY,
                     TUNNEL,
                     PROBE,

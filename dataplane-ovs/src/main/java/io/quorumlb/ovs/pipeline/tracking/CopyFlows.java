@@ -65,8 +65,8 @@ public final class CopyFlows {
             new Action.Move(LABEL, ConnectionEntry.DETAIL_OFFSET, Field.NSH_C4, 0, Integer.SIZE));
 
     private static final List<Action.Move> LABEL_TO_ETHERNET = List.of(
-            new Action.Move(LABEL, ConnectionEntry.CLIENT_MAC_OFFSET, Field.ETH_SRC, 0, Field.ETH_SRC.bits()),
-            new Action.Move(LABEL, ConnectionEntry.SOURCE_PORT_OFFSET, Field.ETH_DST, 0, Short.SIZE));
+            new Action.Move(LABEL, ConnectionEntry.INNER_SOURCE_OFFSET, Field.ETH_SRC, 0, Field.ETH_SRC.bits()),
+            new Action.Move(LABEL, ConnectionEntry.INNER_DESTINATION_OFFSET, Field.ETH_DST, 0, Short.SIZE));
 
     private static final List<Action.Move> MEMBER_AND_KIND_TO_NSH = List.of(
             new Action.Move(MEMBER, 0, Field.NSH_SPI, 0, ConnectionEntry.MEMBER_BITS),

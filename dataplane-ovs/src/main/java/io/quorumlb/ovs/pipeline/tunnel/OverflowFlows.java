@@ -146,7 +146,7 @@ final class OverflowFlows {
 
     /**
      * Source NAT knows all of its connections, so any other established one has overflowed, and stays in the tunnel after
-     * the pool has recovered. These packets bypass the connection table, whose entries for the listener are translations.
+     * the pool has recovered. These packets bypass the connection table, which does not track the listener.
      */
     private static void addSourceNatExit(
             SwitchIntent intent, ServedPool pool, ServedListener listener, FlowList flows) {

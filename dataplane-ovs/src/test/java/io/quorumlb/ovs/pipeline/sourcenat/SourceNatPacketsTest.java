@@ -250,10 +250,12 @@ public class SourceNatPacketsTest {
         IpAddress vip = address(family);
         install(family, pool(family, 1));
         Greeting closed = net.client().connect(vip, 80);
-        Greeting kept = net.client().connect(vip, 80);
+        int keptPort = nextPort++;
+        Greeting kept = net.client().connect(vip, 80, keptPort);
         int udpPort = nextPort++;
         assertEquals("member1 " + gateway(family, 1), flow(net.client(), vip, udpPort));
 
+        net.node(1).nat().await(keptPort, _ -> true);
         install(family, moved(family));
         net.node(1).stopController();
         Greeting later = net.client().connect(vip, 80);

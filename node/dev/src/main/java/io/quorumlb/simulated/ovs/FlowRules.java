@@ -105,7 +105,7 @@ public final class FlowRules {
                     CT_STATE,
                     CT_MARK,
                     CT_LABEL -> true;
-            case DP_HASH -> false;
+            case DP_HASH, CT_IPV4_SRC, CT_IPV4_DST, CT_IPV6_SRC, CT_IPV6_DST, CT_TP_SRC, CT_TP_DST -> false;
             case NSH_SPI, NSH_SI, NSH_C1, NSH_C2, NSH_C3, NSH_C4 -> matchesExactly(match, Field.ETH_TYPE, ETH_TYPE_NSH);
             case IP_PROTO, IP_FRAG, IP_TTL ->
                 matchesExactly(match, Field.ETH_TYPE, ETH_TYPE_IPV4)

@@ -9,7 +9,6 @@ import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.slot.SlotSets;
-import io.quorumlb.ovs.pipeline.sourcenat.SourceNatFlows;
 import io.quorumlb.ovs.pipeline.trace.PacketPath;
 import io.quorumlb.ovs.pipeline.trace.TraceReader;
 import java.util.List;
@@ -26,7 +25,7 @@ public final class SimulatedTrace {
     /** Returns the packet's path through the switch's flows. */
     public static PacketPath of(SimulatedSwitch model, SwitchIntent intent, Tuple tuple) {
         // Like a trace in Open vSwitch, the packet is not passed on to a peer.
-        Packet packet = packet(intent, tuple).with(SourceNatFlows.STAGE, SourceNatFlows.TRACED);
+        Packet packet = packet(intent, tuple);
         var end = new AtomicReference<>(packet);
         Verdict verdict = model.trace(packet, end::set);
         Optional<Verdict.Departure> departure = verdict instanceof Verdict.Sent sent

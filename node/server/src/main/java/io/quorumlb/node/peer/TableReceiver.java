@@ -51,12 +51,8 @@ public final class TableReceiver {
             }
             var request =
                     ListConnectionsRequest.newBuilder().setCaller(link.get().caller());
-            NodeEvent.TableTransferred result;
-            do {
-                result = receive(
-                        pull, merge, PeerServiceGrpc.newBlockingV2Stub(channel).listConnections(request.build()));
-            } while (merge.finish(result.complete()));
-            return result;
+            return receive(
+                    pull, merge, PeerServiceGrpc.newBlockingV2Stub(channel).listConnections(request.build()));
         } catch (StatusException e) {
             return failed(pull, describe(e.getStatus()));
         } catch (TimeoutException _) {

@@ -276,6 +276,17 @@ final class PackageTable {
                         "maglev",
                         "net")
                 .with(SLF4J);
+        shell(
+                "ovs.sourcenat",
+                "linux",
+                "ovs.connection",
+                "ovs.flow",
+                "ovs.hash",
+                "ovs.install",
+                "ovs.openflow",
+                "ovs.packet",
+                "ovs.pipeline",
+                "net");
         shell("simulated.log", "consensus.log", "consensus.machine", "consensus.model", "consensus.wire");
         shell(
                 "simulated.ovs",

@@ -1,0 +1,30 @@
+package io.quorumlb.ovs.packet;
+
+import java.util.Optional;
+
+/** The fields of a TCP header that a reset depends on. */
+public record TcpHeader(int sequence, int acknowledgement, int flags) {
+    public static final int FIN = 0x01;
+    public static final int SYN = 0x02;
+    public static final int RST = 0x04;
+    public static final int ACK = 0x10;
+
+    private static final int TCP = 6;
+    private static final int BYTES = 20;
+
+    /** Returns the header of a received TCP packet; empty for any other frame. */
+    public static Optional<TcpHeader> parse(byte[] frame) {
+        return ReceivedPacket.parse(frame)
+                .filter(packet -> packet.protocol() == TCP)
+                .flatMap(packet -> packet.transport(BYTES))
+                .map(header -> {
+                    var _ = header.uint32();
+                    return new TcpHeader(header.uint32(), header.uint32(), header.uint16() & 0xff);
+                });
+    }
+
+    /** Returns true if one of the flags is set. */
+    public boolean has(int anyOf) {
+        return (flags & anyOf) != 0;
+    }
+}

@@ -1,0 +1,31 @@
+package io.quorumlb.ovs.pipeline;
+
+import io.quorumlb.ovs.flow.ConntrackTimeouts;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What the controller of source NAT needs to know about its node. It ends the connections that the intent does not
+ * allow, so a node that may be behind the cluster has no rules.
+ *
+ * @param intent the last intent that the switch has verified
+ * @param timeouts the time for which a copy must outlast its connection's last report
+ * @param peers the other forwarding nodes, by name
+ */
+public record SourceNatRules(SwitchIntent intent, ConntrackTimeouts timeouts, SortedMap<String, Peer> peers) {
+    /** The state of another node. */
+    public enum Peer {
+        /** Its switch may forward, even if its controller is down. */
+        LIVE,
+        /** It is fetching a whole table, so it needs only new copies. */
+        FILLING,
+        /** Its switch is gone, with all its connections. */
+        FAILED
+    }
+
+    public SourceNatRules {
+        peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
+    }
+}

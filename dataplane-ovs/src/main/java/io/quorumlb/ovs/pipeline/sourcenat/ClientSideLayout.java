@@ -1,0 +1,45 @@
+package io.quorumlb.ovs.pipeline.sourcenat;
+
+/**
+ * The mark and the label of a source NAT connection's client-side conntrack entry, which the flows and the controller
+ * share. The low 24 bits of the mark hold the member ID. Entries outlive an upgrade, so no field may move.
+ */
+public final class ClientSideLayout {
+    /** The client has sent a FIN. A reset sets both FIN bits. */
+    public static final int CLIENT_FIN = 1 << 24;
+
+    /** The member has sent a FIN. */
+    public static final int MEMBER_FIN = 1 << 25;
+
+    /** Both FIN bits. */
+    public static final int CLOSED = CLIENT_FIN | MEMBER_FIN;
+
+    /** With {@link #COPIED}: this node has opened the connection. */
+    public static final int OPENED_HERE = 1 << 26;
+
+    /** The entry translates a connection. The member side's mark has only this bit. */
+    public static final int KNOWN = 1 << 27;
+
+    /** This switch has counted the connection for its draining member. */
+    public static final int COUNTED = 1 << 28;
+
+    /** A packet has passed since the controller last cleared this bit. Setting it reports the connection. */
+    public static final int CARRIED = 1 << 29;
+
+    /** A controller has given the connection a stamp, and copies it. */
+    public static final int COPIED = 1 << 30;
+
+    /** Linux raises events for the entry. It may not for those of earlier releases, which subscribed to none. */
+    public static final int REPORTING = 1 << 31;
+
+    /** The lowest of the 32 label bits with the OpenFlow port on which the client's packets arrive. */
+    public static final int LABEL_PORT = 0;
+
+    /** The lowest of the 32 label bits with the stamp. Until there is one, they hold the slot's low bits. */
+    public static final int LABEL_STAMP = 32;
+
+    /** The lowest of the 48 label bits with the MAC address from which the client's packets arrive. */
+    public static final int LABEL_MAC = 64;
+
+    private ClientSideLayout() {}
+}

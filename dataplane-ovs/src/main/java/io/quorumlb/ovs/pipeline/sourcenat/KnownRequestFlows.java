@@ -1,0 +1,217 @@
+package io.quorumlb.ovs.pipeline.sourcenat;
+
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.call;
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
+import static io.quorumlb.ovs.pipeline.layout.Registers.PATH;
+import static io.quorumlb.ovs.pipeline.match.ConntrackState.DESTINATION_TRANSLATED;
+import static io.quorumlb.ovs.pipeline.match.ConntrackState.NEW;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLIENT_FIN;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COUNTED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.MEMBER_FIN;
+import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatFlows.COOKIE;
+import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.CHECK;
+import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.inState;
+import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.marked;
+
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.flow.Instruction;
+import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.flow.Nat;
+import io.quorumlb.ovs.pipeline.egress.EgressFlows;
+import io.quorumlb.ovs.pipeline.ingress.ResponderFlows;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.layout.FlowList;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
+import io.quorumlb.ovs.pipeline.match.ActionList;
+import io.quorumlb.ovs.pipeline.match.ConntrackMark;
+import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.match.TcpFlags;
+import io.quorumlb.ovs.pipeline.priority.DrainPriority;
+import io.quorumlb.ovs.pipeline.priority.EchoPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.ConnectionPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.KnownMemberPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.ReportPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.UpkeepPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.Stage;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Tables 50 and 55 to 57: the requests of connections that have a client-side entry, and their reports to the
+ * controller. {@link SourceNatMemberFlows} adds the flows that name a member.
+ */
+final class KnownRequestFlows {
+    private static final int WHOLE_PACKET = 0xffff;
+
+    private final SwitchIntent intent;
+    private final boolean severalSources;
+    private final FlowList flows;
+    private final int zone;
+
+    KnownRequestFlows(SwitchIntent intent, boolean severalSources, FlowList flows) {
+        this.intent = intent;
+        this.severalSources = severalSources;
+        this.flows = flows;
+        zone = intent.zones().clientSide();
+    }
+
+    void add() {
+        for (IpFamily family : IpFamily.values()) {
+            addLookup(family);
+            addRelease(family);
+            addSyn(family);
+            addReports(family);
+            // The member takes new connections again.
+            var uncount = new ActionList(SourceNatState.commit(zone, SourceNatState.mark(0, COUNTED)));
+            add(
+                    DrainPriority.UNCOUNT,
+                    marked(Headers.ip(family), COUNTED, 0),
+                    new ActionList(uncount.cloned()),
+                    PipelineTable.KNOWN_MEMBER);
+        }
+        addErrors();
+        flows.add(ConnectionPriority.UNKNOWN, Match.of(), COOKIE, goTo(PipelineTable.UNKNOWN_CONNECTION));
+        flows.add(DrainPriority.OTHER, Match.of(), COOKIE, goTo(PipelineTable.KNOWN_MEMBER));
+        flows.add(UpkeepPriority.OTHER, Match.of(), COOKIE, goTo(PipelineTable.SOURCE));
+        if (intent.datapath() == DatapathType.NETDEV) {
+            flows.add(
+                    ReportPriority.CLIENT_SIDE,
+                    Match.of(),
+                    Cookie.of(Cookie.Kind.REPORT, 0, PipelineTable.REPORT.id()),
+                    SourceNatFlows.toController(SourceNatFlows.REPORT_METER).apply());
+        }
+    }
+
+    private void addLookup(IpFamily family) {
+        Match known = marked(Headers.ip(family), 0, 0);
+        // An expiring packet must not open a connection.
+        EgressFlows.dropExpired(ConnectionPriority.EXPIRED, Headers.ip(family), flows);
+        var loadMember = new ActionList(ConntrackMark.loadMember());
+        ActionList checked = loadMember.then(PATH.on(CHECK).set());
+        add(ConnectionPriority.ICMP, inState(marked(Headers.icmp(family), 0, 0), 0, 0), checked, PipelineTable.DRAIN);
+        // Linux 6.1 translates an unanswered connection only if the action names the side.
+        flows.add(
+                ConnectionPriority.UNTRANSLATED,
+                Stage.NONE.of(inState(known, 0, DESTINATION_TRANSLATED)),
+                COOKIE,
+                Instruction.ApplyActions.of(
+                        Stage.RETRANSLATED.set(),
+                        new Action.Conntrack(zone, PipelineTable.CONNECTION.id(), true, List.of())
+                                .with(new Nat(Nat.Side.DESTINATION, Optional.empty(), 0, 0))));
+        add(
+                ConnectionPriority.UNANSWERED,
+                inState(known, DESTINATION_TRANSLATED | NEW, 0),
+                severalSources ? checked.then(SourceNatState.loadBucket()) : checked,
+                PipelineTable.SENDER);
+        add(ConnectionPriority.ANSWERED, inState(known, DESTINATION_TRANSLATED, NEW), loadMember, PipelineTable.SENDER);
+    }
+
+    /** An ICMP error to a VIP may concern a listener of any mode, so it also continues in table 30. */
+    private void addErrors() {
+        for (ServedListener listener : intent.listeners()) {
+            if (intent.forwardingOf(listener) == Forwarding.SOURCE_NAT) {
+                for (Match error : ResponderFlows.errors(listener.vip().family())) {
+                    flows.add(
+                            EchoPriority.SOURCE_NAT_ERROR,
+                            Stage.NONE.of(Headers.to(error, listener.vip())),
+                            COOKIE,
+                            Instruction.ApplyActions.of(
+                                    new Action.Conntrack(zone, PipelineTable.CONNECTION.id()),
+                                    Stage.LOOKED_UP.set(),
+                                    call(PipelineTable.ECHO)));
+                }
+            }
+        }
+    }
+
+    /**
+     * A connection's member has no flow if it is down or deleted. No action can delete a conntrack entry, so the
+     * controller does that. It sends a packet that can open a connection through the pipeline again.
+     */
+    private void addRelease(IpFamily family) {
+        long cookie = Cookie.of(Cookie.Kind.RELEASE, 0, 0);
+        for (Match opening : List.of(TcpFlags.syn(family), Headers.transport(family, Protocol.UDP))) {
+            flows.add(
+                    KnownMemberPriority.REOPEN,
+                    opening,
+                    cookie,
+                    Instruction.ApplyActions.of(
+                            new Action.ToMeter(SourceNatFlows.RELEASE_METER.id()),
+                            new Action.Controller(WHOLE_PACKET)));
+        }
+        flows.add(
+                KnownMemberPriority.RESET,
+                Headers.transport(family, Protocol.TCP),
+                cookie,
+                SourceNatFlows.toController(SourceNatFlows.RELEASE_METER).apply());
+    }
+
+    /**
+     * A SYN for an answered entry is a duplicate, or the client has lost the connection and reuses its port. It passes
+     * at once, and the entry counts as a new connection from then on.
+     */
+    private void addSyn(IpFamily family) {
+        Match syn = marked(TcpFlags.syn(family), 0, 0);
+        if (intent.datapath() == DatapathType.SYSTEM) {
+            upkeep(UpkeepPriority.RETRY, inState(syn, NEW, 0), Stage.RETRY.set());
+        }
+        upkeep(
+                UpkeepPriority.REUSED_PORT,
+                inState(syn, 0, NEW),
+                SourceNatState.commit(zone, SourceNatState.mark(0, CARRIED | COPIED | COUNTED | CLOSED)),
+                PATH.on(CHECK).set());
+    }
+
+    private void addReports(IpFamily family) {
+        int copied = SourceNatState.reportsEnd(intent);
+        for (int missing : List.of(CLIENT_FIN, MEMBER_FIN)) {
+            upkeep(UpkeepPriority.RESET, marked(TcpFlags.rst(family), copied, missing), report(CLOSED));
+        }
+        Match fin = TcpFlags.fin(family);
+        firstReport(UpkeepPriority.FIRST_FIN, marked(fin, copied, CLIENT_FIN | CARRIED), CLIENT_FIN);
+        upkeep(UpkeepPriority.FIN, marked(fin, copied, CLIENT_FIN), report(CLIENT_FIN));
+        Match udp = marked(Headers.transport(family, Protocol.UDP), 0, CARRIED);
+        Match tcp = marked(TcpFlags.withoutSyn(family), 0, CARRIED);
+        for (Match packets : List.of(
+                inState(tcp, 0, NEW),
+                inState(udp, 0, NEW),
+                PATH.off(SourceNatState.SINGLE_EXCHANGE).in(udp))) {
+            firstReport(UpkeepPriority.CARRIED, packets, 0);
+        }
+    }
+
+    /** The userspace datapath has no lookup, so the controller needs a report of the member side too. */
+    private void firstReport(Priority priority, Match match, int bits) {
+        if (intent.datapath() == DatapathType.SYSTEM) {
+            upkeep(priority, match, report(CARRIED | bits));
+        } else {
+            upkeep(
+                    priority,
+                    match,
+                    report(CARRIED | bits),
+                    PATH.on(CHECK | SourceNatState.REPORT).set());
+        }
+    }
+
+    private Action report(int bits) {
+        return SourceNatState.report(intent, bits, 0);
+    }
+
+    private void upkeep(Priority priority, Match match, Action... actions) {
+        add(priority, match, new ActionList(actions), PipelineTable.SOURCE);
+    }
+
+    private void add(Priority priority, Match match, ActionList actions, PipelineTable next) {
+        flows.add(priority, match, COOKIE, actions.apply(), goTo(next));
+    }
+}

@@ -1,0 +1,199 @@
+package io.quorumlb.ovs.pipeline.sourcenat;
+
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.call;
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
+import static io.quorumlb.ovs.pipeline.layout.Registers.PATH;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.KNOWN;
+import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatFlows.COOKIE;
+import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.CHECK;
+import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.marked;
+
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Instruction;
+import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.flow.Nat;
+import io.quorumlb.ovs.pipeline.ingress.ResponderFlows;
+import io.quorumlb.ovs.pipeline.intent.SegmentPort;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.layout.FlowList;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
+import io.quorumlb.ovs.pipeline.layout.Registers;
+import io.quorumlb.ovs.pipeline.match.ConntrackState;
+import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.priority.MemberPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.PortCheckPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.SourcePriority;
+import io.quorumlb.ovs.pipeline.sourcenat.Priorities.TranslatedPriority;
+import io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.Stage;
+import java.util.List;
+import java.util.Optional;
+
+/** Tables 58 to 60: translate a request's source, and count the packets that find no free port. */
+final class SourcePortFlows {
+    private static final int FIRST_PORT = 1024;
+    private static final int LAST_PORT = 65_535;
+
+    private final FlowList flows;
+    private final int clientSide;
+    private final int memberSide;
+
+    private SourcePortFlows(SwitchIntent intent, FlowList flows) {
+        this.flows = flows;
+        clientSide = intent.zones().clientSide();
+        memberSide = intent.zones().memberSide();
+    }
+
+    static void add(SwitchIntent intent, boolean severalSources, FlowList flows) {
+        var ports = new SourcePortFlows(intent, flows);
+        ports.addTranslationChecks();
+        for (IpFamily family : IpFamily.values()) {
+            intent.segments().values().forEach(segment -> ports.addSources(segment, family));
+            if (intent.datapath() == DatapathType.SYSTEM) {
+                ports.addRetryCheck(family);
+                ports.addFirstDatagramCheck(family, severalSources);
+            }
+        }
+        if (intent.datapath() == DatapathType.NETDEV) {
+            ports.addPacketIns();
+        }
+    }
+
+    /** The userspace datapath passes a packet on untranslated if its zone is full or no port is free. */
+    private void addTranslationChecks() {
+        flows.add(
+                SourcePriority.ZONE_FULL,
+                Match.of()
+                        .with(
+                                Field.CT_STATE,
+                                ConntrackState.TRACKED,
+                                ConntrackState.TRACKED | ConntrackState.DESTINATION_TRANSLATED),
+                Cookie.of(Cookie.Kind.CONNTRACK_FULL, 0, 0));
+        flows.add(SourcePriority.NO_SOURCE, Match.of(), Cookie.of(Cookie.Kind.NO_SOURCE_PORT, 0, 0));
+        add(TranslatedPriority.FORWARD, translated(Match.of()), call(PipelineTable.TTL));
+        flows.add(TranslatedPriority.INVALID, ConntrackState.invalid(Match.of()), SourceNatFlows.NO_CONNECTION);
+        for (IpFamily family : IpFamily.values()) {
+            flows.add(TranslatedPriority.ICMP, Headers.icmp(family), SourceNatFlows.NO_CONNECTION);
+        }
+    }
+
+    private void addPacketIns() {
+        flows.add(
+                TranslatedPriority.ICMPV6_REPAIR,
+                translated(Headers.icmp(IpFamily.IPV6)),
+                Cookie.of(Cookie.Kind.ICMP_REPAIR, 0, PipelineTable.TTL.id()),
+                new Instruction.ApplyActions(ResponderFlows.errorToController()));
+        flows.add(
+                TranslatedPriority.REPORT,
+                translated(PATH.on(SourceNatState.REPORT).match()),
+                Cookie.of(Cookie.Kind.REPORT, 0, PipelineTable.TRANSLATED.id()),
+                Instruction.ApplyActions.of(
+                        SourceNatFlows.toController(SourceNatFlows.REPORT_METER).cloned(), call(PipelineTable.TTL)));
+    }
+
+    private static Match translated(Match packets) {
+        return ConntrackState.valid(packets, ConntrackState.SOURCE_TRANSLATED);
+    }
+
+    /**
+     * Every packet commits, which allocates a port if an earlier packet found none. The slot selects the address,
+     * because a separate hash would cost an upcall per connection.
+     */
+    private void addSources(SegmentPort segment, IpFamily family) {
+        List<IpAddress> sources = SourceNatState.sources(segment, family);
+        Match toSegment =
+                Headers.ip(family).with(Registers.OUT_PORT, segment.port().number());
+        int buckets = sources.size() > 1 ? 1 << SourceNatState.BUCKET_BITS : sources.size();
+        Action clearBucket = new Action.SetField(Field.REG1, 0);
+        for (int bucket = 0; bucket < buckets; bucket++) {
+            Match packets = buckets == 1 ? toSegment : toSegment.with(Field.REG1, bucket);
+            IpAddress source = sources.get(bucket % sources.size());
+            add(
+                    SourcePriority.TRANSLATE,
+                    PATH.on(CHECK).in(packets),
+                    clearBucket,
+                    translate(source, PipelineTable.TRANSLATED.id()));
+            add(
+                    SourcePriority.TRANSLATE,
+                    PATH.off(CHECK).in(packets),
+                    clearBucket,
+                    translate(source, Action.Conntrack.NO_RECIRCULATION),
+                    call(PipelineTable.TTL));
+        }
+    }
+
+    private Action translate(IpAddress source, int next) {
+        return new Action.Conntrack(memberSide, next, true, List.of(SourceNatState.mark(KNOWN, 0)))
+                .with(Nat.source(source, FIRST_PORT, LAST_PORT));
+    }
+
+    /**
+     * Linux drops a packet that finds no port inside the {@code ct} action, where no flow can count it. A retransmitted
+     * SYN without a member-side entry shows that this happened to the previous one. It is counted and tries again.
+     */
+    private void addRetryCheck(IpFamily family) {
+        Match tcp = Headers.transport(family, Protocol.TCP);
+        add(SourcePriority.RETRY, Stage.RETRY.of(tcp), Stage.RETRY_CHECKED.set(), checkMemberSide());
+        Action again = call(PipelineTable.SOURCE);
+        add(
+                PortCheckPriority.RETRY_WITHOUT_PORT,
+                withoutEntry(Stage.RETRY_CHECKED.of(tcp)),
+                call(PipelineTable.TRANSLATED),
+                new Action.ConntrackClear(),
+                again);
+        add(PortCheckPriority.RETRY_WITH_PORT, Stage.RETRY_CHECKED.of(tcp), new Action.ConntrackClear(), again);
+    }
+
+    /**
+     * UDP has no retransmission, so a copy of the first datagram follows the original. The original commits both sides
+     * in one action list; a client-side entry without a member-side one therefore proves the drop. A copy that overtakes
+     * the original finds neither.
+     */
+    private void addFirstDatagramCheck(IpFamily family, boolean severalSources) {
+        Match udp = Headers.transport(family, Protocol.UDP);
+        add(
+                MemberPriority.FIRST_DATAGRAM,
+                Stage.FIRST.of(udp),
+                Stage.FORKED.set(),
+                SourceNatState.slotToBucket(severalSources),
+                new Action.Conntrack(clientSide, PipelineTable.MEMBER.id()),
+                Stage.COPY_QUEUED.set(),
+                // Linux repeats the previous result unless a lookup in another zone comes between.
+                checkMemberSide());
+        add(
+                PortCheckPriority.QUEUED_COPY,
+                Stage.COPY_QUEUED.of(udp),
+                Stage.FORKED.set(),
+                new Action.Conntrack(clientSide, PipelineTable.PORT_CHECK.id()));
+        add(
+                PortCheckPriority.COPY_WITH_CLIENT_SIDE,
+                marked(Stage.FORKED.of(udp), 0, 0),
+                Stage.COPY_CHECKED.set(),
+                SourceNatState.commit(clientSide).with(new Nat(Nat.Side.DESTINATION, Optional.empty(), 0, 0)),
+                checkMemberSide());
+        flows.add(
+                PortCheckPriority.COPY_WITHOUT_PORT,
+                withoutEntry(Stage.COPY_CHECKED.of(udp)),
+                COOKIE,
+                goTo(PipelineTable.TRANSLATED));
+        flows.add(PortCheckPriority.OTHER_COPY, udp, COOKIE);
+    }
+
+    private Action checkMemberSide() {
+        return new Action.Conntrack(memberSide, PipelineTable.PORT_CHECK.id());
+    }
+
+    private static Match withoutEntry(Match packets) {
+        return packets.with(Field.CT_MARK, 0, KNOWN);
+    }
+
+    private void add(Priority priority, Match match, Action... actions) {
+        flows.add(priority, match, COOKIE, Instruction.ApplyActions.of(actions));
+    }
+}

@@ -1,0 +1,121 @@
+package io.quorumlb.ovs.sourcenat;
+
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
+
+import io.quorumlb.ovs.hash.Tuple;
+import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.sourcenat.NatTable.Change;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Writes the copies of other nodes into a table. A copy either describes a connection that the table has, or competes
+ * with those that have its client port or its source port.
+ */
+final class CopyStore {
+    /** A closed copy only passes the last packets. Its source port may soon belong to a connection that is never copied. */
+    static final int CLOSED_COPY_SECONDS = 10;
+
+    /** A listed copy rewrites the timeout only if it adds more than this. */
+    private static final int EXTENSION_MIN_SECONDS = 5;
+
+    private final NatTable table;
+    private final NatScope scope;
+    private final List<ClientSide> deletions = new ArrayList<>();
+    private final List<NatConnection> creations = new ArrayList<>();
+    private final List<Change> changes = new ArrayList<>();
+
+    private CopyStore(NatTable table, NatScope scope) {
+        this.table = table;
+        this.scope = scope;
+    }
+
+    /** Stores copies in their order. */
+    static void store(NatTable table, NatScope scope, List<NatCopy> copies) throws DatapathException {
+        Set<Tuple> tuples = new HashSet<>();
+        int first = 0;
+        for (int index = 0; index < copies.size(); index++) {
+            NatCopy copy = copies.get(index);
+            if (tuples.contains(copy.request()) || tuples.contains(copy.reply())) {
+                new CopyStore(table, scope).storeIndependent(copies.subList(first, index));
+                first = index;
+                tuples.clear();
+            }
+            tuples.addAll(List.of(copy.request(), copy.reply()));
+        }
+        new CopyStore(table, scope).storeIndependent(copies.subList(first, copies.size()));
+    }
+
+    private void storeIndependent(List<NatCopy> copies) throws DatapathException {
+        List<Optional<NatConnection>> byRequest =
+                table.byRequest(copies.stream().map(NatCopy::request).toList());
+        List<NatCopy> others = new ArrayList<>();
+        List<Optional<NatConnection>> rivals = new ArrayList<>();
+        for (int index = 0; index < copies.size(); index++) {
+            NatCopy copy = copies.get(index);
+            Optional<NatConnection> local = byRequest.get(index);
+            if (local.isEmpty() || !merge(copy, local.get())) {
+                others.add(copy);
+                rivals.add(local);
+            }
+        }
+        List<Optional<NatConnection>> byReply =
+                table.byReply(others.stream().map(NatCopy::reply).toList());
+        for (int index = 0; index < others.size(); index++) {
+            compete(
+                    others.get(index),
+                    Stream.concat(rivals.get(index).stream(), byReply.get(index).stream())
+                            .toList());
+        }
+        table.update(changes);
+        table.delete(deletions);
+        table.create(creations);
+    }
+
+    /** Applies a copy to the connection that it describes; returns false if that is another one. */
+    private boolean merge(NatCopy copy, NatConnection connection) {
+        ClientSide local = connection.client();
+        if (!connection.reply().equals(copy.reply()) || !local.is(COPIED) || local.stamp() != copy.stamp()) {
+            return false;
+        }
+        ClientSide remote = scope.connection(copy).client();
+        ClientSide merged = local.marked(remote.mark() & CLOSED, 0);
+        if (merged.is(CLOSED)) {
+            // Each half of the end may have passed another node.
+            if (!local.is(CLOSED)) {
+                changes.add(new Change(local, merged.expiringIn(scope.closedSeconds(copy.reply()))));
+            }
+        } else if (copy.fresh()) {
+            changes.add(new Change(
+                    local, merged.sentBy(remote.sender(), remote.port()).expiringIn(copy.seconds())));
+        } else if (merged.mark() != local.mark() || copy.seconds() > local.secondsLeft() + EXTENSION_MIN_SECONDS) {
+            changes.add(new Change(local, merged.expiringIn(Math.max(copy.seconds(), local.secondsLeft()))));
+        }
+        return true;
+    }
+
+    /** A listed closed connection only reserves its source port, as after a restart of the switch. */
+    private void compete(NatCopy copy, List<NatConnection> rivals) {
+        boolean wins = copy.isClosed()
+                ? !copy.fresh() && rivals.isEmpty()
+                : rivals.stream().allMatch(rival -> yields(rival.client(), copy));
+        if (wins) {
+            rivals.forEach(rival -> deletions.add(rival.client()));
+            creations.add(scope.connection(copy));
+        }
+    }
+
+    /** An open connection without a stamp is newer than any copy, but a handshake may have completed elsewhere. */
+    private static boolean yields(ClientSide rival, NatCopy copy) {
+        if (!rival.is(COPIED)) {
+            return rival.is(CLOSED) || !rival.is(CARRIED);
+        }
+        return copy.fresh() || copy.stamp() - rival.stamp() > 0;
+    }
+}

@@ -1,0 +1,41 @@
+package io.quorumlb.ovs.sourcenat;
+
+import io.quorumlb.ovs.hash.Tuple;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The calls to the controllers of the other nodes, which pass them to {@link NatReplicator#receive}. */
+@FunctionalInterface
+public interface NatPeers {
+    /** The number of copies, and of wanted tuples, that a request has at most. */
+    int REQUEST_SIZE_MAX = 1000;
+
+    /**
+     * A request.
+     *
+     * @param copies the connections to store
+     * @param wanted the packets, of either direction, whose connections the caller lacks
+     */
+    record Request(List<NatCopy> copies, List<Tuple> wanted) {
+        public Request {
+            copies = List.copyOf(copies);
+            wanted = List.copyOf(wanted);
+        }
+    }
+
+    /** The outcome of a call. */
+    sealed interface Result {}
+
+    /** The peer has stored the copies, and has found these of the wanted connections. */
+    record Done(List<NatCopy> found) implements Result {}
+
+    /**
+     * The call has failed, and may have had an effect.
+     *
+     * @param unsupported whether the peer's version lacks the call
+     */
+    record Failed(boolean unsupported, String reason) implements Result {}
+
+    /** Starts a call without blocking. The consumer gets exactly one result, on any thread, within a few seconds. */
+    void send(String peer, Request request, Consumer<Result> result);
+}

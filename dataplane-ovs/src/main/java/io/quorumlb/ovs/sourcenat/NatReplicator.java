@@ -1,0 +1,261 @@
+package io.quorumlb.ovs.sourcenat;
+
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
+
+import io.quorumlb.linux.conntrack.ConntrackSockets;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.ovs.connection.EntryCounts;
+import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.install.NatSwitch;
+import io.quorumlb.ovs.pipeline.SourceNatRules;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The controller's part of source NAT: copies lasting connections to the other nodes, stores theirs, and resets the
+ * connections that the cluster ends. Forwarding never waits for it.
+ *
+ * <p>It has no thread and never sleeps, so it also runs in virtual time. One thread calls {@link #step}, and any thread may
+ * call the other methods.
+ */
+public final class NatReplicator implements AutoCloseable {
+    /** The delay before the next step while no listener uses source NAT, and after a failure. */
+    public static final Duration IDLE_DELAY = Duration.ofSeconds(1);
+
+    /** The kernel's events wake no thread, so that a step handles many of them. */
+    private static final Duration POLL_DELAY = Duration.ofMillis(100);
+
+    private static final Duration WAITING_DELAY = Duration.ofMillis(50);
+    private static final Duration DELAY_MIN = Duration.ofMillis(1);
+
+    /** The copies of all lasting connections, for a node with an empty table. For one thread. */
+    public interface Transfer extends AutoCloseable {
+        boolean isDone();
+
+        /** Returns the next few hundred copies at most. */
+        List<NatCopy> next() throws DatapathException;
+
+        @Override
+        void close();
+    }
+
+    private final ConntrackSockets sockets;
+    private final LongSupplier nanoTime;
+    private final NatContext context;
+    private final ReentrantLock lock = new ReentrantLock(true);
+    private @Nullable NatScope scope;
+    private @Nullable NatSession session;
+    private volatile NatStatus status = NatStatus.NONE;
+
+    /**
+     * Creates a replicator that has not contacted the switch yet.
+     *
+     * @param sockets reach the conntrack table of the kernel datapath
+     * @param nanoTime a monotonic clock
+     * @param wallClock orders the connections of different nodes that have used the same ports
+     * @param wakeUp makes the next step come early; called from any thread
+     */
+    public NatReplicator(
+            NatSwitch bridge,
+            ConntrackSockets sockets,
+            NatPeers peers,
+            LongSupplier nanoTime,
+            InstantSource wallClock,
+            Runnable wakeUp) {
+        this.sockets = sockets;
+        this.nanoTime = nanoTime;
+        context = new NatContext(bridge, peers, nanoTime, wallClock, wakeUp);
+        bridge.onPacket(wakeUp);
+    }
+
+    /**
+     * Does a bounded amount of work, and returns the delay before the next step.
+     *
+     * @throws DatapathException if the switch or the kernel has failed; the next step resynchronises
+     */
+    public Duration step(SourceNatRules rules) throws DatapathException {
+        lock.lock();
+        boolean failed = true;
+        try {
+            Duration delay = work(rules);
+            failed = false;
+            return delay;
+        } finally {
+            if (failed) {
+                closeSession();
+            }
+            lock.unlock();
+        }
+    }
+
+    private Duration work(SourceNatRules rules) throws DatapathException {
+        boolean active = apply(rules).isActive();
+        context.deliverResults();
+        NatSession open = session;
+        if (!active && (open == null || !open.isEnding())) {
+            closeSession();
+            while (context.bridge().poll().isPresent()) {
+                // Without source NAT these packets belong to no connection.
+            }
+            return IDLE_DELAY;
+        }
+        if (open == null) {
+            open = new NatSession(context, openTable(rules.intent()));
+            session = open;
+        }
+        Optional<Duration> pause = open.step();
+        status = open.status();
+        Duration delay = open.isWaiting() ? WAITING_DELAY : POLL_DELAY;
+        return pause.filter(time -> time.compareTo(delay) < 0)
+                .map(time -> time.plus(DELAY_MIN))
+                .orElse(delay);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // comparing two intents costs as much as analysing one
+    private NatScope apply(SourceNatRules rules) {
+        NatScope before = scope;
+        if (before != null
+                && before.rules().intent() == rules.intent()
+                && before.rules().timeouts().equals(rules.timeouts())
+                && before.rules().peers().equals(rules.peers())) {
+            return before;
+        }
+        var current = new NatScope(rules);
+        scope = current;
+        context.use(current);
+        if (before != null
+                && before.rules().intent().datapath() != rules.intent().datapath()) {
+            closeSession();
+        }
+        if (before != null && session != null) {
+            session.onChange(before);
+        }
+        return current;
+    }
+
+    private NatTable openTable(SwitchIntent intent) throws DatapathException {
+        return intent.datapath() == DatapathType.SYSTEM
+                ? new KernelNatTable(sockets, intent.zones())
+                : new UserspaceNatTable(
+                        context.bridge(),
+                        intent.zones(),
+                        () -> context.scope().rules().timeouts(),
+                        nanoTime);
+    }
+
+    /**
+     * Handles the request of a peer, or stores a part of its {@link Transfer}. Returns the wanted connections that this
+     * switch has.
+     *
+     * @throws DatapathException if the switch has failed, or has no flows for source NAT yet
+     */
+    public List<NatCopy> receive(NatPeers.Request request) throws DatapathException {
+        return withSession(open -> open.receive(request));
+    }
+
+    /**
+     * Starts to list the lasting connections.
+     *
+     * @throws DatapathException if the switch has failed, or has no flows for source NAT yet
+     */
+    public Transfer transfer() throws DatapathException {
+        return withSession(first -> new SessionTransfer(first, context.table().list(COPIED, COPIED)));
+    }
+
+    private final class SessionTransfer implements Transfer {
+        private final NatSession first;
+        private final NatTable.Listing listing;
+
+        SessionTransfer(NatSession first, NatTable.Listing listing) {
+            this.first = first;
+            this.listing = listing;
+        }
+
+        @Override
+        public boolean isDone() {
+            return listing.isDone();
+        }
+
+        @Override
+        public List<NatCopy> next() throws DatapathException {
+            Optional<List<NatCopy>> copies = withSession(
+                    open -> open.equals(first) ? Optional.of(context.describe(listing.next())) : Optional.empty());
+            return copies.orElseThrow(NatReplicator::notReady);
+        }
+
+        @Override
+        public void close() {
+            listing.close();
+        }
+    }
+
+    @FunctionalInterface
+    private interface Call<T> {
+        T run(NatSession open) throws DatapathException;
+    }
+
+    private <T> T withSession(Call<T> call) throws DatapathException {
+        lock.lock();
+        try {
+            if (session == null) {
+                throw notReady();
+            }
+            return call.run(session);
+        } catch (DatapathException failed) {
+            closeSession();
+            throw failed;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private static DatapathException notReady() {
+        return new DatapathException(
+                DatapathException.Outcome.UNREACHABLE, "the switch is not ready for source NAT connections");
+    }
+
+    /** Notes that a host on a link has announced a MAC address, which may be a client's new one. */
+    public void onNeighbourMoved(IpAddress address, MacAddress mac) {
+        lock.lock();
+        try {
+            if (session != null) {
+                session.onNeighbourMoved(address, mac);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns the state as of the last step. Never blocks. */
+    public NatStatus status() {
+        return status;
+    }
+
+    private void closeSession() {
+        if (session != null) {
+            session.close();
+            session = null;
+            status = new NatStatus(0, new TreeMap<>(), EntryCounts.NONE, context.totals());
+        }
+    }
+
+    /** Closes the sockets. The entries stay, and the next step starts again. */
+    @Override
+    public void close() {
+        lock.lock();
+        try {
+            closeSession();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,238 @@
+package io.quorumlb.ovs.sourcenat;
+
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLIENT_FIN;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.KNOWN;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.MEMBER_FIN;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.REPORTING;
+
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.ovs.hash.Tuple;
+import io.quorumlb.ovs.pipeline.SourceNatRules;
+import io.quorumlb.ovs.pipeline.intent.Port;
+import io.quorumlb.ovs.pipeline.intent.SegmentPort;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.pipeline.listener.ListenerSelection;
+import io.quorumlb.ovs.pipeline.sourcenat.SourceNatFlows;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** What the rules of a node mean for its connections. The indexes are built on first use. */
+final class NatScope {
+    private record Placed(ServedPool pool, ServedMember member) {}
+
+    private final SourceNatRules rules;
+    private final SwitchIntent intent;
+    private final boolean active;
+    private final SortedSet<IpAddress> sources = new TreeSet<>();
+    private final SortedSet<IpAddress> ownSources = new TreeSet<>();
+    private final Map<IpAddress, List<ServedListener>> listenersByVip = new HashMap<>();
+    private final Map<Integer, Placed> members = new HashMap<>();
+    private boolean indexed;
+
+    NatScope(SourceNatRules rules) {
+        this.rules = rules;
+        intent = rules.intent();
+        active = intent.listeners().stream().anyMatch(this::translates);
+        for (SegmentPort segment : intent.segments().values()) {
+            ownSources.addAll(segment.sources());
+            sources.addAll(segment.sources());
+            sources.addAll(segment.peerSources());
+        }
+    }
+
+    SourceNatRules rules() {
+        return rules;
+    }
+
+    /** Returns true if a listener uses source NAT. */
+    boolean isActive() {
+        return active;
+    }
+
+    private boolean translates(ServedListener listener) {
+        return intent.forwardingOf(listener) == Forwarding.SOURCE_NAT;
+    }
+
+    /** Returns the source addresses of all nodes. */
+    SortedSet<IpAddress> sources() {
+        return sources;
+    }
+
+    /** Returns the time for which a closed connection stays. Only this node gives its own source ports to others. */
+    int closedSeconds(Tuple reply) {
+        return ownSources.contains(reply.destination()) ? NatTable.CLOSED_SECONDS : CopyStore.CLOSED_COPY_SECONDS;
+    }
+
+    /** Returns the source NAT listener of a request. */
+    Optional<ServedListener> listener(Tuple request) {
+        index();
+        return ListenerSelection.of(listenersByVip.getOrDefault(request.destination(), List.of()), request)
+                .filter(this::translates);
+    }
+
+    /** Returns true if the flows pass a connection's requests. Those of a pool that is not served stay as they are. */
+    boolean keeps(ClientSide client) {
+        return listener(client.request())
+                .filter(listener -> intent.pool(listener.poolId()).isEmpty()
+                        || keeps(
+                                listener,
+                                client.member(),
+                                client.translated().destination(),
+                                client.translated().destinationPort()))
+                .isPresent();
+    }
+
+    private boolean keeps(ServedListener listener, int member, IpAddress address, int port) {
+        Placed placed = members.get(member);
+        if (placed == null
+                || !listener.reaches(placed.pool().id())
+                || !placed.member().address().equals(address)) {
+            return false;
+        }
+        int served = listener.memberPort(placed.member());
+        return SourceNatFlows.keepsConnections(listener, placed.pool(), placed.member())
+                && (!listener.matchesUdp() || served == 0 || served == port);
+    }
+
+    /** Returns the members that have lost connections since earlier rules. */
+    SortedSet<Integer> membersLostSince(NatScope earlier) {
+        SortedSet<Integer> lost = new TreeSet<>();
+        boolean sameListeners = intent.listeners().equals(earlier.intent.listeners());
+        Map<Integer, ServedListener> current = new HashMap<>();
+        intent.listeners().forEach(listener -> current.put(listener.id(), listener));
+        for (ServedListener before : earlier.intent.listeners()) {
+            for (int id : earlier.translates(before) ? before.pools() : List.<Integer>of()) {
+                earlier.intent
+                        .pool(id)
+                        .filter(pool -> !sameListeners
+                                || intent.pool(id)
+                                        .filter(now -> keepsAlike(pool, now))
+                                        .isEmpty())
+                        .ifPresent(pool -> addLost(before, pool, current.get(before.id()), lost));
+            }
+        }
+        return lost;
+    }
+
+    private static boolean keepsAlike(ServedPool one, ServedPool other) {
+        return one.forwarding() == other.forwarding()
+                && one.status() == other.status()
+                && one.tracking().lostTcp().equals(other.tracking().lostTcp())
+                && one.tracking().lostUdp().equals(other.tracking().lostUdp())
+                && one.members().equals(other.members());
+    }
+
+    private void addLost(
+            ServedListener before, ServedPool pool, @Nullable ServedListener now, SortedSet<Integer> lost) {
+        index();
+        for (ServedMember member : pool.members()) {
+            boolean kept = now != null
+                    && translates(now)
+                    && now.vip().equals(before.vip())
+                    && now.traffic().equals(before.traffic())
+                    && keeps(now, member.id(), member.address(), before.memberPort(member));
+            if (!kept && SourceNatFlows.keepsConnections(before, pool, member)) {
+                lost.add(member.id());
+            }
+        }
+    }
+
+    /** Returns a member's pool; 0 if it has none. */
+    int poolOf(int member) {
+        index();
+        Placed placed = members.get(member);
+        return placed == null ? 0 : placed.pool().id();
+    }
+
+    Optional<Hop> toMember(int member) {
+        index();
+        return Optional.ofNullable(members.get(member))
+                .map(Placed::member)
+                .flatMap(found -> Optional.ofNullable(intent.segments().get(found.segment()))
+                        .flatMap(segment -> found.mac()
+                                .map(mac -> new Hop(
+                                        segment.port().number(), segment.port().mac(), mac))));
+    }
+
+    Hop toClient(ClientSide client) {
+        Port port = port(link(client.port()));
+        return new Hop(port.number(), port.mac(), client.sender());
+    }
+
+    /** Describes a connection to the other nodes. */
+    NatCopy copy(NatConnection connection, boolean fresh) {
+        ClientSide client = connection.client();
+        int lifetime = (int)
+                (client.isTcp() ? rules.timeouts().tcp() : rules.timeouts().udp()).toSeconds();
+        return new NatCopy(
+                client.request(),
+                connection.reply(),
+                client.member(),
+                client.stamp(),
+                client.is(CLIENT_FIN),
+                client.is(MEMBER_FIN),
+                client.sender(),
+                link(client.port()),
+                Math.max(1, fresh || client.is(CARRIED) ? lifetime : Math.min(lifetime, client.secondsLeft())),
+                fresh);
+    }
+
+    /** Returns the entries that this switch needs for another node's connection. */
+    NatConnection connection(NatCopy copy) {
+        int fins = (copy.clientFin() ? CLIENT_FIN : 0) | (copy.memberFin() ? MEMBER_FIN : 0);
+        return new NatConnection(
+                new ClientSide(
+                        copy.request(),
+                        copy.reply()
+                                .reversed()
+                                .from(copy.request().source(), copy.request().sourcePort()),
+                        KNOWN | REPORTING | COPIED | fins | copy.member(),
+                        copy.stamp(),
+                        copy.sender(),
+                        port(copy.link()).number(),
+                        true,
+                        copy.isClosed() ? closedSeconds(copy.reply()) : copy.seconds()),
+                copy.reply());
+    }
+
+    private String link(int port) {
+        for (var segment : intent.segments().entrySet()) {
+            if (segment.getValue().port().number() == port) {
+                return segment.getKey();
+            }
+        }
+        return "";
+    }
+
+    private Port port(String link) {
+        SegmentPort segment = intent.segments().get(link);
+        return segment == null ? intent.uplink() : segment.port();
+    }
+
+    private void index() {
+        if (!indexed) {
+            indexed = true;
+            intent.listeners()
+                    .forEach(listener -> listenersByVip
+                            .computeIfAbsent(listener.vip(), _ -> new ArrayList<>())
+                            .add(listener));
+            for (ServedPool pool : intent.pools()) {
+                if (pool.forwarding() == Forwarding.SOURCE_NAT) {
+                    pool.members().forEach(member -> members.put(member.id(), new Placed(pool, member)));
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,187 @@
+package io.quorumlb.ovs.sourcenat;
+
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
+
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.openflow.IncomingFrame;
+import io.quorumlb.ovs.pipeline.SourceNatRules;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The tasks that work on one open table. After a failure they all start again, as after a restart of the controller. */
+final class NatSession implements AutoCloseable {
+    private static final int PACKETS_PER_STEP = 2048;
+
+    private final NatContext context;
+    private final NatTable table;
+    private final SortedMap<String, PeerQueue> peers = new TreeMap<>();
+    private final Announcer announcer;
+    private final Resets resets;
+    private final UnknownPackets unknown;
+    private final RecoveryScan recovery;
+    private final RefreshScan refresh;
+    private final EvictionScan evictions;
+    private final NeighbourScan neighbours;
+
+    /** The listings pause for as long as they have worked. */
+    private long listAt;
+
+    NatSession(NatContext context, NatTable table) {
+        this.context = context;
+        this.table = table;
+        context.use(table);
+        announcer = new Announcer(context, this::sendToAll);
+        resets = new Resets(context, this::sendToAll);
+        unknown = new UnknownPackets(context, resets);
+        recovery = new RecoveryScan(context, announcer);
+        refresh = new RefreshScan(context, announcer, peers);
+        evictions = new EvictionScan(context, resets);
+        neighbours = new NeighbourScan(context);
+        listAt = context.now();
+        updatePeers();
+    }
+
+    /** Applies new rules, which the context has already. */
+    void onChange(NatScope before) {
+        evictions.onChange(before);
+        updatePeers();
+    }
+
+    private void updatePeers() {
+        SortedMap<String, SourceNatRules.Peer> current = context.scope().rules().peers();
+        current.keySet().forEach(name -> peers.computeIfAbsent(name, _ -> new PeerQueue(name, context)));
+        for (String name : List.copyOf(peers.keySet())) {
+            if (!current.containsKey(name)) {
+                Objects.requireNonNull(peers.remove(name)).close();
+            }
+        }
+    }
+
+    private void sendToAll(NatCopy copy, boolean first, boolean own) {
+        refresh.onCopy(copy);
+        peers.values().forEach(peer -> peer.add(copy, first, own));
+    }
+
+    void onNeighbourMoved(IpAddress address, MacAddress mac) {
+        neighbours.onMoved(address, mac);
+    }
+
+    /** Returns true while connections that a change has ended are being reset. */
+    boolean isEnding() {
+        return !evictions.isIdle() || !resets.isIdle();
+    }
+
+    /** Returns true if something waits for a time. */
+    boolean isWaiting() {
+        return isEnding() || announcer.waiting() > 0 || !unknown.isIdle();
+    }
+
+    /** Does a bounded amount of work. Returns the pause before more, if there is more. */
+    Optional<Duration> step() throws DatapathException {
+        boolean more = readPackets();
+        if (!announcer.poll()) {
+            recovery.onLoss();
+        }
+        more |= announcer.step();
+        unknown.step();
+        long start = context.now();
+        boolean mayList = start - listAt >= 0;
+        boolean listed = false;
+        for (Scan scan : mayList ? scans() : List.<Scan>of()) {
+            listed |= scan.step();
+        }
+        resets.step();
+        for (var peer : peers.entrySet()) {
+            listed |= peer.getValue()
+                    .step(Objects.requireNonNull(context.scope().rules().peers().get(peer.getKey())), mayList);
+        }
+        if (listed) {
+            listAt = 2 * context.now() - start;
+        }
+        if (more) {
+            return Optional.of(Duration.ZERO);
+        }
+        return listed || !mayList
+                ? Optional.of(Duration.ofNanos(Math.max(0, listAt - context.now())))
+                : Optional.empty();
+    }
+
+    private List<Scan> scans() {
+        return List.of(evictions, recovery, neighbours, refresh);
+    }
+
+    private boolean readPackets() throws DatapathException {
+        List<ReportedPacket> released = new ArrayList<>();
+        int count = 0;
+        for (Optional<IncomingFrame> next;
+                count < PACKETS_PER_STEP && (next = context.bridge().poll()).isPresent();
+                count++) {
+            if (Cookie.isKind(next.get().cookie(), Cookie.Kind.REPORT)) {
+                table.onReport(next.get());
+            } else {
+                ReportedPacket.of(next.get()).ifPresent(packet -> {
+                    if (packet.isKind(Cookie.Kind.RELEASE)) {
+                        released.add(packet);
+                    } else {
+                        unknown.onPacket(packet);
+                    }
+                });
+            }
+        }
+        if (!released.isEmpty()) {
+            resets.release(released);
+        }
+        return count == PACKETS_PER_STEP;
+    }
+
+    /** Stores a peer's copies, and returns the connections that it wants. A young one is copied now. */
+    List<NatCopy> receive(NatPeers.Request request) throws DatapathException {
+        // A connection that the index lacks would lose against any copy.
+        var _ = readPackets();
+        request.copies().forEach(refresh::onCopy);
+        context.store(request.copies());
+        Map<Boolean, List<NatConnection>> byYouth = Stream.concat(
+                        table.byRequest(request.wanted()).stream(), table.byReply(request.wanted()).stream())
+                .flatMap(Optional::stream)
+                .filter(connection -> connection.client().member() != 0)
+                .distinct()
+                .collect(Collectors.partitioningBy(connection ->
+                        !connection.client().is(COPIED) && !connection.client().is(CLOSED)));
+        List<NatConnection> young = announcer.announce(byYouth.getOrDefault(true, List.of()).stream()
+                .map(NatConnection::client)
+                .toList());
+        return Stream.concat(young.stream(), byYouth.getOrDefault(false, List.of()).stream())
+                .map(connection -> context.scope().copy(connection, false))
+                .toList();
+    }
+
+    NatStatus status() {
+        SortedMap<String, NatStatus.Peer> states = new TreeMap<>();
+        peers.forEach((name, peer) -> states.put(name, peer.status()));
+        long unprotected = states.entrySet().stream()
+                .filter(peer -> context.scope().rules().peers().get(peer.getKey()) != SourceNatRules.Peer.FAILED)
+                .mapToLong(peer -> peer.getValue().missing())
+                .max()
+                .orElse(refresh.own());
+        return new NatStatus(unprotected, states, refresh.counts(), context.totals());
+    }
+
+    @Override
+    public void close() {
+        scans().forEach(Scan::close);
+        peers.values().forEach(PeerQueue::close);
+        table.close();
+    }
+}

@@ -1,0 +1,71 @@
+package io.quorumlb.ovs.sourcenat;
+
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.OPENED_HERE;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.REPORTING;
+
+import io.quorumlb.ovs.install.DatapathException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Finds the connections whose reports the controller has missed: before its start, or because a queue overflowed. */
+final class RecoveryScan extends Scan {
+    /** A pause lasts at least this long, and as long as the last listing, so that an overload causes no more work. */
+    private static final long PAUSE_MIN = TimeUnit.SECONDS.toNanos(2);
+
+    private final Announcer announcer;
+    private boolean needed = true;
+    private long startedAt;
+    private long nextAt;
+
+    RecoveryScan(NatContext context, Announcer announcer) {
+        super(context);
+        this.announcer = announcer;
+        nextAt = context.now();
+    }
+
+    void onLoss() {
+        if (!needed) {
+            context.countResynchronisation();
+        }
+        needed = true;
+    }
+
+    @Override
+    Optional<NatTable.Listing> start() throws DatapathException {
+        if (!needed || context.now() - nextAt < 0) {
+            return Optional.empty();
+        }
+        needed = false;
+        startedAt = context.now();
+        return Optional.of(context.table().list(0, 0));
+    }
+
+    @Override
+    boolean hasRoom() {
+        return announcer.waiting() < Announcer.WAITING_MAX / 16;
+    }
+
+    @Override
+    void visit(List<ClientSide> batch) {
+        for (ClientSide client : batch) {
+            if (client.is(COPIED)) {
+                if ((client.mark() & CLOSED) != 0 || (client.is(CARRIED) && !client.is(OPENED_HERE))) {
+                    announcer.checkNow(client.request());
+                }
+            } else if (client.established()
+                    && !client.is(CLOSED)
+                    && (client.isTcp() || client.is(CARRIED) || !client.is(REPORTING))) {
+                announcer.checkLater(client.request());
+            }
+        }
+    }
+
+    @Override
+    void finish() {
+        nextAt = context.now() + Math.max(PAUSE_MIN, context.now() - startedAt);
+    }
+}

@@ -1,0 +1,95 @@
+package io.quorumlb.ovs.sourcenat;
+
+import io.quorumlb.linux.conntrack.ConntrackSockets;
+import io.quorumlb.linux.system.BootTime;
+import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.install.NatSwitch;
+import io.quorumlb.ovs.pipeline.SourceNatRules;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Runs a {@link NatReplicator} in real time. */
+public final class SourceNatThread implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SourceNatThread.class);
+
+    /** A few failures are normal when the switch restarts, which the node's loop reports. */
+    private static final int FAILURES_BEFORE_WARNING = 10;
+
+    /** The shortest time between two steps. It collects packet-ins and responses, each of which wakes the thread. */
+    private static final Duration PAUSE_MIN = Duration.ofMillis(2);
+
+    /** Rules appear when the flows are verified, and connections wait for the first step. */
+    private static final Duration RULES_POLL = Duration.ofMillis(100);
+
+    private final Supplier<Optional<SourceNatRules>> rules;
+    private final Thread thread =
+            Thread.ofPlatform().daemon().name("source-nat").unstarted(this::run);
+    private final NatReplicator replicator;
+
+    private SourceNatThread(
+            NatSwitch bridge, ConntrackSockets sockets, NatPeers peers, Supplier<Optional<SourceNatRules>> rules) {
+        this.rules = rules;
+        replicator = new NatReplicator(bridge, sockets, peers, BootTime::nanos, InstantSource.system(), this::wakeUp);
+    }
+
+    /**
+     * Starts the thread.
+     *
+     * @param rules supplies the current rules before each step; empty while the node has none
+     */
+    public static SourceNatThread start(
+            NatSwitch bridge, ConntrackSockets sockets, NatPeers peers, Supplier<Optional<SourceNatRules>> rules) {
+        var started = new SourceNatThread(bridge, sockets, peers, rules);
+        started.thread.start();
+        return started;
+    }
+
+    public NatReplicator replicator() {
+        return replicator;
+    }
+
+    /** Makes the next step come early, for example because the rules have changed. */
+    public void wakeUp() {
+        LockSupport.unpark(thread);
+    }
+
+    private void run() {
+        int failures = 0;
+        try (replicator) {
+            while (true) {
+                try {
+                    Optional<SourceNatRules> current = rules.get();
+                    Duration delay = current.isPresent() ? replicator.step(current.get()) : RULES_POLL;
+                    failures = 0;
+                    Thread.sleep(PAUSE_MIN);
+                    LockSupport.parkNanos(delay.minus(PAUSE_MIN).toNanos());
+                } catch (DatapathException | RuntimeException failed) {
+                    LOG.atLevel(
+                                    ++failures == FAILURES_BEFORE_WARNING
+                                                    || (failures == 1 && failed instanceof RuntimeException)
+                                            ? Level.WARN
+                                            : Level.DEBUG)
+                            .setCause(failed instanceof RuntimeException ? failed : null)
+                            .log(
+                                    "event=source-nat-failed new source NAT connections are not copied: {}",
+                                    failed.getMessage());
+                    Thread.sleep(NatReplicator.IDLE_DELAY);
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Stops the thread. The entries stay in the switch. */
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

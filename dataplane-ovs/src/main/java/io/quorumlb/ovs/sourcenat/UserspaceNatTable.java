@@ -1,0 +1,345 @@
+package io.quorumlb.ovs.sourcenat;
+
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLIENT_FIN;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.KNOWN;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.MEMBER_FIN;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.REPORTING;
+
+import io.quorumlb.ovs.flow.ConntrackTimeouts;
+import io.quorumlb.ovs.flow.ConntrackZones;
+import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.hash.Tuple;
+import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.install.NatSwitch;
+import io.quorumlb.ovs.openflow.IncomingFrame;
+import io.quorumlb.ovs.openflow.PacketInResponse;
+import io.quorumlb.ovs.packet.TcpHeader;
+import io.quorumlb.ovs.pipeline.sourcenat.SourceNatFlows;
+import io.quorumlb.ovs.sourcenat.ConnectionIndex.Known;
+import io.quorumlb.ovs.sourcenat.NatTable.Change;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The connections of the userspace datapath. It has neither events nor lookups, and stops forwarding while it lists a
+ * zone. The flows therefore report connections as packet-ins, and this class keeps an index of them. It lists the zones
+ * only at its start and after lost reports.
+ */
+public final class UserspaceNatTable implements NatTable {
+    /** The timeout policy's time for a closed connection. */
+    private static final int CLOSED_POLICY_SECONDS = 65;
+
+    private static final int LOSS_CHECK_SECONDS = 2;
+    private static final int RELOAD_INTERVAL_SECONDS = 30;
+    private static final int UNPAIRED_MAX = 4096;
+    private static final int LISTED_AT_ONCE = 256;
+
+    /** A flow change waits for one batch at most. */
+    private static final int REQUESTS_PER_BATCH = 256;
+
+    private final NatSwitch bridge;
+    private final ConntrackZones zones;
+    private final Supplier<ConntrackTimeouts> timeouts;
+    private final LongSupplier seconds;
+    private final EntryPackets packets;
+    private final ConnectionIndex index;
+    private final List<ClientSide> changed = new ArrayList<>();
+
+    /** The reports that await the one of the other side, by their translated tuple. */
+    private final LinkedHashMap<Tuple, ReportedPacket> unpaired = new LinkedHashMap<>();
+
+    private long session;
+    private long losses;
+    private long loadedAt;
+    private long lossesCheckedAt;
+    private boolean reported;
+
+    /**
+     * Lists the switch's connections.
+     *
+     * @param timeouts supplies the timeouts that the zones have
+     * @param nanoTime a monotonic clock
+     */
+    public UserspaceNatTable(
+            NatSwitch bridge, ConntrackZones zones, Supplier<ConntrackTimeouts> timeouts, LongSupplier nanoTime)
+            throws DatapathException {
+        this.bridge = bridge;
+        this.zones = zones;
+        this.timeouts = timeouts;
+        seconds = () -> TimeUnit.NANOSECONDS.toSeconds(nanoTime.getAsLong());
+        packets = new EntryPackets(zones);
+        index = new ConnectionIndex(seconds);
+        load();
+    }
+
+    private void load() throws DatapathException {
+        losses = bridge.losses();
+        session = bridge.session();
+        loadedAt = seconds.getAsLong();
+        index.clear();
+        Map<Tuple, ClientSide> clients = new HashMap<>();
+        bridge.list(
+                zones.clientSide(),
+                entry -> ClientSide.of(entry)
+                        .filter(client -> client.is(COPIED) || (client.established() && !client.is(CLOSED)))
+                        .ifPresent(client -> clients.put(client.translated(), client.marked(REPORTING, 0))));
+        if (!clients.isEmpty()) {
+            bridge.list(zones.memberSide(), entry -> {
+                ClientSide client = clients.remove(Tuples.of(entry.original()));
+                if (client != null && entry.isTranslated()) {
+                    // The switch keeps an idle entry for longer, but its copies must not.
+                    int left = Math.min(client.secondsLeft() + 1, lifetime(client));
+                    var _ = index.put(new NatConnection(client.expiringIn(left), Tuples.of(entry.reply())));
+                }
+            });
+        }
+    }
+
+    private int lifetime(ClientSide client) {
+        return (int) (client.isTcp() ? timeouts.get().tcp() : timeouts.get().udp()).toSeconds();
+    }
+
+    @Override
+    public void onReport(IncomingFrame frame) {
+        reported = true;
+        ReportedPacket.of(frame).ifPresent(packet -> {
+            if (SourceNatFlows.reportsMemberSide(frame.cookie())) {
+                pair(packet.original(), packet);
+                return;
+            }
+            Optional<Known> known = index.byRequest(packet.original());
+            known.ifPresent(found -> onPacket(found, packet));
+            if (!packet.isReply()
+                    && (known.isEmpty() || !index.byTranslated(packet.tuple()).equals(known) || opens(packet))) {
+                pair(packet.tuple(), packet);
+            }
+        });
+    }
+
+    /** Returns true for the first report of a connection. One with a FIN may have crossed the stamp. */
+    private static boolean opens(ReportedPacket packet) {
+        return (packet.frame().register(Field.CT_MARK) & COPIED) == 0
+                && !packet.tcp().has(TcpHeader.FIN | TcpHeader.RST);
+    }
+
+    private void onPacket(Known known, ReportedPacket packet) {
+        NatConnection connection = index.read(known);
+        ClientSide before = connection.client();
+        if (opens(packet) && !packet.isReply()) {
+            return;
+        }
+        ClientSide seen = packet.clientSide(before.translated(), lifetime(before));
+        known.ownFins |= packet.tcp().has(TcpHeader.RST)
+                ? CLOSED
+                : packet.tcp().has(TcpHeader.FIN) ? (packet.isReply() ? MEMBER_FIN : CLIENT_FIN) : 0;
+        ClientSide after = before.marked(seen.mark() & (CARRIED | CLOSED), 0)
+                .sentBy(seen.sender(), seen.port())
+                .expiringIn(known.ownFins == CLOSED ? CLOSED_POLICY_SECONDS : seen.secondsLeft());
+        if (after.is(CLOSED) && !after.is(COPIED)) {
+            index.remove(known);
+            return;
+        }
+        index.set(known, after);
+        if (!packet.isReply() && !packet.tuple().equals(before.translated()) && seen.is(COPIED)) {
+            var _ = index.put(connection.with(after.translatedTo(packet.tuple())));
+        }
+        if (after.is(COPIED)) {
+            changed.add(after);
+        }
+    }
+
+    /** The two reports of one packet can arrive in either order. */
+    private void pair(Tuple translated, ReportedPacket packet) {
+        boolean memberSide = SourceNatFlows.reportsMemberSide(packet.frame().cookie());
+        ReportedPacket other = unpaired.remove(translated);
+        if (other == null
+                || SourceNatFlows.reportsMemberSide(other.frame().cookie()) == memberSide
+                || !other.tcp().equals(packet.tcp())) {
+            unpaired.put(translated, packet);
+            if (unpaired.size() > UNPAIRED_MAX) {
+                unpaired.pollFirstEntry();
+            }
+            return;
+        }
+        ClientSide seen = (memberSide ? other : packet).clientSide(translated, 0);
+        ClientSide client = seen.marked(REPORTING, 0).expiringIn(lifetime(seen));
+        if (!client.is(CLOSED)) {
+            boolean reused = index.byRequest(client.request())
+                    .filter(known -> known.reused || (index.read(known).client().mark() & CLOSED) != 0)
+                    .isPresent();
+            Known known = index.put(new NatConnection(
+                    client, (memberSide ? packet : other).tuple().reversed()));
+            known.ownFins = client.mark() & CLOSED;
+            known.reused = reused;
+            changed.add(client);
+        }
+    }
+
+    @Override
+    public boolean poll(Consumer<ClientSide> consumer) throws DatapathException {
+        changed.forEach(consumer);
+        changed.clear();
+        if (bridge.session() == session && !hasLostReports()) {
+            return true;
+        }
+        load();
+        return false;
+    }
+
+    private boolean hasLostReports() throws DatapathException {
+        long now = seconds.getAsLong();
+        if (!reported || now - lossesCheckedAt < LOSS_CHECK_SECONDS) {
+            return false;
+        }
+        lossesCheckedAt = now;
+        reported = bridge.losses() != losses;
+        return reported && now - loadedAt >= RELOAD_INTERVAL_SECONDS;
+    }
+
+    @Override
+    public List<Optional<ClientSide>> clientSides(List<Tuple> requests) {
+        return requests.stream()
+                .map(request -> index.byRequest(request).map(index::read).map(NatConnection::client))
+                .toList();
+    }
+
+    @Override
+    public List<Optional<NatConnection>> complete(List<ClientSide> clients) {
+        return clients.stream()
+                .map(client ->
+                        index.byRequest(client.request()).map(index::read).map(found -> found.with(client)))
+                .toList();
+    }
+
+    @Override
+    public List<Optional<NatConnection>> byReply(List<Tuple> replies) {
+        return replies.stream()
+                .map(reply -> index.byReply(reply).map(index::read))
+                .toList();
+    }
+
+    @Override
+    public void create(List<NatConnection> connections) throws DatapathException {
+        List<PacketInResponse> requests = new ArrayList<>();
+        connections.forEach(connection -> create(connection, requests));
+        execute(requests);
+    }
+
+    /** The deletions remove what the index lacks: handshakes, short connections, and the entries of earlier releases. */
+    private void create(NatConnection connection, List<PacketInResponse> requests) {
+        ClientSide client = connection.client();
+        index.byRequest(client.request())
+                .ifPresent(known -> delete(index.read(known).client(), requests));
+        index.byReply(connection.reply())
+                .ifPresent(known -> delete(index.read(known).client(), requests));
+        requests.addAll(packets.deleteClientSide(client.request()));
+        requests.addAll(packets.deleteMemberSide(connection.reply()));
+        Tuple inner = client.translated()
+                .from(client.request().source(), client.request().sourcePort());
+        boolean taken = index.byTranslated(inner).isPresent();
+        if (!taken) {
+            requests.addAll(packets.deleteMemberSide(inner));
+        }
+        requests.addAll(packets.create(connection));
+        if (taken) {
+            // Until the report arrives, the index needs a tuple that no other connection has.
+            inner = connection.reply().reversed();
+            requests.add(packets.report(client));
+        }
+        int left = client.is(CLOSED) ? CLOSED_POLICY_SECONDS : client.secondsLeft();
+        index.put(connection.with(client.translatedTo(inner).expiringIn(left))).ownFins =
+                client.is(CLOSED) ? CLOSED : 0;
+    }
+
+    @Override
+    public void update(List<Change> changes) throws DatapathException {
+        List<PacketInResponse> requests = new ArrayList<>();
+        for (Change change : changes) {
+            index.byRequest(change.after().request()).ifPresent(known -> update(known, change, requests));
+        }
+        execute(requests);
+    }
+
+    /** No FIN bit is written: the client may have reused the entry, which the index learns only from its next ACK. */
+    private void update(Known known, Change change, List<PacketInResponse> requests) {
+        ClientSide after = change.after();
+        NatConnection connection = index.read(known).with(after);
+        if (after.is(CLOSED)) {
+            if (known.ownFins != CLOSED) {
+                known.ownFins = CLOSED;
+                requests.add(packets.close(after));
+            }
+            index.set(known, after.expiringIn(CLOSED_POLICY_SECONDS));
+        } else if (known.reused) {
+            create(connection, requests);
+        } else {
+            int mask = ((change.before().mark() ^ after.mark()) & ~CLOSED) | KNOWN;
+            requests.add(packets.write(connection, after.mark(), mask));
+            index.set(known, after);
+        }
+    }
+
+    @Override
+    public void delete(List<ClientSide> clients) throws DatapathException {
+        List<PacketInResponse> requests = new ArrayList<>();
+        clients.forEach(client -> delete(client, requests));
+        execute(requests);
+    }
+
+    private void delete(ClientSide client, List<PacketInResponse> requests) {
+        index.byRequest(client.request()).ifPresent(index::remove);
+        requests.addAll(packets.deleteClientSide(client.request()));
+        requests.addAll(packets.deleteMemberSide(client.translated()));
+    }
+
+    private void execute(List<PacketInResponse> requests) throws DatapathException {
+        for (int first = 0; first < requests.size(); first += REQUESTS_PER_BATCH) {
+            bridge.execute(requests.subList(first, Math.min(requests.size(), first + REQUESTS_PER_BATCH)));
+        }
+    }
+
+    @Override
+    public Listing list(int value, int mask) {
+        Iterator<Tuple> requests = index.requests().iterator();
+        return new Listing() {
+            @Override
+            public boolean isDone() {
+                return !requests.hasNext();
+            }
+
+            @Override
+            public List<ClientSide> next() {
+                List<ClientSide> found = new ArrayList<>();
+                for (int count = 0; count < LISTED_AT_ONCE && requests.hasNext(); count++) {
+                    index.byRequest(requests.next())
+                            .map(known -> index.read(known).client())
+                            .filter(client -> (client.mark() & mask) == value)
+                            .ifPresent(found::add);
+                }
+                return found;
+            }
+
+            @Override
+            public void close() {
+                // It holds only memory.
+            }
+        };
+    }
+
+    @Override
+    public void close() {
+        index.clear();
+    }
+}

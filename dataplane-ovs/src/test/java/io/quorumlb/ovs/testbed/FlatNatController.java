@@ -1,0 +1,130 @@
+package io.quorumlb.ovs.testbed;
+
+import io.quorumlb.linux.conntrack.ConntrackSockets;
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.ovs.flow.ConntrackTimeouts;
+import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.install.OvsDatapath;
+import io.quorumlb.ovs.pipeline.SourceNatRules;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.sourcenat.NatCopy;
+import io.quorumlb.ovs.sourcenat.NatPeers;
+import io.quorumlb.ovs.sourcenat.NatReplicator;
+import io.quorumlb.ovs.sourcenat.SourceNatThread;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** The controller of source NAT of a {@link FlatNode}. It calls the other nodes' controllers directly. */
+public final class FlatNatController {
+    /** The timeouts of a pool with the defaults, with their margins. */
+    public static final ConntrackTimeouts TIMEOUTS = new ConntrackTimeouts(Duration.ofHours(2), Duration.ofSeconds(90));
+
+    private final FlatNode node;
+    private final Supplier<List<FlatNode>> cluster;
+    private volatile Optional<SourceNatThread> thread = Optional.empty();
+    private volatile Optional<SwitchIntent> installed = Optional.empty();
+    private volatile boolean failed;
+    private volatile boolean mute;
+
+    FlatNatController(FlatNode node, Supplier<List<FlatNode>> cluster) {
+        this.node = node;
+        this.cluster = cluster;
+    }
+
+    void start(OvsDatapath datapath) {
+        thread = Optional.of(SourceNatThread.start(datapath.sourceNat(), sockets(), this::send, this::rules));
+    }
+
+    void stop() {
+        thread.ifPresent(SourceNatThread::close);
+        thread = Optional.empty();
+    }
+
+    void onInstalled(SwitchIntent intent) {
+        installed = Optional.of(intent);
+        thread.ifPresent(SourceNatThread::wakeUp);
+    }
+
+    /** Cuts the controller off from the others, who take the whole node for dead. */
+    void setFailed(boolean dead) {
+        failed = dead;
+    }
+
+    /** Makes the controller's calls fail, in both directions, while its node counts as live. */
+    public void setMute(boolean silent) {
+        mute = silent;
+    }
+
+    public NatReplicator replicator() {
+        return thread.orElseThrow().replicator();
+    }
+
+    /** Returns the copied connections of the switch, including closed ones; none while the controller is not ready. */
+    public List<NatCopy> copies() {
+        List<NatCopy> copies = new ArrayList<>();
+        try (NatReplicator.Transfer transfer = replicator().transfer()) {
+            while (!transfer.isDone()) {
+                copies.addAll(transfer.next());
+            }
+            return copies;
+        } catch (DatapathException _) {
+            return List.of();
+        }
+    }
+
+    /** Returns the copied connection from a client port. */
+    public Optional<NatCopy> copy(int clientPort) {
+        return copies().stream()
+                .filter(copy -> copy.request().sourcePort() == clientPort)
+                .findFirst();
+    }
+
+    /** Waits until the switch has such a copied connection from a client port. */
+    public NatCopy await(int clientPort, Predicate<NatCopy> condition) {
+        Conditions.await(
+                () -> copy(clientPort).filter(condition).isPresent(),
+                () -> "node %d has %s for port %d".formatted(node.number(), copy(clientPort), clientPort));
+        return copy(clientPort).orElseThrow();
+    }
+
+    private ConntrackSockets sockets() {
+        return () -> node.host().namespace().call(ConntrackSockets.LOCAL::open);
+    }
+
+    private Optional<SourceNatRules> rules() {
+        SortedMap<String, SourceNatRules.Peer> peers = new TreeMap<>();
+        for (FlatNode other : cluster.get()) {
+            boolean translates = other.nat().installed.stream()
+                    .flatMap(intent -> intent.listeners().stream().map(intent::forwardingOf))
+                    .anyMatch(Forwarding.SOURCE_NAT::equals);
+            if (other.number() != node.number() && translates) {
+                peers.put(
+                        String.valueOf(other.number()),
+                        other.nat().failed ? SourceNatRules.Peer.FAILED : SourceNatRules.Peer.LIVE);
+            }
+        }
+        return installed.map(intent -> new SourceNatRules(intent, TIMEOUTS, peers));
+    }
+
+    private void send(String peer, NatPeers.Request request, Consumer<NatPeers.Result> result) {
+        FlatNatController other = cluster.get().get(Integer.parseInt(peer) - 1).nat();
+        Optional<SourceNatThread> receiver = other.thread.filter(_ -> !failed && !mute && !other.failed && !other.mute);
+        Thread.ofVirtual().start(() -> {
+            try {
+                result.accept(
+                        receiver.isPresent()
+                                ? new NatPeers.Done(receiver.get().replicator().receive(request))
+                                : new NatPeers.Failed(false, "unreachable"));
+            } catch (DatapathException rejected) {
+                result.accept(new NatPeers.Failed(false, rejected.getMessage()));
+            }
+        });
+    }
+}
