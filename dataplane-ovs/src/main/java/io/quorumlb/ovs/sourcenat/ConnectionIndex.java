@@ -89,6 +89,17 @@ final class ConnectionIndex {
         known.expiresAt = seconds.getAsLong() + client.secondsLeft();
     }
 
+    /** Records the tuple that the switch has chosen between a connection's two entries. */
+    void setTranslated(Known known, Tuple translated) {
+        ClientSide client = known.connection.client();
+        if (!client.translated().equals(translated)
+                && client.translated().destination().equals(translated.destination())) {
+            byTranslated.remove(client.translated(), known);
+            byTranslated.put(translated, known);
+            known.connection = known.connection.with(client.translatedTo(translated));
+        }
+    }
+
     void remove(@Nullable Known known) {
         if (known != null) {
             byRequest.remove(known.connection.client().request(), known);

@@ -8,6 +8,7 @@ import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Nat;
+import io.quorumlb.ovs.flow.Ports;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.openflow.OutgoingFrame;
 import io.quorumlb.ovs.openflow.PacketInResponse;
@@ -63,6 +64,11 @@ record EntryPackets(ConntrackZones zones) {
                 client.request(),
                 TcpHeader.ACK,
                 new Action.Conntrack(zones.clientSide(), PipelineTable.REPORT.id()).with(Nat.EXISTING));
+    }
+
+    /** Returns true for the result of {@link #report}. */
+    static boolean isOwn(ReportedPacket packet) {
+        return packet.frame().port() == Ports.controller();
     }
 
     List<PacketInResponse> deleteClientSide(Tuple original) {

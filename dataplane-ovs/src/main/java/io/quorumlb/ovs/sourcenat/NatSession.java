@@ -125,9 +125,11 @@ final class NatSession implements AutoCloseable {
     private boolean readPackets() throws DatapathException {
         List<ReportedPacket> released = new ArrayList<>();
         int count = 0;
-        for (Optional<IncomingFrame> next;
-                count < PACKETS_PER_STEP && (next = context.bridge().poll()).isPresent();
-                count++) {
+        for (; count < PACKETS_PER_STEP; count++) {
+            Optional<IncomingFrame> next = context.bridge().poll();
+            if (next.isEmpty()) {
+                break;
+            }
             if (Cookie.isKind(next.get().cookie(), Cookie.Kind.REPORT)) {
                 table.onReport(next.get());
             } else {

@@ -120,6 +120,10 @@ public final class UserspaceNatTable implements NatTable {
                 return;
             }
             Optional<Known> known = index.byRequest(packet.original());
+            if (EntryPackets.isOwn(packet)) {
+                known.ifPresent(found -> index.setTranslated(found, packet.tuple()));
+                return;
+            }
             known.ifPresent(found -> onPacket(found, packet));
             if (!packet.isReply()
                     && (known.isEmpty() || !index.byTranslated(packet.tuple()).equals(known) || opens(packet))) {
@@ -135,8 +139,7 @@ public final class UserspaceNatTable implements NatTable {
     }
 
     private void onPacket(Known known, ReportedPacket packet) {
-        NatConnection connection = index.read(known);
-        ClientSide before = connection.client();
+        ClientSide before = index.read(known).client();
         if (opens(packet) && !packet.isReply()) {
             return;
         }
@@ -152,9 +155,6 @@ public final class UserspaceNatTable implements NatTable {
             return;
         }
         index.set(known, after);
-        if (!packet.isReply() && !packet.tuple().equals(before.translated()) && seen.is(COPIED)) {
-            var _ = index.put(connection.with(after.translatedTo(packet.tuple())));
-        }
         if (after.is(COPIED)) {
             changed.add(after);
         }
@@ -253,10 +253,10 @@ public final class UserspaceNatTable implements NatTable {
             requests.addAll(packets.deleteMemberSide(inner));
         }
         requests.addAll(packets.create(connection));
+        requests.add(packets.report(client));
         if (taken) {
             // Until the report arrives, the index needs a tuple that no other connection has.
             inner = connection.reply().reversed();
-            requests.add(packets.report(client));
         }
         int left = client.is(CLOSED) ? CLOSED_POLICY_SECONDS : client.secondsLeft();
         index.put(connection.with(client.translatedTo(inner).expiringIn(left))).ownFins =

@@ -298,7 +298,10 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
         awaitCopied(next);
         String entries = net.node(1).ovs().appctl("dpctl/dump-conntrack", "-s");
         List<String> lasting = entries.lines()
-                .filter(line -> line.contains("sport=" + next.port() + ",") && line.contains("ESTABLISHED"))
+                .filter(line -> line.contains("ESTABLISHED")
+                        && (line.contains("sport=%d,dport=80)".formatted(next.port()))
+                                || line.contains("dport=%d),zone"
+                                        .formatted(next.greeting().clientPort()))))
                 .toList();
         assertEquals(2, lasting.size(), entries);
         assertEquals(FlatHost.OK, next.echo(100));
