@@ -52,12 +52,19 @@ class TrackingScopeTest {
     }
 
     @Test
-    void sourceNatAndSharedMemberPortsNeedNoEpoch() {
-        for (TrackingScope scope :
-                List.of(scope(idle(Forwarding.SOURCE_NAT), FIRST), scope(idle(Forwarding.NAT), FIRST, listener(2)))) {
-            assertFalse(scope.isEmpty());
-            assertEquals(CURRENT, scope.relevance(entry(TCP, 1, 0x0a01_000b)));
-        }
+    void sharedMemberPortsNeedNoEpoch() {
+        TrackingScope scope = scope(idle(Forwarding.NAT), FIRST, listener(2));
+
+        assertFalse(scope.isEmpty());
+        assertEquals(CURRENT, scope.relevance(entry(TCP, 1, 0x0a01_000b)));
+    }
+
+    @Test
+    void sourceNatEntriesOfEarlierReleasesAreObsolete() {
+        TrackingScope scope = scope(idle(Forwarding.SOURCE_NAT), FIRST);
+
+        assertTrue(scope.isEmpty());
+        assertEquals(OBSOLETE, scope.relevance(entry(TCP, 1, 0x0a01_000b)));
     }
 
     @Test
