@@ -1,0 +1,225 @@
+package io.quorumlb.ovs.sourcenat;
+
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.linux.conntrack.ConntrackSockets;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.ovs.flow.ConntrackZones;
+import io.quorumlb.ovs.hash.Tuple;
+import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.pipeline.SourceNatRules;
+import io.quorumlb.ovs.testbed.FlatFixture;
+import io.quorumlb.ovs.testbed.FlatNatController;
+import io.quorumlb.ovs.testbed.TrackingFixture;
+import io.quorumlb.testing.Namespace;
+import io.quorumlb.testing.OvsTools;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Stores copies in the kernel's conntrack table, in a network namespace without a switch. */
+@Tag("slow")
+@ParameterizedClass
+@EnumSource(IpFamily.class)
+class CopyStoreTest {
+    private static final int MEMBER = 71;
+
+    private final IpFamily family;
+    private final Namespace namespace = new Namespace("copies");
+    private final NatTable table;
+    private final NatScope scope;
+
+    CopyStoreTest(IpFamily family) throws DatapathException {
+        this.family = family;
+        OvsTools.require("nft");
+        // Linux reserves labels and translates only once a rule needs that.
+        namespace.run("nft", """
+                add table inet test
+                add chain inet test out { type nat hook output priority 0; }
+                add rule inet test out udp dport 9 ct label set 1 redirect
+                """);
+        table = new KernelNatTable(
+                () -> namespace.call(ConntrackSockets.LOCAL::open), new ConntrackZones.Unconfigured());
+        scope = new NatScope(new SourceNatRules(
+                TrackingFixture.intent(1, List.of(), List.of()), FlatNatController.TIMEOUTS, new TreeMap<>()));
+    }
+
+    @AfterEach
+    void close() {
+        table.close();
+        namespace.close();
+    }
+
+    @Test
+    void storedCopyIsFoundByEitherTupleAndListed() throws DatapathException {
+        NatCopy copy = listed(open(4711, 80, 2000, 5));
+
+        store(copy);
+
+        NatConnection found =
+                table.byRequest(List.of(copy.request())).getFirst().orElseThrow();
+        assertEquals(copy, withSeconds(scope.copy(found, false), copy.seconds()));
+        assertTrue(table.byReply(List.of(copy.reply())).getFirst().orElseThrow().hasTuplesOf(found));
+        assertEquals(List.of("4711>2000 5"), connections());
+    }
+
+    @Test
+    void oneClientPortReachesOneMemberThroughTwoListeners() throws DatapathException {
+        store(open(4711, 80, 2000, 5), open(4711, 81, 2001, 5), open(4711, 82, 2002, 5));
+
+        assertEquals(List.of("4711>2000 5", "4711>2001 5", "4711>2002 5"), connections());
+    }
+
+    @Test
+    void freshCopyReplacesTheConnectionsThatHaveItsPorts() throws DatapathException {
+        store(open(4711, 80, 2000, 9), open(4712, 80, 2001, 9));
+
+        store(open(4711, 80, 2001, 5));
+
+        assertEquals(List.of("4711>2001 5"), connections());
+    }
+
+    @Test
+    void listedCopyReplacesOnlyAnOlderConnection() throws DatapathException {
+        store(open(4711, 80, 2000, Integer.MAX_VALUE));
+
+        store(listed(open(4711, 80, 2001, Integer.MAX_VALUE - 1)), listed(open(4712, 80, 2000, Integer.MAX_VALUE - 1)));
+        assertEquals(List.of("4711>2000 " + Integer.MAX_VALUE), connections());
+
+        store(listed(open(4712, 80, 2000, Integer.MIN_VALUE)));
+        assertEquals(List.of("4712>2000 " + Integer.MIN_VALUE), connections());
+    }
+
+    @Test
+    void finsFromTwoNodesCloseTheConnectionForGood() throws DatapathException {
+        NatCopy open = open(4711, 80, 2000, 5);
+
+        store(open, withFins(open, true, false));
+        assertTrue(clientSide(open).secondsLeft() > NatTable.CLOSED_SECONDS, "half-closed");
+        store(withFins(open, false, true), listed(open), open);
+
+        assertEquals(List.of("4711>2000 5 closed"), connections());
+        assertTrue(clientSide(open).secondsLeft() <= NatTable.CLOSED_SECONDS);
+    }
+
+    @Test
+    void lateEndOfAnEarlierConnectionClosesNothing() throws DatapathException {
+        store(open(4711, 80, 2000, 9));
+
+        store(withFins(open(4711, 80, 2000, 5), true, true), withFins(open(4712, 80, 2001, 5), true, true));
+
+        assertEquals(List.of("4711>2000 9"), connections());
+    }
+
+    @Test
+    void youngConnectionStaysButAHandshakeYields() throws DatapathException {
+        NatConnection young = scope.connection(open(4711, 80, 2000, 0));
+        NatConnection handshake = scope.connection(open(4712, 80, 2001, 0));
+        table.create(List.of(
+                young.with(young.client().marked(CARRIED, COPIED)),
+                handshake.with(handshake.client().marked(0, COPIED))));
+
+        store(open(4711, 80, 3000, 5), open(4712, 80, 3001, 5));
+
+        assertEquals(List.of("4711>2000 0", "4712>3001 5"), connections());
+    }
+
+    @Test
+    void entryWithoutItsOtherSideIsReplaced() throws DatapathException {
+        NatCopy first = open(4711, 80, 2000, 5);
+        store(first);
+        table.delete(List.of(clientSide(first).translatedTo(first.request())));
+
+        store(open(4712, 80, 2000, 6), open(4711, 80, 2001, 7));
+
+        assertEquals(List.of("4711>2001 7", "4712>2000 6"), connections());
+    }
+
+    @Test
+    void ownWritesRaiseNoEvent() throws DatapathException {
+        NatCopy open = open(4711, 80, 2000, 5);
+        store(open, withFins(open, true, false));
+        List<ClientSide> events = new ArrayList<>();
+
+        assertTrue(table.poll(events::add));
+
+        assertEquals(List.of(), events);
+    }
+
+    private void store(NatCopy... copies) throws DatapathException {
+        CopyStore.store(table, scope, List.of(copies));
+    }
+
+    private ClientSide clientSide(NatCopy copy) throws DatapathException {
+        return table.clientSides(List.of(copy.request())).getFirst().orElseThrow();
+    }
+
+    /** Returns the client port, the source port and the stamp of each connection. */
+    private List<String> connections() throws DatapathException {
+        List<String> found = new ArrayList<>();
+        try (NatTable.Listing listing = table.list(0, 0)) {
+            while (!listing.isDone()) {
+                for (Optional<NatConnection> complete : table.complete(listing.next())) {
+                    ClientSide client = complete.orElseThrow().client();
+                    found.add("%d>%d %d%s"
+                            .formatted(
+                                    client.request().sourcePort(),
+                                    complete.get().reply().destinationPort(),
+                                    client.stamp(),
+                                    client.is(CLOSED) ? " closed" : ""));
+                }
+            }
+        }
+        return found.stream().sorted().toList();
+    }
+
+    private NatCopy open(int clientPort, int vipPort, int sourcePort, int stamp) {
+        return new NatCopy(
+                new Tuple(FlatFixture.client(family), FlatFixture.vip(family), Tuple.TCP, clientPort, vipPort),
+                new Tuple(FlatFixture.member(family, 1), FlatFixture.gateway(family, 2), Tuple.TCP, 8080, sourcePort),
+                MEMBER,
+                stamp,
+                false,
+                false,
+                FlatFixture.clientMac(),
+                FlatFixture.SEGMENT,
+                3600,
+                true);
+    }
+
+    private static NatCopy listed(NatCopy copy) {
+        return changed(copy, copy.clientFin(), copy.memberFin(), copy.seconds(), false);
+    }
+
+    private static NatCopy withFins(NatCopy copy, boolean client, boolean member) {
+        return changed(copy, client, member, copy.seconds(), copy.fresh());
+    }
+
+    private static NatCopy withSeconds(NatCopy copy, int seconds) {
+        return changed(copy, copy.clientFin(), copy.memberFin(), seconds, copy.fresh());
+    }
+
+    private static NatCopy changed(NatCopy copy, boolean clientFin, boolean memberFin, int seconds, boolean fresh) {
+        return new NatCopy(
+                copy.request(),
+                copy.reply(),
+                copy.member(),
+                copy.stamp(),
+                clientFin,
+                memberFin,
+                copy.sender(),
+                copy.link(),
+                seconds,
+                fresh);
+    }
+}
