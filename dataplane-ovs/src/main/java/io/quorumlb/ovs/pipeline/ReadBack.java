@@ -147,6 +147,12 @@ public final class ReadBack {
         return hasKind(snapshot, Cookie.Kind.MARKER);
     }
 
+    /** Returns true if the switch has the flows that report source NAT connections to the controller. */
+    public static boolean hasSourceNat(SwitchSnapshot snapshot) {
+        return snapshot.shared().keySet().stream()
+                .anyMatch(key -> key.table() == PipelineTable.UNKNOWN_CONNECTION.id());
+    }
+
     /** Returns true if the switch drops the packets of unknown connections, because its table was being filled. */
     public static boolean isFilling(SwitchSnapshot snapshot) {
         return hasKind(snapshot, Cookie.Kind.FILLING);

@@ -8,13 +8,15 @@ import java.util.TreeMap;
 
 /**
  * What the controller of source NAT needs to know about its node. It ends the connections that the intent does not
- * allow, so a node that may be behind the cluster has no rules.
+ * allow.
  *
  * @param intent the last intent that the switch has verified
  * @param timeouts the time for which a copy must outlast its connection's last report
  * @param peers the other forwarding nodes, by name
+ * @param current false if the intent may be outdated or partial. The search for connections to end then waits
  */
-public record SourceNatRules(SwitchIntent intent, ConntrackTimeouts timeouts, SortedMap<String, Peer> peers) {
+public record SourceNatRules(
+        SwitchIntent intent, ConntrackTimeouts timeouts, SortedMap<String, Peer> peers, boolean current) {
     /** The state of another node. */
     public enum Peer {
         /** Its switch may forward, even if its controller is down. */
@@ -27,5 +29,14 @@ public record SourceNatRules(SwitchIntent intent, ConntrackTimeouts timeouts, So
 
     public SourceNatRules {
         peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
+    }
+
+    /** Returns true if the rules are equal and share their intent, which is too large to compare. */
+    @SuppressWarnings("ReferenceEquality")
+    public boolean isSameAs(SourceNatRules other) {
+        return intent == other.intent
+                && timeouts.equals(other.timeouts)
+                && peers.equals(other.peers)
+                && current == other.current;
     }
 }

@@ -60,7 +60,7 @@ final class EvictionScan extends Scan {
 
     @Override
     Optional<NatTable.Listing> start() throws DatapathException {
-        if (!hasPending()) {
+        if (!hasPending() || !context.scope().rules().current()) {
             return Optional.empty();
         }
         if (pending.all() || !pending.sources().isEmpty() || pending.members().size() > FILTERED_MAX) {
@@ -75,7 +75,7 @@ final class EvictionScan extends Scan {
 
     @Override
     boolean hasRoom() {
-        return resets.hasRoom();
+        return resets.hasRoom() && context.scope().rules().current();
     }
 
     /** A copy of another member may only have overtaken the change that adds the member. */

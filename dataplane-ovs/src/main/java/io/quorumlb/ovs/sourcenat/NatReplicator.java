@@ -120,13 +120,9 @@ public final class NatReplicator implements AutoCloseable {
                 .orElse(delay);
     }
 
-    @SuppressWarnings("ReferenceEquality") // comparing two intents costs as much as analysing one
     private NatScope apply(SourceNatRules rules) {
         NatScope before = scope;
-        if (before != null
-                && before.rules().intent() == rules.intent()
-                && before.rules().timeouts().equals(rules.timeouts())
-                && before.rules().peers().equals(rules.peers())) {
+        if (before != null && before.rules().isSameAs(rules)) {
             return before;
         }
         var current = new NatScope(rules);

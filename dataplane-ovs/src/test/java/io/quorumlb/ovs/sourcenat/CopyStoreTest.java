@@ -51,7 +51,7 @@ class CopyStoreTest {
         table = new KernelNatTable(
                 () -> namespace.call(ConntrackSockets.LOCAL::open), new ConntrackZones.Unconfigured());
         scope = new NatScope(new SourceNatRules(
-                TrackingFixture.intent(1, List.of(), List.of()), FlatNatController.TIMEOUTS, new TreeMap<>()));
+                TrackingFixture.intent(1, List.of(), List.of()), FlatNatController.TIMEOUTS, new TreeMap<>(), true));
     }
 
     @AfterEach

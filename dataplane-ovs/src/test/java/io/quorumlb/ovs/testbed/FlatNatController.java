@@ -110,7 +110,7 @@ public final class FlatNatController {
                         other.nat().failed ? SourceNatRules.Peer.FAILED : SourceNatRules.Peer.LIVE);
             }
         }
-        return installed.map(intent -> new SourceNatRules(intent, TIMEOUTS, peers));
+        return installed.map(intent -> new SourceNatRules(intent, TIMEOUTS, peers, true));
     }
 
     private void send(String peer, NatPeers.Request request, Consumer<NatPeers.Result> result) {

@@ -98,7 +98,7 @@ public final class PeerPathProbe {
     }
 
     /** Returns the combined result of all nodes' probes. A response to any node outweighs a timeout here. */
-    static PeerPathState.Result finding(StepContext step, NodeId node) {
+    public static PeerPathState.Result finding(StepContext step, NodeId node) {
         boolean respondedElsewhere = step.settings().nodes().stream()
                 .filter(other -> !silent(step, other))
                 .flatMap(other -> Optional.ofNullable(step.gossip().peers().get(other)).stream())

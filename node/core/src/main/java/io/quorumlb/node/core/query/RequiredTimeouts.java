@@ -20,9 +20,11 @@ public final class RequiredTimeouts {
 
     /** Returns the timeouts; {@link ConntrackTimeouts#NONE} while the cluster has no connection table. */
     public static ConntrackTimeouts of(ClusterState state) {
-        if (state.handovers().tag() == 0) {
-            return ConntrackTimeouts.NONE;
-        }
+        return state.handovers().tag() == 0 ? ConntrackTimeouts.NONE : ofPools(state);
+    }
+
+    /** Returns the timeouts that the pools need. */
+    public static ConntrackTimeouts ofPools(ClusterState state) {
         return new ConntrackTimeouts(
                 longest(state, Protocol.TCP, pool -> pool.tcpIdleTimeout().plus(Sweep.TCP_REFRESH)),
                 longest(state, Protocol.UDP, pool -> pool.udpIdleTimeout().plus(Sweep.UDP_REFRESH)),

@@ -28,6 +28,7 @@ import io.quorumlb.node.core.install.state.FingerprintState;
 import io.quorumlb.node.core.install.state.HandoverWatchState;
 import io.quorumlb.node.core.install.state.IntentParts;
 import io.quorumlb.node.core.install.state.RevisionState;
+import io.quorumlb.node.core.install.state.SourceNatState;
 import io.quorumlb.node.core.install.state.SwitchOutage;
 import io.quorumlb.node.core.install.state.SwitchSetup;
 import io.quorumlb.node.core.install.state.SwitchState;
@@ -268,6 +269,10 @@ public final class StepContext {
 
     public void setConnectionTable(TableState next) {
         datapath = datapath.withTable(next);
+    }
+
+    public void setSourceNat(SourceNatState next) {
+        datapath = datapath.withSourceNat(next);
     }
 
     public void setUnbuilt(SortedMap<Integer, Defect> next) {

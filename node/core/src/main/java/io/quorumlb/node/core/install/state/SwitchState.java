@@ -36,6 +36,7 @@ import java.util.SortedSet;
  * @param handovers the progress with the handovers in the connection table
  * @param quarantine the pools and listeners that a defect keeps from being installed
  * @param table the completeness of the connection table
+ * @param sourceNat the state of the source NAT controller
  */
 @RecordBuilder
 public record SwitchState(
@@ -53,7 +54,8 @@ public record SwitchState(
         Optional<ReconcileInputs> reconciledInputs,
         HandoverWatchState handovers,
         Quarantine quarantine,
-        TableState table)
+        TableState table,
+        SourceNatState sourceNat)
         implements SwitchStateBuilder.With {
     /**
      * All inputs of the desired and the observed switch state.
@@ -117,7 +119,8 @@ public record SwitchState(
                 Optional.empty(),
                 HandoverWatchState.initial(now),
                 Quarantine.NONE,
-                TableState.INITIAL);
+                TableState.INITIAL,
+                SourceNatState.INITIAL);
     }
 
     public Optional<SwitchSnapshot> snapshot() {
