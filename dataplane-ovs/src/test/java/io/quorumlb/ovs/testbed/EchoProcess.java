@@ -37,7 +37,12 @@ public final class EchoProcess implements AutoCloseable {
 
     /** Starts {@code echo.py} on port 8080 of both members. */
     public static EchoProcess members(TwoNodes lab, Path directory) throws IOException {
-        var arguments = new ArrayList<>(List.of("8080"));
+        return members(lab, directory, 8080);
+    }
+
+    /** Starts {@code echo.py} on a port of both members. */
+    public static EchoProcess members(TwoNodes lab, Path directory, int port) throws IOException {
+        var arguments = new ArrayList<>(List.of(Integer.toString(port)));
         for (IpFamily family : IpFamily.values()) {
             TwoNodes.BOTH.forEach(
                     member -> arguments.add(TwoNodes.member(family, member).toString()));

@@ -14,6 +14,9 @@ final class Priorities {
 
     /** Table 14. */
     static final class AskedVipPriority {
+        static final Priority OWN_ENTRY = Priority.of(ASKED_VIP, 60);
+        static final Priority REPAIR = Priority.of(ASKED_VIP, 50);
+        static final Priority CHECK = Priority.of(ASKED_VIP, 30);
         static final Priority REFRESH = Priority.of(ASKED_VIP, 20);
         static final Priority OTHER = Priority.of(ASKED_VIP, 10);
 

@@ -34,14 +34,17 @@ import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.layout.Priority;
+import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.ConntrackMark;
 import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.match.RegisterFlags;
 import io.quorumlb.ovs.pipeline.match.Reversal;
 import io.quorumlb.ovs.pipeline.match.TcpFlags;
 import io.quorumlb.ovs.pipeline.priority.ReplyEntryPriority;
 import io.quorumlb.ovs.pipeline.sharedport.Priorities.AskedVipPriority;
 import io.quorumlb.ovs.pipeline.sharedport.Priorities.ReplyStorePriority;
 import io.quorumlb.ovs.pipeline.sharedport.Priorities.SupersedePriority;
+import io.quorumlb.ovs.pipeline.tracking.ConnectionDecisionFlows;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -55,6 +58,9 @@ public final class ReplyEntryFlows {
 
     /** The mask of those bits. */
     static final long LISTENER = (1 << LISTENER_BITS) - 1;
+
+    private static final RegisterFlags OPEN =
+            FLAGS.on(ConnectionState.KNOWN | ESTABLISHED).off(CLOSED);
 
     private static final long COOKIE = Cookie.of(Cookie.Kind.SHARED_PORT, 0, 0);
 
@@ -142,8 +148,16 @@ public final class ReplyEntryFlows {
         return actions;
     }
 
-    /** The node that carries the requests gets no copies, and perhaps no replies, to keep its reply entry alive. */
+    /**
+     * The node that carries the requests gets no copies, and perhaps no replies, to keep its reply entry alive. It also
+     * checks the reply entry of an open connection, unless it has just written that.
+     */
     private static void addRefresh(Match requests, ConntrackZones zones, FlowList flows) {
+        flows.add(
+                AskedVipPriority.CHECK,
+                OPERATION.off(ConnectionState.WRITE).in(OPEN.in(requests)).with(Field.CT_STATE, 0, TRACKED),
+                COOKIE,
+                Instruction.ApplyActions.of(new Action.Conntrack(zones.established(), PipelineTable.ASKED_VIP.id())));
         flows.add(
                 AskedVipPriority.REFRESH,
                 requests,
@@ -182,6 +196,7 @@ public final class ReplyEntryFlows {
                 new Instruction.ApplyActions(toMember),
                 goTo(PipelineTable.REPLY_STORE));
         AdoptionFlows.add(listener, requests, cookie, flows);
+        addRepair(listener, requests.with(Field.CT_STATE, TRACKED, TRACKED), cookie, flows);
         // A member has one connection per client port. The entry of an earlier one, to another listener, must be
         // closed: the sweep would repeat it, and thereby overwrite the reply entry.
         flows.add(
@@ -200,15 +215,37 @@ public final class ReplyEntryFlows {
                         new Action.SetField(Field.CT_MARK, CLOSED, CLOSED | CARRIED))));
     }
 
+    /**
+     * An open connection lacks its reply entry after a change of the member port, or if its port was not shared before.
+     * The entry names another listener if the connection's own was deleted and created again.
+     */
+    private static void addRepair(ServedListener listener, Match lookedUp, long cookie, FlowList flows) {
+        Instruction forward = goTo(PipelineTable.TTL);
+        flows.add(AskedVipPriority.OWN_ENTRY, lookedUp.with(Field.CT_MARK, listener.id(), LISTENER), cookie, forward);
+        Action establish = addressTo(listener)
+                .then(
+                        new Action.ConntrackClear(),
+                        new Action.Move(Field.REG3, 0, ConnectionState.LABEL, 0, LISTENER_BITS))
+                .then(ConnectionDecisionFlows.establish())
+                .then(call(PipelineTable.WRITE))
+                .cloned();
+        flows.add(AskedVipPriority.REPAIR, OPEN.in(lookedUp), cookie, Instruction.ApplyActions.of(establish), forward);
+    }
+
     /** Returns the action that looks the packet up in the connection table as if it were addressed to the listener. */
     private static Action lookUpAt(ServedListener listener) {
-        List<Action> actions = new ArrayList<>(List.of(Headers.setDestination(listener.vip())));
-        if (listener.traffic() instanceof Traffic.Ports(Protocol transport, PortRange(int first, int last), var _)
-                && first == last) {
-            actions.add(new Action.SetField(Headers.destinationPort(transport), first));
-        }
-        actions.add(ConnectionState.lookUp(PipelineTable.SUPERSEDE));
-        return new Action.Clone(actions);
+        return addressTo(listener)
+                .then(ConnectionState.lookUp(PipelineTable.SUPERSEDE))
+                .cloned();
+    }
+
+    /** Returns the actions that turn a translated request into one to the listener. */
+    private static ActionList addressTo(ServedListener listener) {
+        var actions = new ActionList(Headers.setDestination(listener.vip()));
+        return listener.traffic() instanceof Traffic.Ports(Protocol transport, PortRange(int first, int last), var _)
+                        && first == last
+                ? actions.then(new Action.SetField(Headers.destinationPort(transport), first))
+                : actions;
     }
 
     private static Action commit(int zone, Action... marking) {

@@ -308,6 +308,62 @@ public class ReplyEntryPacketsTest {
         pushTo(1, 2);
     }
 
+    /** On the kernel datapath, the first reply can overtake the copy of the repaired entry. */
+    @ParameterizedTest
+    @EnumSource(IpFamily.class)
+    @Tag(PrivateSwitch.USERSPACE_ONLY)
+    void udpFlowsFollowAChangeOfTheMemberPort(IpFamily tested) throws Exception {
+        family = tested;
+        try (var _ = EchoProcess.members(lab, directory, 8081)) {
+            var otherPort = new Traffic.Ports(Protocol.UDP, new PortRange(80, 80), OptionalInt.of(8081));
+            serve(
+                    TwoNodes.BOTH.stream()
+                            .map(vip -> TestIntents.listener(10 + vip, POOL, vip(vip), otherPort))
+                            .toList(),
+                    idle(pool()));
+            open("udp", 1, freshPorts());
+            open("udp", 2, freshPorts());
+        }
+        serve(listeners(1, 2), idle(pool()));
+        talk(1, 2);
+    }
+
+    @Test
+    void connectionsFollowAListenerThatIsCreatedAgain() throws Exception {
+        serve(listeners(1, 2), idle(pool()));
+        open("tcp", 2, freshPorts());
+        List<ServedListener> recreated = new ArrayList<>(listeners(1));
+        listeners(2).forEach(old -> recreated.add(TestIntents.listener(old.id() + 20, POOL, old.vip(), old.traffic())));
+        serve(recreated, idle(pool()));
+        talk(2);
+        assertEquals(
+                List.of(22),
+                entries(1).stream()
+                        .map(ConnectionEntry::listener)
+                        .distinct()
+                        .sorted()
+                        .toList());
+    }
+
+    @Test
+    @Tag(PrivateSwitch.USERSPACE_ONLY)
+    void rememberedFlowsContinueWhenAnEarlierListenerJoinsTheirPort() throws Exception {
+        ServedListener plain = listener(2, POOL, Protocol.UDP);
+        var remembered = new ServedListener(
+                plain.id(),
+                POOL,
+                plain.vip(),
+                plain.traffic(),
+                plain.hash(),
+                plain.whenEmpty(),
+                plain.fallback(),
+                true);
+        serve(List.of(remembered), idle(pool()));
+        open("udp", 2, freshPorts());
+        serve(List.of(listener(1, POOL, Protocol.UDP), remembered), idle(pool()));
+        talk(2);
+    }
+
     @Test
     void swapOfTwoListenersPoolsBreaksNothing() throws Exception {
         ServedPool blue = TwoNodes.pool(family, POOL, List.of(1));
