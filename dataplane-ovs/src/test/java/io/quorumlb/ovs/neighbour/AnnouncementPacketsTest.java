@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.linux.network.NetworkInterfaces;
 import io.quorumlb.linux.socket.PacketSocket;
-import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
@@ -39,16 +38,9 @@ public class AnnouncementPacketsTest {
     private final List<NeighbourUpdate> frames = new ArrayList<>();
     private final InterfaceSockets sockets = new InterfaceSockets("own" + NETWORK, moves::add);
 
-    /** Returns an intent with dedicated links and a source NAT pool. */
+    /** Returns an intent with dedicated links at feature level 3. */
     public static SwitchIntent intent() {
-        SwitchIntent nat = DualStackFixture.intent();
-        var pool = nat.pools().getFirst().with(Forwarding.SOURCE_NAT);
-        return nat.with(
-                        nat.listeners().stream()
-                                .filter(listener -> listener.poolId() == pool.id())
-                                .toList(),
-                        List.of(pool))
-                .withLinks(new Links(true, List.of(), List.of()));
+        return DualStackFixture.intent().withLinks(new Links(true, List.of(), List.of()));
     }
 
     @Test

@@ -22,7 +22,7 @@ import java.util.TreeSet;
 
 /**
  * Table 0: passes gratuitous ARP and neighbour advertisements from members and routers to the node's kernel.
- * Source NAT also follows the MAC addresses of clients, so it needs the broadcasts of all hosts. Those get the zero MAC
+ * The node also follows further routers and the clients of source NAT, so it needs the broadcasts of all hosts. Those get the zero MAC
  * address as their destination: the controller's sockets receive them, and the kernel neither learns nor responds.
  */
 public final class NeighbourAnnouncementFlows {
@@ -46,7 +46,7 @@ public final class NeighbourAnnouncementFlows {
             }
         });
         // Only then does the switch drop the broadcasts of other VLANs.
-        if (intent.links().vlanAware() && intent.hasSourceNatPool()) {
+        if (intent.links().vlanAware()) {
             addOtherHosts(intent.uplink(), flows);
             intent.segments().values().forEach(segment -> addOtherHosts(segment.port(), flows));
         }

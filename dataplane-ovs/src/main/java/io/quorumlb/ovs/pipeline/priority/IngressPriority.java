@@ -46,7 +46,7 @@ public final class IngressPriority {
     /** Gratuitous ARP and neighbour advertisements from members and routers. */
     public static final Priority NEIGHBOUR_ANNOUNCEMENT = Priority.of(INGRESS, 980);
 
-    /** Broadcast ARP and neighbour advertisements from all other hosts, for source NAT. */
+    /** Broadcast ARP and neighbour advertisements from all other hosts. */
     public static final Priority OTHER_ANNOUNCEMENT = Priority.of(INGRESS, 970);
 
     /** Echo requests to VIPs and gateway addresses. */
