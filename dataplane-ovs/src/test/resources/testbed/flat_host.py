@@ -8,6 +8,10 @@ echo ID BYTES SECONDS                       sends bytes on a connection and read
 speak PORT                                  sends one byte on the served connection from a client port
 abort PORT                                  resets the served connection from a client port
 hangup PORT                                 sends a FIN on the served connection from a client port
+linger PORT                                 keeps the served connection from a client port open after the client's FIN
+respond PORT BYTES                          sends bytes and a FIN on the served connection from a client port
+shut ID                                     sends a FIN
+drain ID SECONDS                            reads until the server's FIN; prints the number of bytes
 hear ID SECONDS                             reads one byte from a connection
 close ID                                    resets a connection
 finish ID                                   sends a FIN and waits for the server's
@@ -150,6 +154,30 @@ def hangup(port):
     served[int(port)].shutdown(socket.SHUT_WR)
 
 
+def linger(port):
+    served[int(port)] = served[int(port)].dup()
+
+
+def respond(port, size):
+    def send():
+        with contextlib.suppress(OSError), served[int(port)] as sock:
+            sock.sendall(bytes(int(size)))
+
+    background(send)
+
+
+def shut(number):
+    connections[int(number) - 1].shutdown(socket.SHUT_WR)
+
+
+def drain(number, seconds):
+    sock, size = connections[int(number) - 1], 0
+    sock.settimeout(float(seconds))
+    while data := sock.recv(65536):
+        size += len(data)
+    return size
+
+
 def hear(number, seconds):
     connections[int(number) - 1].settimeout(float(seconds))
     receive(connections[int(number) - 1], 1)
@@ -242,7 +270,7 @@ def mtu(address):
 
 COMMANDS = {"serve": serve, "open": open_connection, "echo": echo, "close": close, "udp": udp, "ping": ping,
             "finish": finish, "speak": speak, "abort": abort, "hangup": hangup, "hear": hear, "resolve": resolve,
-            "send": send, "mtu": mtu}
+            "linger": linger, "respond": respond, "shut": shut, "drain": drain, "send": send, "mtu": mtu}
 for line in sys.stdin:
     command, *words = line.split()
     try:

@@ -28,7 +28,7 @@ public record ConnectionEntry(
     /** In the mark: the handshake is complete, or the entry is a UDP flow. */
     public static final int ESTABLISHED = 1 << 31;
 
-    /** In the mark: the connection has ended, and the entry expires soon. */
+    /** In the mark: the client has sent a FIN, or either end a reset. The entry expires soon unless it is held. */
     public static final int CLOSED = 1 << 30;
 
     /** In the mark: this switch has forwarded a packet of the connection since a peer last sent a copy of it. */
@@ -36,6 +36,12 @@ public record ConnectionEntry(
 
     /** In the mark: this switch has counted the connection for its draining member. */
     public static final int COUNTED = 1 << 28;
+
+    /** In the mark: the member sends nothing more, because it has sent a FIN or either end a reset. */
+    public static final int FINISHED = 1 << 26;
+
+    /** In the mark: the sweep has given the entry of a half-closed connection the timeout of an open one. */
+    public static final int HELD = 1 << 25;
 
     /** The lowest label bit of the pool ID. */
     public static final int POOL_OFFSET = 16;
@@ -66,6 +72,11 @@ public record ConnectionEntry(
     /** Returns true if the mark has the flag. */
     public boolean is(int flag) {
         return (mark & flag) != 0;
+    }
+
+    /** Returns true if both ends are known to have closed the connection. */
+    public boolean hasEnded() {
+        return is(CLOSED) && is(FINISHED);
     }
 
     /** Returns the part that holds the entry in a table of this many parts, a power of two. */

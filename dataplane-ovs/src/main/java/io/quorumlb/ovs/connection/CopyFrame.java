@@ -37,7 +37,7 @@ public record CopyFrame(long tag, CopyKind kind, ConnectionEntry entry) {
                         entry.protocol().number(),
                         entry.clientPort(),
                         entry.vipPort())
-                .bytes(kind == CopyKind.CLOSE ? TCP_FIN | TCP_ACK : TCP_ACK);
+                .bytes(kind.closes() ? TCP_FIN | TCP_ACK : TCP_ACK);
         return new FrameWriter(HEADER_BYTES + inner.length)
                 .mac(destination)
                 .mac(source)

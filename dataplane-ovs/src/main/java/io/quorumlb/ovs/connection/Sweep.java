@@ -38,7 +38,16 @@ public final class Sweep {
     /** A copy can arrive before this node applies the change that starts to track its listener. */
     private static final Duration OBSOLETE_GRACE = Duration.ofSeconds(30);
 
-    /** No datapath keeps an entry longer after a FIN or RST. */
+    /** The number of half-closed connections that a table holds, unless their clients are seen to be active. */
+    public static final int HELD_MAX = 1 << 17;
+
+    /** A held entry gives way to newer ones after this silence, if {@link #HELD_MAX} is reached. */
+    private static final Duration HOLD_MIN = Duration.ofMinutes(15);
+
+    /** A peer's held entry can be one pass older than the client's last packet. */
+    private static final Duration HOLD_MARGIN = Duration.ofMinutes(5);
+
+    /** No datapath keeps a closed entry longer, unless it is held or restored. */
     private static final Duration CLOSED_TIMEOUT_MAX = Duration.ofMinutes(15);
 
     /** An expiry time is rounded, and a listing takes time, so a smaller difference does not indicate a packet. */
@@ -50,18 +59,24 @@ public final class Sweep {
      * The actions for one batch of entries.
      *
      * @param repeat the entries to send to the peers as {@link CopyKind#RESTORE}
-     * @param halfClosed the entries to send to the peers as {@link CopyKind#CLOSE}, which refreshes their closed copies
+     * @param halfClosed the entries to send to the peers as {@link CopyKind#RESTORE_CLOSED}
+     * @param hold the entries to write as {@link CopyKind#HOLD}
+     * @param release the held entries to write as {@link CopyKind#FINISH}
      * @param expired the entries that nothing has refreshed for too long
      * @param obsolete the entries that no flow uses
      */
     public record Decision(
             List<ConnectionEntry> repeat,
             List<ConnectionEntry> halfClosed,
+            List<ConnectionEntry> hold,
+            List<ConnectionEntry> release,
             List<ConnectionEntry> expired,
             List<ConnectionEntry> obsolete) {
         public Decision {
             repeat = List.copyOf(repeat);
             halfClosed = List.copyOf(halfClosed);
+            hold = List.copyOf(hold);
+            release = List.copyOf(release);
             expired = List.copyOf(expired);
             obsolete = List.copyOf(obsolete);
         }
@@ -70,11 +85,13 @@ public final class Sweep {
     /**
      * The result of a part's sweep, which is valid once the actions are done.
      *
-     * @param urgent whether the part has entries whose copies expire unless the period is at most {@link #URGENT_PERIOD}
+     * @param urgent whether the part has entries that expire too early, here or at a peer, unless the period is at
+     *     most {@link #URGENT_PERIOD}
+     * @param held the number of held entries
      */
-    public record Result(SweepNotes notes, EntryCounts counts, boolean urgent) {
+    public record Result(SweepNotes notes, EntryCounts counts, boolean urgent, int held) {
         /** Stands for a part that has not been swept. */
-        public static final Result NONE = new Result(SweepNotes.NONE, EntryCounts.NONE, false);
+        public static final Result NONE = new Result(SweepNotes.NONE, EntryCounts.NONE, false, 0);
     }
 
     private final SweepRules rules;
@@ -82,9 +99,14 @@ public final class Sweep {
     private final SweepNotes notes;
     private final List<ConnectionEntry> repeat = new ArrayList<>();
     private final List<ConnectionEntry> halfClosed = new ArrayList<>();
+    private final List<ConnectionEntry> hold = new ArrayList<>();
+    private final List<ConnectionEntry> release = new ArrayList<>();
     private final List<ConnectionEntry> expired = new ArrayList<>();
     private final List<ConnectionEntry> obsolete = new ArrayList<>();
     private final SortedMap<EntryCounts.Key, Long> counts = new TreeMap<>();
+    private final int heldMax;
+    private int stillHeld;
+    private int newlyHeld;
     private long now;
     private long total;
     private long tcpRepeatsLeft;
@@ -96,8 +118,10 @@ public final class Sweep {
      * @param previous the result of the part's last sweep
      * @param nowSeconds the time on a monotonic clock
      * @param tcpRepeatsMax further TCP entries wait for the next sweep, so that they do not delay those of UDP
+     * @param heldMax the part's share of {@link #HELD_MAX}
      */
-    public Sweep(Result previous, SweepRules rules, long nowSeconds, long tcpRepeatsMax) {
+    public Sweep(Result previous, SweepRules rules, long nowSeconds, long tcpRepeatsMax, int heldMax) {
+        this.heldMax = heldMax;
         this.previous = previous;
         this.rules = rules;
         this.notes = new SweepNotes(nowSeconds);
@@ -121,14 +145,14 @@ public final class Sweep {
                             previous.notes().find(key))
                     .ifPresent(notes::add);
         }
-        var decision = new Decision(repeat, halfClosed, expired, obsolete);
-        List.of(repeat, halfClosed, expired, obsolete).forEach(List::clear);
+        var decision = new Decision(repeat, halfClosed, hold, release, expired, obsolete);
+        List.of(repeat, halfClosed, hold, release, expired, obsolete).forEach(List::clear);
         return decision;
     }
 
     /** Returns the result after the last batch. */
     public Result finish() {
-        return new Result(notes, new EntryCounts(total, counts), urgent);
+        return new Result(notes, new EntryCounts(total, counts), urgent, stillHeld + newlyHeld);
     }
 
     /** Returns the entry's next note. */
@@ -137,11 +161,22 @@ public final class Sweep {
         if (relevance == Relevance.CURRENT) {
             counts.merge(new EntryCounts.Key(entry.pool(), entry.protocol()), 1L, Long::sum);
         }
-        boolean carried = relevance == Relevance.CURRENT && entry.is(ConnectionEntry.CARRIED);
-        // Linux gives a restored closed entry the timeout of an open one, so that one ages like any copy.
-        if (entry.is(ConnectionEntry.CLOSED) && (carried || expiresAt - now <= CLOSED_TIMEOUT_MAX.toSeconds())) {
-            var fresh = new Note(key, Phase.CLOSING, 0, now, expiresAt);
-            return Optional.of(carried ? refreshHalfClosed(entry, fresh, note) : fresh);
+        boolean current = relevance == Relevance.CURRENT;
+        boolean closed = entry.is(ConnectionEntry.CLOSED);
+        boolean expiresSoon = expiresAt - now <= CLOSED_TIMEOUT_MAX.toSeconds();
+        if (current && entry.protocol() == Protocol.TCP && entry.is(ConnectionEntry.ESTABLISHED)) {
+            // Where connections close, the next one may be half-closed.
+            urgent |= closed && expiresSoon && hasRoomToHold();
+            if (closed && !entry.hasEnded()) {
+                return Optional.of(keepHalfClosed(entry, new Note(key, Phase.CLOSING, 0, now, expiresAt), note));
+            }
+            // Linux takes a retransmitted FIN of the member for the client's.
+            if (!closed && entry.is(ConnectionEntry.FINISHED) && expiresSoon) {
+                hold.add(entry);
+            }
+        }
+        if (closed && expiresSoon) {
+            return Optional.empty();
         }
         if (relevance == Relevance.OBSOLETE) {
             return Optional.of(awaitGrace(entry, new Note(key, Phase.OBSOLETE, 0, now, expiresAt), note));
@@ -149,7 +184,7 @@ public final class Sweep {
         if (!entry.is(ConnectionEntry.ESTABLISHED)) {
             return Optional.empty();
         }
-        if (carried) {
+        if (current && !closed && entry.is(ConnectionEntry.CARRIED)) {
             Optional<Note> repeated = note.filter(last -> last.phase() == Phase.REPEATED);
             int repeats = repeated.map(Note::repeats).orElse(0) + 1;
             return repeatIfDue(entry, new Note(key, Phase.REPEATED, repeats, now, expiresAt), repeated);
@@ -160,15 +195,42 @@ public final class Sweep {
                 : Optional.empty();
     }
 
-    /** A connection that has really ended causes no copy, which could close a new one with the same ports. */
-    private Note refreshHalfClosed(ConnectionEntry entry, Note fresh, Optional<Note> last) {
-        Note note = last.filter(known -> known.phase() == Phase.CLOSING).orElse(fresh);
-        if (!moved(note, fresh, TCP_EXPIRY_TOLERANCE_SECONDS)) {
+    /** Keeps the entry of a connection that the client has closed, and the member perhaps not. */
+    private Note keepHalfClosed(ConnectionEntry entry, Note fresh, Optional<Note> last) {
+        Optional<Note> known = last.filter(note -> note.phase() == Phase.CLOSING || note.phase() == Phase.HELD);
+        boolean active = known.filter(note -> moved(note, fresh, TCP_EXPIRY_TOLERANCE_SECONDS))
+                .isPresent();
+        if (active && entry.is(ConnectionEntry.CARRIED)) {
+            urgent = true;
+            halfClosed.add(entry);
+        }
+        Note note = active ? fresh : known.orElse(fresh);
+        if (fresh.expiresAt() - now <= CLOSED_TIMEOUT_MAX.toSeconds()) {
+            if (!active && !hasRoomToHold()) {
+                return note;
+            }
+            newlyHeld++;
+            hold.add(entry);
+            return fresh.in(Phase.HOLDING);
+        }
+        boolean idle = older(note, rules.tcpIdleTimeout(entry.pool()).plus(HOLD_MARGIN));
+        if (!entry.is(ConnectionEntry.HELD)) {
+            // Linux gives a restored closed entry the timeout of an open one.
+            if (idle) {
+                expired.add(entry);
+            }
             return note;
         }
-        urgent = true;
-        halfClosed.add(entry);
-        return fresh;
+        if (idle || (previous.held() >= heldMax && older(note, HOLD_MIN))) {
+            release.add(entry);
+        } else {
+            stillHeld++;
+        }
+        return note.in(Phase.HELD);
+    }
+
+    private boolean hasRoomToHold() {
+        return Math.max(previous.held(), stillHeld) + newlyHeld < heldMax;
     }
 
     private Note awaitGrace(ConnectionEntry entry, Note fresh, Optional<Note> last) {

@@ -32,6 +32,9 @@ public final class SweepNotes {
         REPEATED,
         /** The client has closed its side, and may still be receiving. */
         CLOSING,
+        /** The sweep has just held the entry, which changes its expiry time. */
+        HOLDING,
+        HELD,
         /** Only packets or copies that refresh the entry keep it. */
         AGEING,
         OBSOLETE
@@ -45,7 +48,11 @@ public final class SweepNotes {
      * @param since the time of the last repeat, of the last refresh, or at which the entry became obsolete
      * @param expiresAt the time at which conntrack was then going to expire the entry
      */
-    record Note(long key, Phase phase, int repeats, long since, long expiresAt) {}
+    record Note(long key, Phase phase, int repeats, long since, long expiresAt) {
+        Note in(Phase other) {
+            return new Note(key, other, repeats, since, expiresAt);
+        }
+    }
 
     private final long startedAt;
 
@@ -67,9 +74,10 @@ public final class SweepNotes {
         return size >= NOTES_MAX;
     }
 
-    /** Stores a note, unless the table is full. */
+    /** Stores a note, unless the table is full. Held entries have a reserve, because only their notes release them. */
     void add(Note note) {
-        if (isFull()) {
+        boolean held = note.phase() == Phase.HOLDING || note.phase() == Phase.HELD;
+        if (size >= (held ? SLOTS_MAX / 16 * 15 : NOTES_MAX)) {
             return;
         }
         if (size >= slots.length / 2 / 4 * 3 && slots.length < 2 * SLOTS_MAX) {

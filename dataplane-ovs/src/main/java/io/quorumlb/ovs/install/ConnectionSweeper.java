@@ -77,7 +77,8 @@ public final class ConnectionSweeper {
                 previous,
                 rules,
                 TimeUnit.NANOSECONDS.toSeconds(start),
-                Math.max(TCP_REPEATS_PER_PASS / parts.size(), previous.counts().total() / LARGE_TABLE_SHARE));
+                Math.max(TCP_REPEATS_PER_PASS / parts.size(), previous.counts().total() / LARGE_TABLE_SHARE),
+                rules.replication().crowded() ? 0 : Sweep.HELD_MAX / parts.size());
         var actingNanos = new AtomicLong();
         table.stream(index, batch -> {
             Sweep.Decision decision = sweep.decide(batch, TimeUnit.NANOSECONDS.toSeconds(nanoTime.getAsLong()));
@@ -103,11 +104,12 @@ public final class ConnectionSweeper {
     /** Deletions and closing copies come first, because they are wrong once a client has reused the ports. */
     private void perform(Sweep.Decision decision, SweepRules rules) throws DatapathException {
         table.send(rules.replication(), CopyKind.RESTORE_CLOSED, decision.halfClosed());
-        table.send(rules.replication(), CopyKind.CLOSE, decision.halfClosed());
+        table.receive(rules.replication().tag(), CopyKind.FINISH, decision.release());
         // Only the flows know the entries for replies. A closing copy makes those expire.
         table.receive(rules.replication().tag(), CopyKind.CLOSE, decision.expired());
         table.delete(decision.expired());
         table.delete(decision.obsolete());
+        table.receive(rules.replication().tag(), CopyKind.HOLD, decision.hold());
         table.send(rules.replication(), CopyKind.RESTORE, decision.repeat());
         repeated.addAndGet(decision.repeat().size());
     }

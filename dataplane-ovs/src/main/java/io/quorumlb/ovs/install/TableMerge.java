@@ -50,14 +50,14 @@ public final class TableMerge {
         }
     }
 
-    /** Includes closed entries, whose connections may be half-closed. */
+    /** Includes the closed entries whose connections may be half-closed. */
     private static <E extends Exception> void established(
             ConnectionTable table, int part, BatchConsumer<ConnectionEntry, E> consumer) throws DatapathException, E {
         table.<E>stream(
                 part,
                 batch -> consumer.accept(batch.stream()
                         .map(StoredEntry::entry)
-                        .filter(entry -> entry.is(ConnectionEntry.ESTABLISHED))
+                        .filter(entry -> entry.is(ConnectionEntry.ESTABLISHED) && !entry.hasEnded())
                         .toList()));
     }
 

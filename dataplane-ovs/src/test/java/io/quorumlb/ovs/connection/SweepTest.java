@@ -5,6 +5,8 @@ import static io.quorumlb.net.Protocol.UDP;
 import static io.quorumlb.ovs.connection.ConnectionEntry.CARRIED;
 import static io.quorumlb.ovs.connection.ConnectionEntry.CLOSED;
 import static io.quorumlb.ovs.connection.ConnectionEntry.ESTABLISHED;
+import static io.quorumlb.ovs.connection.ConnectionEntry.FINISHED;
+import static io.quorumlb.ovs.connection.ConnectionEntry.HELD;
 import static io.quorumlb.ovs.connection.TestEntries.LIVE;
 import static io.quorumlb.ovs.connection.TestEntries.POOL;
 import static io.quorumlb.ovs.connection.TestEntries.entry;
@@ -16,6 +18,7 @@ import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.ovs.connection.Sweep.Decision;
 import io.quorumlb.ovs.connection.SweepRules.Relevance;
 import io.quorumlb.ovs.connection.TestEntries.Rules;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +36,7 @@ class SweepTest {
     private Sweep.Result result = Sweep.Result.NONE;
     private SweepRules rules = Rules.CURRENT;
     private int tcpRepeatsMax = 100;
+    private int heldMax = 100;
 
     @Test
     void onlyEstablishedEntriesThatTheSwitchCarriesAreRepeated() {
@@ -138,9 +142,53 @@ class SweepTest {
 
     @Test
     void halfClosedConnectionIsRefreshedAsSoonAsItMovesHere() {
+        heldMax = 0;
         var _ = sweep(0, 25, entry(TCP, 1, ESTABLISHED | CLOSED));
         ConnectionEntry carried = entry(TCP, 1, LIVE | CLOSED);
         assertEquals(List.of(carried), sweep(10, 28, carried).halfClosed());
+    }
+
+    @Test
+    void onlyEntriesWithOneClosedEndAreHeld() {
+        ConnectionEntry byClient = entry(TCP, 1, ESTABLISHED | CLOSED);
+        ConnectionEntry byMember = entry(TCP, 2, LIVE | FINISHED);
+        ConnectionEntry[] entries = {
+            byClient,
+            byMember,
+            entry(TCP, 3, LIVE | CLOSED | FINISHED),
+            entry(TCP, 4, CLOSED),
+            entry(UDP, 5, LIVE | CLOSED)
+        };
+        assertEquals(List.of(byClient, byMember), sweep(0, 30, entries).hold());
+        assertTrue(result.urgent());
+        assertEquals(List.of(), sweep(10, DAY, entries).hold());
+        rules = new Rules(true, Relevance.IGNORED);
+        assertEquals(List.of(), sweep(20, 30, entries).hold());
+    }
+
+    @Test
+    void holdIsNotTakenForAPacketOfTheClient() {
+        var _ = sweep(0, 30, entry(TCP, 1, LIVE | CLOSED));
+        assertEquals(
+                List.of(), sweep(10, DAY, entry(TCP, 1, LIVE | CLOSED | HELD)).halfClosed());
+    }
+
+    @Test
+    void heldEntryIsReleasedTheIdleTimeoutPlusFiveMinutesAfterItsLastRefresh() {
+        ConnectionEntry held = entry(TCP, 1, ESTABLISHED | CLOSED | HELD);
+        assertEquals(List.of(500 + 900), times(held, 1_400, now -> now < 500 ? 0 : 500, Decision::release));
+    }
+
+    @Test
+    void atTheLimitOnlyActiveConnectionsAreHeldUntilOldEntriesGiveWay() {
+        heldMax = 1;
+        rules = new Rules(true, Relevance.CURRENT, Duration.ofHours(1));
+        ConnectionEntry first = entry(TCP, 1, LIVE | CLOSED);
+        ConnectionEntry second = entry(TCP, 2, LIVE | CLOSED);
+        assertEquals(List.of(first), sweep(0, 30, first, second).hold());
+        assertEquals(List.of(second), sweep(10, 30, second).hold());
+        ConnectionEntry held = entry(TCP, 3, ESTABLISHED | CLOSED | HELD);
+        assertEquals(List.of(900), times(held, 900, _ -> 0, Decision::release));
     }
 
     @Test
@@ -158,7 +206,7 @@ class SweepTest {
         ConnectionEntry model = entry(TCP, 1, LIVE);
         // Two passes that divide one interval of 25 minutes, after a first one that fills the notes.
         for (int now : List.of(0, 750, 1_500)) {
-            var sweep = new Sweep(result, rules, now, Long.MAX_VALUE);
+            var sweep = new Sweep(result, rules, now, Long.MAX_VALUE, heldMax);
             for (int client = 0; client < repeats.length; client++) {
                 var entry = new ConnectionEntry(
                         TCP, new Ipv4Address(client), 1, model.vip(), 80, model.mark(), 0, model.labelLow());
@@ -193,7 +241,7 @@ class SweepTest {
     }
 
     private Decision sweep(int now, int secondsLeft, ConnectionEntry... entries) {
-        var sweep = new Sweep(result, rules, now, tcpRepeatsMax);
+        var sweep = new Sweep(result, rules, now, tcpRepeatsMax, heldMax);
         Decision decision = sweep.decide(
                 Stream.of(entries)
                         .map(entry -> new StoredEntry(entry, secondsLeft))

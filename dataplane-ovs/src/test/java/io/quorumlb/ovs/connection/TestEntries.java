@@ -16,8 +16,13 @@ public final class TestEntries {
     private TestEntries() {}
 
     /** Rules that treat all entries alike, with an idle timeout of ten minutes. */
-    public record Rules(boolean tracking, SweepRules.Relevance all) implements SweepRules {
+    public record Rules(boolean tracking, SweepRules.Relevance all, Duration idle) implements SweepRules {
         public static final Rules CURRENT = new Rules(true, Relevance.CURRENT);
+
+        /** Creates rules with an idle timeout of ten minutes. */
+        public Rules(boolean tracking, SweepRules.Relevance all) {
+            this(tracking, all, Duration.ofMinutes(10));
+        }
 
         @Override
         public Replication replication() {
@@ -31,7 +36,7 @@ public final class TestEntries {
 
         @Override
         public Duration tcpIdleTimeout(int pool) {
-            return Duration.ofMinutes(10);
+            return idle;
         }
     }
 

@@ -142,8 +142,14 @@ class ConnectionTableContractTest {
     private String step(PrivateSwitch ovs, Datapath real, ConnectionEntry entry, Random random)
             throws DatapathException {
         if (random.nextInt(3) == 0) {
-            CopyKind kind = List.of(CopyKind.OPEN, CopyKind.CLOSE, CopyKind.RESTORE, CopyKind.RESTORE_CLOSED)
-                    .get(random.nextInt(4));
+            CopyKind kind = List.of(
+                            CopyKind.OPEN,
+                            CopyKind.CLOSE,
+                            CopyKind.RESTORE,
+                            CopyKind.RESTORE_CLOSED,
+                            CopyKind.FINISH,
+                            CopyKind.HOLD)
+                    .get(random.nextInt(6));
             real.connections().receive(TrackingFixture.TAG, kind, List.of(entry));
             model.connections().receive(TrackingFixture.TAG, kind, List.of(entry));
             return kind.name();

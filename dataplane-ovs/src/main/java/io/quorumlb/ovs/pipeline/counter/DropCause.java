@@ -149,6 +149,7 @@ public enum DropCause {
                             MEMBER,
                             ASKED_VIP,
                             ANSWERING_VIP,
+                            MEMBER_END,
                             ERROR_MEMBER,
                             REPLY_STORE,
                             SUPERSEDE,

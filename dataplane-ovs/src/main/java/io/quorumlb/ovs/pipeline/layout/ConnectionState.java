@@ -72,6 +72,8 @@ public final class ConnectionState {
     public static final long CLOSED = ConnectionEntry.CLOSED;
     public static final long CARRIED = ConnectionEntry.CARRIED;
     public static final long COUNTED = ConnectionEntry.COUNTED;
+    public static final long FINISHED = ConnectionEntry.FINISHED;
+    public static final long HELD = ConnectionEntry.HELD;
     public static final long MARK_FLAGS = 0xffL << ConnectionEntry.MEMBER_BITS;
 
     /** The operation of {@link PipelineTable#WRITE}, with the zone (low half) and the copy kind (high byte). */

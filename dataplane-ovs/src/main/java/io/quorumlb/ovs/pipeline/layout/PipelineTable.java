@@ -79,6 +79,8 @@ public enum PipelineTable {
     REPLY_UPKEEP(65, Feature.SOURCE_NAT),
     /** Passes the replies to probes of a VIP to the host. */
     PROBE_REPLY(70, Feature.DIRECT),
+    /** Records the FIN or reset of a member of a {@code nat} pool. */
+    MEMBER_END(78, Feature.TRACKING),
     /** Decides whether a packet needs the connection table. */
     ROUTE(79, Feature.TRACKING),
     /** Prepares the label of a new entry. */

@@ -25,7 +25,13 @@ public final class DecisionPriority {
     /** Creates the entry of a SYN. */
     public static final Priority NEW_SYN = Priority.of(DECISION, 120);
 
-    /** The FIN or RST of a known connection. */
+    /** The client resets a connection that it has closed. */
+    public static final Priority RESET_AFTER_CLOSE = Priority.of(DECISION, 112);
+
+    /** The client resets a known connection. */
+    public static final Priority RESET = Priority.of(DECISION, 111);
+
+    /** The FIN of a known connection. */
     public static final Priority CLOSE = Priority.of(DECISION, 110);
 
     /** Shared ports: a UDP flow takes its reply entry back. */

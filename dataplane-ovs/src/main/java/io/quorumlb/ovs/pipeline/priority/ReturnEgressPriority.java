@@ -11,6 +11,9 @@ public final class ReturnEgressPriority {
     /** Fragments: returns a reassembled packet to the controller. */
     public static final Priority REASSEMBLED = Priority.of(RETURN_EGRESS, 300);
 
+    /** Tracking: a member's FIN or reset, plus 0 for all protocols, 1 for all ports, 2 for a range and 3 for one port. */
+    public static final Priority MEMBER_END = Priority.range(RETURN_EGRESS, 250, 4);
+
     /** Drops expired packets. */
     public static final Priority EXPIRED = Priority.of(RETURN_EGRESS, 200);
 

@@ -26,6 +26,11 @@ final class Priorities {
     /** Table 101. */
     static final class ReplyStorePriority {
         static final Priority ADOPT = Priority.of(REPLY_STORE, 140);
+        static final Priority HELD_LOOKUP = Priority.of(REPLY_STORE, 137);
+        static final Priority HOLD = Priority.of(REPLY_STORE, 136);
+        static final Priority HOLD_WITHOUT_ENTRY = Priority.of(REPLY_STORE, 135);
+        static final Priority RELEASE = Priority.of(REPLY_STORE, 134);
+        static final Priority HELD_OTHER = Priority.of(REPLY_STORE, 133);
         static final Priority HANDSHAKE = Priority.of(REPLY_STORE, 130);
         static final Priority REPEATED = Priority.of(REPLY_STORE, 120);
         static final Priority REPLACE = Priority.of(REPLY_STORE, 111);

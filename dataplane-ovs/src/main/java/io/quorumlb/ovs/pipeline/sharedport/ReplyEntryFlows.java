@@ -6,6 +6,7 @@ import static io.quorumlb.ovs.pipeline.layout.ConnectionState.CLOSED;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.ESTABLISH;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.ESTABLISHED;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.FLAGS;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.HELD;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.MARK;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.MARK_FLAGS;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.MEMBER;
@@ -102,6 +103,8 @@ public final class ReplyEntryFlows {
                     close(intent, family),
                     flows);
             addHalfClosed(zones, family, flows);
+            addHold(zones, family, flows);
+            addRelease(intent, family, flows);
             addRefresh(TcpFlags.plainAck(family), zones, flows);
             addRefresh(Headers.transport(family, Protocol.UDP), zones, flows);
         }
@@ -120,6 +123,46 @@ public final class ReplyEntryFlows {
                 ReplyStorePriority.RESTORE_CLOSED_WITHOUT_ENTRY,
                 restored.with(Field.CT_MARK, 0),
                 List.of(commitClosed(zones)),
+                flows);
+    }
+
+    /** A held entry holds its reply entry, unless an open connection uses that by now. */
+    private static void addHold(ConntrackZones zones, IpFamily family, FlowList flows) {
+        Match tcp = Headers.transport(family, Protocol.TCP);
+        Match held =
+                FLAGS.on(HELD | REPEATED).in(OPERATION.off(MARK | ESTABLISH).in(tcp));
+        addStore(
+                ReplyStorePriority.HELD_LOOKUP,
+                held.with(Field.CT_STATE, 0, TRACKED),
+                List.of(new Action.Conntrack(zones.established(), PipelineTable.REPLY_STORE.id())),
+                flows);
+        Match hold = FLAGS.on(HELD | REPEATED | CLOSED).in(OPERATION.on(REPLACE).in(tcp));
+        List<Action> store = List.of(
+                new Action.ConntrackClear(),
+                ConnectionState.selectZone(zones.established()),
+                call(PipelineTable.STORE));
+        List<Action> existing = new ArrayList<>(ConnectionState.loadEntry());
+        existing.addAll(store);
+        addStore(ReplyStorePriority.HOLD, hold.with(Field.CT_MARK, CLOSED, CLOSED), existing, flows);
+        List<Action> missing = new ArrayList<>(List.of(
+                new Action.Move(Field.REG3, MEMBER),
+                FLAGS.off(MARK_FLAGS).on(CLOSED).set()));
+        missing.addAll(store);
+        addStore(ReplyStorePriority.HOLD_WITHOUT_ENTRY, hold.with(Field.CT_MARK, 0), missing, flows);
+        flows.add(ReplyStorePriority.HELD_OTHER, held, COOKIE);
+    }
+
+    /** Lets the reply entry of a held entry expire with it, and keeps its listener. */
+    private static void addRelease(SwitchIntent intent, IpFamily family, FlowList flows) {
+        List<Action> actions =
+                new ArrayList<>(List.of(new Action.Move(Field.CT_MARK, 0, Field.REG3, 0, LISTENER_BITS)));
+        actions.addAll(close(intent, family));
+        addStore(
+                ReplyStorePriority.RELEASE,
+                FLAGS.on(HELD | REPEATED)
+                        .in(OPERATION.on(CLOSE).in(Headers.transport(family, Protocol.TCP)))
+                        .with(Field.CT_MARK, CLOSED, CLOSED),
+                actions,
                 flows);
     }
 

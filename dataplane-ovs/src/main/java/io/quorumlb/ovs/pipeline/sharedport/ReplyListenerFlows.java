@@ -97,7 +97,7 @@ public final class ReplyListenerFlows {
                 Lookup.ANY_HANDSHAKE.set(),
                 mark(zones.established(), CLOSED, Action.Conntrack.NO_RECIRCULATION),
                 mark(zones.opening(), ACCEPTED, PipelineTable.REPLY_LISTENER.id()));
-        // Never looked up as a handshake, whose entry would then stay for 15 minutes.
+        // Never looked up as a handshake, whose entry would then stay as long as an open one.
         add(
                 ReplyListenerPriority.FIN,
                 Lookup.REPLY_ENTRY.in(TcpFlags.fin(family)),

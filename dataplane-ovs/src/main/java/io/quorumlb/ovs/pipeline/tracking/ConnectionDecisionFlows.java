@@ -6,6 +6,7 @@ import static io.quorumlb.ovs.pipeline.layout.ConnectionState.CLOSE;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.CLOSED;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.ESTABLISH;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.ESTABLISHED;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.FINISHED;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.FLAGS;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.KNOWN;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.LEARNING;
@@ -15,6 +16,7 @@ import static io.quorumlb.ovs.pipeline.layout.ConnectionState.OPEN;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.OPENED;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.PREVIOUS;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.RELEASED;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.REPEATED;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.UDP;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.write;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
@@ -49,13 +51,21 @@ public final class ConnectionDecisionFlows {
         var table = new ConnectionDecisionFlows(flows);
         for (IpFamily family : IpFamily.values()) {
             table.addSyn(intent.datapath(), TcpFlags.syn(family));
-            for (Match end : TcpFlags.finOrRst(family)) {
-                table.add(
-                        DecisionPriority.CLOSE,
-                        FLAGS.on(KNOWN).off(CLOSED).in(end),
-                        FLAGS.on(CLOSED).set(),
-                        write(CLOSE, CopyKind.CLOSE));
-            }
+            table.add(
+                    DecisionPriority.RESET_AFTER_CLOSE,
+                    FLAGS.on(KNOWN | CLOSED).off(FINISHED).in(TcpFlags.rst(family)),
+                    FLAGS.on(FINISHED | REPEATED).set(),
+                    write(CLOSE, CopyKind.FINISH));
+            table.add(
+                    DecisionPriority.RESET,
+                    FLAGS.on(KNOWN).off(CLOSED).in(TcpFlags.rst(family)),
+                    FLAGS.on(CLOSED | FINISHED).set(),
+                    write(CLOSE, CopyKind.CLOSE));
+            table.add(
+                    DecisionPriority.CLOSE,
+                    FLAGS.on(KNOWN).off(CLOSED).in(TcpFlags.fin(family)),
+                    FLAGS.on(CLOSED).set(),
+                    write(CLOSE, CopyKind.CLOSE));
             table.add(
                     DecisionPriority.ESTABLISH,
                     FLAGS.on(KNOWN).off(ESTABLISHED | CLOSED).in(TcpFlags.plainAck(family)),

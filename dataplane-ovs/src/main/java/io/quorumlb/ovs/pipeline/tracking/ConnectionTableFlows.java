@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.pipeline.tracking;
 
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.pipeline.intent.SharedPorts;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
@@ -23,6 +24,7 @@ public final class ConnectionTableFlows {
         ErrorMemberFlows.addShared(flows);
         ConnectionWriteFlows.addShared(intent, flows);
         CopyFlows.addShared(intent, replication, flows);
+        HalfClosedFlows.addShared(flows);
     }
 
     /** Adds a pool's flows while it is in a handover, has a shared member port, or tracks UDP flows at all times. */
@@ -35,6 +37,13 @@ public final class ConnectionTableFlows {
                 .ifPresent(tracking -> {
                     ConnectionLookupFlows.addPool(pool.id(), tracking.epoch(), flows);
                     DiversionFlows.addPool(pool, tracking, flows);
+                    if (pool.forwarding() == Forwarding.NAT
+                            && (tracking.epoch() != 0 || SharedPorts.exist(pool, listeners))) {
+                        // A flow belongs to one pool, although its listener may reach several.
+                        listeners.stream()
+                                .filter(listener -> listener.poolId() == pool.id())
+                                .forEach(listener -> HalfClosedFlows.addListener(intent, listener, flows));
+                    }
                 });
     }
 }

@@ -82,7 +82,7 @@ final class ConnectionWriteFlows {
                             List.of(FORCE), reverse, otherZone, List.of(COMMIT), reverse, otherZone, List.of(COMMIT));
         } else {
             establish = sequence(List.of(FORCE), reverse, List.of(COMMIT), reverse, List.of(COMMIT));
-            // After a FIN from one side only, the entry would stay for 15 minutes.
+            // After a FIN from one side only, the entry would stay as long as an open one.
             store(
                     StorePriority.CLOSE,
                     CLOSE,
@@ -103,7 +103,8 @@ final class ConnectionWriteFlows {
                 new Instruction.ApplyActions(actions));
     }
 
-    private static List<Action> reverse(IpFamily family) {
+    /** Returns the actions that swap addresses and ports, and change no register. */
+    static List<Action> reverse(IpFamily family) {
         return sequence(swap(Headers.source(family), Headers.destination(family)), swap(Field.TCP_SRC, Field.TCP_DST));
     }
 

@@ -8,7 +8,9 @@ import static io.quorumlb.ovs.pipeline.layout.ConnectionState.COPY_OFFSET;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.COUNTED;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.ESTABLISH;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.ESTABLISHED;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.FINISHED;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.FLAGS;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.HELD;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.LABEL;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.MARK;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.MARK_FLAGS;
@@ -39,6 +41,7 @@ import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.RegisterFlags;
+import io.quorumlb.ovs.pipeline.match.TcpFlags;
 import io.quorumlb.ovs.pipeline.priority.IngressPriority;
 import io.quorumlb.ovs.pipeline.priority.ReceiveCopyPriority;
 import io.quorumlb.ovs.pipeline.priority.SendCopyPriority;
@@ -165,9 +168,20 @@ public final class CopyFlows {
         apply(
                 ApplyCopyPriority.CLOSE_OVER_CLOSED,
                 close.with(Field.CT_MARK, CLOSED, CLOSED),
-                List.of(established.on(CLOSED).set(), repeated, write(CLOSE)),
+                List.of(established.on(CLOSED).set(), keep(FINISHED), keep(HELD), repeated, write(CLOSE)),
                 flows);
-        apply(ApplyCopyPriority.CLOSE, close, List.of(established.on(CLOSED).set(), write(CLOSE)), flows);
+        for (IpFamily family : IpFamily.values()) {
+            apply(
+                    ApplyCopyPriority.CLOSE_BY_RESET,
+                    ConnectionState.is(CopyKind.CLOSE).in(TcpFlags.rst(family)),
+                    List.of(established.on(CLOSED | FINISHED).set(), write(CLOSE)),
+                    flows);
+        }
+        apply(
+                ApplyCopyPriority.CLOSE,
+                close,
+                List.of(established.on(CLOSED).set(), keep(FINISHED), write(CLOSE)),
+                flows);
 
         Match restoreClosed = ConnectionState.is(CopyKind.RESTORE_CLOSED).match();
         apply(
@@ -176,7 +190,7 @@ public final class CopyFlows {
                 List.of(established.on(CLOSED).set(), repeated, write(MARK)),
                 flows);
         List<Action> asItIs = new ArrayList<>(ConnectionState.loadEntry());
-        asItIs.addAll(List.of(repeated, write(MARK)));
+        asItIs.addAll(List.of(FLAGS.off(CARRIED).set(), repeated, write(MARK)));
         apply(
                 ApplyCopyPriority.RESTORE_CLOSED_OVER_CLOSED,
                 restoreClosed.with(Field.CT_MARK, CLOSED, CLOSED),
@@ -189,19 +203,21 @@ public final class CopyFlows {
         List<Action> keep = new ArrayList<>(ConnectionState.loadEntry());
         keep.addAll(List.of(FLAGS.off(CARRIED).set(), repeated, write(ESTABLISH)));
         apply(ApplyCopyPriority.RESTORE_OVER_CARRIED, restore.with(Field.CT_MARK, CARRIED, CARRIED), keep, flows);
-        int counted = Long.numberOfTrailingZeros(COUNTED);
         apply(
                 ApplyCopyPriority.RESTORE,
                 restore,
-                List.of(
-                        established.set(),
-                        new Action.Move(Field.CT_MARK, counted, FLAGS.register(), counted, 1),
-                        repeated,
-                        write(ESTABLISH)),
+                List.of(established.set(), keep(COUNTED), keep(FINISHED), repeated, write(ESTABLISH)),
                 flows);
     }
 
-    private static void apply(Priority priority, Match match, List<Action> prepare, FlowList flows) {
+    /** Returns the action that takes a flag over from the existing entry. */
+    private static Action keep(long flag) {
+        int bit = Long.numberOfTrailingZeros(flag);
+        return new Action.Move(Field.CT_MARK, bit, FLAGS.register(), bit, 1);
+    }
+
+    /** Adds a flow of table 91 that prepares an operation and performs it. */
+    static void apply(Priority priority, Match match, List<Action> prepare, FlowList flows) {
         List<Action> actions = new ArrayList<>(prepare);
         actions.addAll(List.of(new Action.ConntrackClear(), call(PipelineTable.WRITE)));
         flows.add(priority, match, ConnectionState.sharedCookie(), new Instruction.ApplyActions(actions));

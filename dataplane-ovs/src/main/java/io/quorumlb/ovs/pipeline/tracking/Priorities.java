@@ -5,6 +5,7 @@ import static io.quorumlb.ovs.pipeline.layout.PipelineTable.COMPARISON;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.ENTRY;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.ERROR_MEMBER;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.LOOKUP;
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.MEMBER_END;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.POOL;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.STORE;
 
@@ -14,6 +15,16 @@ import io.quorumlb.ovs.pipeline.layout.Priority;
 /** The priorities of the tables that only this package uses. {@code docs/internals/pipeline/} describes their flows. */
 final class Priorities {
     private Priorities() {}
+
+    /** Table 78. */
+    static final class MemberEndPriority {
+        static final Priority HELD = Priority.of(MEMBER_END, 120);
+        static final Priority RESET = Priority.of(MEMBER_END, 110);
+        static final Priority FIRST_END = Priority.of(MEMBER_END, 100);
+        static final Priority OTHER = Priority.of(MEMBER_END, 10);
+
+        private MemberEndPriority() {}
+    }
 
     /** Table 80. */
     static final class PoolPriority {
@@ -64,11 +75,17 @@ final class Priorities {
 
     /** Table 91. */
     static final class ApplyCopyPriority {
+        static final Priority FINISH_OVER_HELD = Priority.of(APPLY_COPY, 150);
+        static final Priority FINISH_BY_RESET = Priority.of(APPLY_COPY, 145);
+        static final Priority FINISH = Priority.of(APPLY_COPY, 140);
+        static final Priority HOLD = Priority.of(APPLY_COPY, 140);
+        static final Priority NOT_APPLICABLE = Priority.of(APPLY_COPY, 130);
         static final Priority RESTORE_OVER_CLOSED = Priority.of(APPLY_COPY, 120);
         static final Priority OPEN_OVER_CLOSED = Priority.of(APPLY_COPY, 110);
         static final Priority CLOSE_WITHOUT_ENTRY = Priority.of(APPLY_COPY, 110);
         static final Priority RESTORE_OVER_CARRIED = Priority.of(APPLY_COPY, 110);
         static final Priority CLOSE_OVER_CLOSED = Priority.of(APPLY_COPY, 105);
+        static final Priority CLOSE_BY_RESET = Priority.of(APPLY_COPY, 102);
         static final Priority OPEN = Priority.of(APPLY_COPY, 100);
         static final Priority CLOSE = Priority.of(APPLY_COPY, 100);
         static final Priority RESTORE = Priority.of(APPLY_COPY, 100);

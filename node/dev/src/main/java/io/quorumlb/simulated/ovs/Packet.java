@@ -8,7 +8,6 @@ import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.CopyFrame;
-import io.quorumlb.ovs.connection.CopyKind;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.packet.ArpFrame;
@@ -154,7 +153,7 @@ public final class Packet {
                                 entry.clientPort(),
                                 entry.vip(),
                                 entry.vipPort())
-                        .with(Field.TCP_FLAGS, copy.kind() == CopyKind.CLOSE ? ProtocolState.RST | ACK : ACK);
+                        .with(Field.TCP_FLAGS, copy.kind().closes() ? ProtocolState.FIN | ACK : ACK);
         long[] words = inner.values();
         Encapsulation.add(Action.Header.NSH, words);
         Encapsulation.add(Action.Header.ETHERNET, words);

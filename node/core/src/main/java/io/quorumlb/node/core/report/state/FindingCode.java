@@ -389,7 +389,7 @@ public enum FindingCode {
     CONNTRACK_SYSCTL(
             "conntrack-sysctl",
             Severity.WARNING,
-            "A [conntrack sysctl](../configuration/conntrack.md) that the kernel datapath depends on is" + " too low.",
+            "A [conntrack sysctl](../configuration/conntrack.md) that the kernel datapath depends on has a wrong value.",
             "Run 'sysctl -w NAME=VALUE'. Otherwise idle connections can lose their member. The controller sets it"
                     + " unless /proc/sys is read-only, as in a container; its log shows why it could not."),
     CONNTRACK_TIMEOUTS(
