@@ -190,13 +190,7 @@ public final class Pipeline {
         return Stream.concat(
                         Stream.of(ControllerLimit.values()).flatMap(ControllerLimit::meters),
                         Stream.of(
-                                SourceNatFlows.RELEASE_METER,
-                                SourceNatFlows.UNKNOWN_METER,
-                                SourceNatFlows.RELAY_METER,
-                                SourceNatFlows.REPORT_METER,
-                                CopyFlows.METER,
-                                CopyFlows.SYN_METER,
-                                AffinityFlows.METER))
+                                SourceNatFlows.REPORT_METER, CopyFlows.METER, CopyFlows.SYN_METER, AffinityFlows.METER))
                 .toList();
     }
 

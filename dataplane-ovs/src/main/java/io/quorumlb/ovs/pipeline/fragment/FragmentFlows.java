@@ -90,7 +90,7 @@ public final class FragmentFlows {
     /** Adds all flows. They belong to no pool, because a fragment has only addresses, which pools can share. */
     public static void add(SwitchIntent intent, FlowList flows) {
         var fragments = new FragmentFlows(intent, flows);
-        if (intent.hasSourceNatPool()) {
+        if (intent.usesSourceNat()) {
             intent.segments().values().forEach(fragments::addSources);
         }
         if (!intent.fragments().isEmpty()) {
@@ -100,7 +100,7 @@ public final class FragmentFlows {
             intent.replication().ifPresent(fragments::addPeers);
             fragments.addExits(
                     EgressPriority.REASSEMBLED, ReturnEgressPriority.REASSEMBLED, ClientHopPriority.REASSEMBLED);
-        } else if (intent.hasSourceNatPool() && intent.datapath() == DatapathType.NETDEV) {
+        } else if (intent.usesSourceNat() && intent.datapath() == DatapathType.NETDEV) {
             fragments.addExits(ClientHopPriority.REASSEMBLED);
         } else {
             return;

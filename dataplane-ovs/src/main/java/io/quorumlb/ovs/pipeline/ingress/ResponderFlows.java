@@ -254,7 +254,7 @@ public final class ResponderFlows {
     }
 
     /** Matches the ICMP errors of path MTU discovery. */
-    public static Match tooBig(IpFamily family) {
+    private static Match tooBig(IpFamily family) {
         return switch (family) {
             case IPV4 -> Headers.icmp(family).with(Field.ICMPV4_TYPE, 3).with(Field.ICMPV4_CODE, 4);
             case IPV6 -> Headers.icmp(family).with(Field.ICMPV6_TYPE, 2);
@@ -264,7 +264,14 @@ public final class ResponderFlows {
     /** Adds the flows that send ICMP errors to the controller, whichever client they concern. */
     public static void addIcmpErrors(Priority priority, Cookie.Kind kind, IpFamily family, FlowList flows) {
         for (Match error : errors(family)) {
-            flows.add(priority, error, Cookie.of(kind, 0, 0), new Instruction.ApplyActions(errorToController()));
+            flows.add(
+                    priority,
+                    error,
+                    Cookie.of(kind, 0, 0),
+                    Instruction.ApplyActions.of(
+                            new Action.ToMeter(
+                                    ControllerLimit.ICMP_ERRORS.total().id()),
+                            new Action.Controller(ERROR_BYTES)));
         }
     }
 
@@ -278,12 +285,6 @@ public final class ResponderFlows {
         };
         return types.mapToObj(type -> Headers.icmp(family).with(icmpType(family), type))
                 .toList();
-    }
-
-    /** Returns the actions that send an ICMP error to the controller, through the meter that all clients share. */
-    public static List<Action> errorToController() {
-        return List.of(
-                new Action.ToMeter(ControllerLimit.ICMP_ERRORS.total().id()), new Action.Controller(ERROR_BYTES));
     }
 
     private static void addEcho(IpFamily family, FlowList flows) {

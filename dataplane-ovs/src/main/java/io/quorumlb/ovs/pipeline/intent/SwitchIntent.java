@@ -189,9 +189,10 @@ public record SwitchIntent(
         return portOf(vip).number() == uplink.number() ? nextHop(vip.family()).or(() -> ofSegment) : ofSegment;
     }
 
-    /** Returns true if a pool uses source NAT. */
-    public boolean hasSourceNatPool() {
-        return pools.stream().anyMatch(pool -> pool.forwarding() == Forwarding.SOURCE_NAT);
+    /** Returns true if a pool or a listener uses source NAT. */
+    public boolean usesSourceNat() {
+        return pools.stream().anyMatch(pool -> pool.forwarding() == Forwarding.SOURCE_NAT)
+                || listeners.stream().anyMatch(listener -> listener.forwarding() == Forwarding.SOURCE_NAT);
     }
 
     /** Returns the port on which a VIP's requests arrive: its segment's for an owned VIP, otherwise the uplink. */

@@ -29,6 +29,14 @@ public enum ControllerLimit {
     SOLICITATIONS(0x5157, 100, 100),
     /** "Too big" errors to a VIP. A client behind a link with a small MTU causes one per connection, or per path. */
     PATH_MTU(0x5158, 500, 200),
+    /** The ICMPv6 errors of source NAT, which the userspace datapath damages. */
+    ICMPV6_REPAIRS(0x5159, 500, 200),
+    /** The packets of ended source NAT connections, and the unknown ones of members. Each causes a reset. */
+    RELEASES(0x5160, 10_000, 2000),
+    /** The unknown source NAT packets of clients. Anyone can send those, so they must displace no others. */
+    UNKNOWN_PACKETS(0x5164, 2000, 1000),
+    /** The unknown source NAT packets that are relayed to the peers, whose controllers they do not reach. */
+    RELAYS(0x5165, 20_000, 5000),
     /** Requests that exceed their tunnel's MTU. */
     TOO_BIG_FOR_TUNNEL(0x5170, 2000, 500),
     /** Fragments to a VIP. */

@@ -32,6 +32,7 @@ import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.layout.Priority;
+import io.quorumlb.ovs.pipeline.limit.ControllerLimit;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.ConntrackMark;
 import io.quorumlb.ovs.pipeline.match.Headers;
@@ -120,15 +121,21 @@ final class KnownRequestFlows {
     private void addErrors() {
         for (ServedListener listener : intent.listeners()) {
             if (intent.forwardingOf(listener) == Forwarding.SOURCE_NAT) {
+                Action lookUp = new Action.Conntrack(zone, PipelineTable.CONNECTION.id());
+                // Table 60 no longer has the sender's address.
+                boolean repaired = listener.vip().family() == IpFamily.IPV6 && intent.datapath() == DatapathType.NETDEV;
+                Action limited = repaired
+                        ? ControllerLimit.ICMPV6_REPAIRS
+                                .bySource(intent)
+                                .then(lookUp)
+                                .cloned()
+                        : lookUp;
                 for (Match error : ResponderFlows.errors(listener.vip().family())) {
                     flows.add(
                             EchoPriority.SOURCE_NAT_ERROR,
                             Stage.NONE.of(Headers.to(error, listener.vip())),
                             COOKIE,
-                            Instruction.ApplyActions.of(
-                                    new Action.Conntrack(zone, PipelineTable.CONNECTION.id()),
-                                    Stage.LOOKED_UP.set(),
-                                    call(PipelineTable.ECHO)));
+                            Instruction.ApplyActions.of(limited, Stage.LOOKED_UP.set(), call(PipelineTable.ECHO)));
                 }
             }
         }
@@ -145,15 +152,16 @@ final class KnownRequestFlows {
                     KnownMemberPriority.REOPEN,
                     opening,
                     cookie,
-                    Instruction.ApplyActions.of(
-                            new Action.ToMeter(SourceNatFlows.RELEASE_METER.id()),
-                            new Action.Controller(WHOLE_PACKET)));
+                    ControllerLimit.RELEASES
+                            .bySource(intent)
+                            .then(new Action.Controller(WHOLE_PACKET))
+                            .apply());
         }
         flows.add(
                 KnownMemberPriority.RESET,
                 Headers.transport(family, Protocol.TCP),
                 cookie,
-                SourceNatFlows.toController(SourceNatFlows.RELEASE_METER).apply());
+                SourceNatFlows.toController(intent, ControllerLimit.RELEASES).apply());
     }
 
     /**

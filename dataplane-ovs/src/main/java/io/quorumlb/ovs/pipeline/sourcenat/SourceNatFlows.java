@@ -16,6 +16,7 @@ import io.quorumlb.ovs.pipeline.layout.Feature;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.layout.Registers;
+import io.quorumlb.ovs.pipeline.limit.ControllerLimit;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,15 +31,6 @@ import java.util.stream.Stream;
 public final class SourceNatFlows {
     /** The registers that a repaired ICMPv6 error needs to continue. */
     public static final List<Field> EGRESS_REGISTERS = List.of(Field.REG2, Registers.OUT_PORT);
-
-    /** Limits the packets of ended connections, and the unknown ones of members. Each causes a reset. */
-    public static final Meter RELEASE_METER = new Meter(0x5160, 10_000, 2000);
-
-    /** Limits the unknown packets of clients. Anyone can send those, so they must displace no others. */
-    public static final Meter UNKNOWN_METER = new Meter(0x5164, 2000, 1000);
-
-    /** Limits the unknown packets that are relayed to the peers. */
-    public static final Meter RELAY_METER = new Meter(0x5165, 20_000, 5000);
 
     /** Limits the reports of the userspace datapath. After a loss the controller lists the entries. */
     public static final Meter REPORT_METER = new Meter(0x5166, 40_000, 10_000);
@@ -103,6 +95,11 @@ public final class SourceNatFlows {
     /** Returns the actions that send a packet's headers to the controller. */
     static ActionList toController(Meter meter) {
         return new ActionList(new Action.ToMeter(meter.id()), new Action.Controller(HEADER_BYTES));
+    }
+
+    /** Returns the same actions within the limit of the packet's sender. */
+    static ActionList toController(SwitchIntent intent, ControllerLimit limit) {
+        return limit.bySource(intent).then(new Action.Controller(HEADER_BYTES));
     }
 
     /** Adds the flows whose cookies name no pool. */

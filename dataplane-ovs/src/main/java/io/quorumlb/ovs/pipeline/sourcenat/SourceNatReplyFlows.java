@@ -35,6 +35,7 @@ import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.layout.Registers;
+import io.quorumlb.ovs.pipeline.limit.ControllerLimit;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.ConntrackMark;
 import io.quorumlb.ovs.pipeline.match.ConntrackState;
@@ -86,7 +87,7 @@ public final class SourceNatReplyFlows {
                         IngressPriority.TO_FORMER_SOURCE,
                         toNode(TcpFlags.ack(source.family()), segment.port(), source),
                         SourceNatFlows.NO_CONNECTION,
-                        SourceNatFlows.toController(SourceNatFlows.UNKNOWN_METER)
+                        SourceNatFlows.toController(ControllerLimit.UNKNOWN_PACKETS.total())
                                 .apply());
             }
         }
@@ -117,7 +118,7 @@ public final class SourceNatReplyFlows {
                 ClientReplyPriority.UNKNOWN,
                 Headers.to(TcpFlags.ack(source.family()), source),
                 SourceNatFlows.NO_CONNECTION,
-                SourceNatFlows.toController(SourceNatFlows.RELEASE_METER).apply());
+                SourceNatFlows.toController(intent, ControllerLimit.RELEASES).apply());
     }
 
     /** The address's node may be gone, so the node that has taken it over resets the unknown connections. */
@@ -130,7 +131,7 @@ public final class SourceNatReplyFlows {
                     ClientReplyPriority.UNKNOWN,
                     Headers.to(TcpFlags.ack(source.family()), source),
                     SourceNatFlows.NO_CONNECTION,
-                    new ActionList(SourceNatFlows.toController(SourceNatFlows.RELEASE_METER)
+                    new ActionList(SourceNatFlows.toController(intent, ControllerLimit.RELEASES)
                                     .cloned())
                             .then(relay.actions())
                             .apply());
@@ -206,7 +207,10 @@ public final class SourceNatReplyFlows {
         Match errors = marked(related, 0, 0);
         List<Action> actions = new ArrayList<>(SourceNatState.toClient());
         if (family == IpFamily.IPV6 && intent.datapath() == DatapathType.NETDEV) {
-            actions.addAll(ResponderFlows.errorToController());
+            actions.addAll(ControllerLimit.ICMPV6_REPAIRS
+                    .byDestination(intent)
+                    .then(new Action.Controller(ResponderFlows.ERROR_BYTES))
+                    .actions());
             flows.add(
                     ClientReplyPriority.ICMP_ERROR,
                     errors,

@@ -88,7 +88,7 @@ final class SourcePortFlows {
                 TranslatedPriority.ICMPV6_REPAIR,
                 translated(Headers.icmp(IpFamily.IPV6)),
                 Cookie.of(Cookie.Kind.ICMP_REPAIR, 0, PipelineTable.TTL.id()),
-                new Instruction.ApplyActions(ResponderFlows.errorToController()));
+                Instruction.ApplyActions.of(new Action.Controller(ResponderFlows.ERROR_BYTES)));
         flows.add(
                 TranslatedPriority.REPORT,
                 translated(PATH.on(SourceNatState.REPORT).match()),

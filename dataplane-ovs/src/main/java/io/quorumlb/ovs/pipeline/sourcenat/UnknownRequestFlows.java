@@ -15,6 +15,7 @@ import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.layout.Priority;
+import io.quorumlb.ovs.pipeline.limit.ControllerLimit;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.ConntrackState;
 import io.quorumlb.ovs.pipeline.match.Headers;
@@ -68,7 +69,7 @@ final class UnknownRequestFlows {
                     UnknownConnectionPriority.ESTABLISHED,
                     established,
                     SourceNatFlows.NO_CONNECTION,
-                    relay.then(SourceNatFlows.toController(SourceNatFlows.UNKNOWN_METER)
+                    relay.then(SourceNatFlows.toController(intent, ControllerLimit.UNKNOWN_PACKETS)
                             .actions()),
                     flows);
             addOpening(TcpFlags.syn(family), flows);
@@ -100,10 +101,9 @@ final class UnknownRequestFlows {
             return new ActionList();
         }
         // OpenFlow drops a plain output to the ingress port.
-        var actions = new ActionList(
-                new Action.ToMeter(SourceNatFlows.RELAY_METER.id()),
-                new Action.SetField(Field.IP_TTL, RELAYED_TTL),
-                new Action.SetField(Field.IN_PORT, 0));
+        var actions = ControllerLimit.RELAYS
+                .bySource(intent)
+                .then(new Action.SetField(Field.IP_TTL, RELAYED_TTL), new Action.SetField(Field.IN_PORT, 0));
         for (Replication.Peer peer : peers) {
             actions = actions.then(
                     new Action.SetField(Field.ETH_SRC, peer.local().value()),
