@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +19,7 @@ final class NatContext {
     private static final int MILLIS_PER_STAMP = 125;
 
     private final NatSwitch bridge;
+    private final BlockingQueue<NeighbourScan.Move> moves = new LinkedBlockingQueue<>(NeighbourScan.PENDING_MAX);
     private final NatPeers peers;
     private final LongSupplier nanoTime;
     private final InstantSource wallClock;
@@ -47,6 +50,11 @@ final class NatContext {
 
     NatSwitch bridge() {
         return bridge;
+    }
+
+    /** Returns the announcements that wait for a listing. Any thread may add to them. */
+    BlockingQueue<NeighbourScan.Move> moves() {
+        return moves;
     }
 
     NatTable table() {

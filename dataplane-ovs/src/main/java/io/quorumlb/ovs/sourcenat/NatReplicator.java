@@ -103,6 +103,7 @@ public final class NatReplicator implements AutoCloseable {
         NatSession open = session;
         if (!active && (open == null || !open.isEnding())) {
             closeSession();
+            context.moves().clear();
             while (context.bridge().poll().isPresent()) {
                 // Without source NAT these packets belong to no connection.
             }
@@ -219,16 +220,15 @@ public final class NatReplicator implements AutoCloseable {
                 DatapathException.Outcome.UNREACHABLE, "the switch is not ready for source NAT connections");
     }
 
-    /** Notes that a host on a link has announced a MAC address, which may be a client's new one. */
-    public void onNeighbourMoved(IpAddress address, MacAddress mac) {
-        lock.lock();
-        try {
-            if (session != null) {
-                session.onNeighbourMoved(address, mac);
-            }
-        } finally {
-            lock.unlock();
-        }
+    /**
+     * Notes that a host on a link has announced a MAC address, which may be the new one of a client or a router. Never
+     * blocks, because the caller also receives the members' ARP responses.
+     *
+     * @param previous the host's MAC address until now, if it is known
+     */
+    public void onNeighbourMoved(IpAddress address, MacAddress mac, Optional<MacAddress> previous) {
+        // Beyond the queue's limit, only the client's next request corrects a connection.
+        var _ = context.moves().offer(new NeighbourScan.Move(address, mac, previous));
     }
 
     /** Returns the state as of the last step. Never blocks. */

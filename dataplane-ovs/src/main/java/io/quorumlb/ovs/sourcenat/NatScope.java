@@ -75,6 +75,19 @@ final class NatScope {
         return ownSources.contains(reply.destination()) ? NatTable.CLOSED_SECONDS : CopyStore.CLOSED_COPY_SECONDS;
     }
 
+    /** Returns true for a VIP or a source address. */
+    boolean isClusterAddress(IpAddress address) {
+        index();
+        return listenersByVip.containsKey(address) || sources.contains(address);
+    }
+
+    /** Returns true if an address is in a segment's prefix, so that its packets pass no router. */
+    boolean isInSegment(IpAddress address) {
+        return intent.segments().values().stream()
+                .flatMap(segment -> segment.prefixes().values().stream())
+                .anyMatch(prefix -> prefix.contains(address));
+    }
+
     /** Returns the source NAT listener of a request. */
     Optional<ServedListener> listener(Tuple request) {
         index();

@@ -3,8 +3,6 @@ package io.quorumlb.ovs.sourcenat;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 
-import io.quorumlb.net.IpAddress;
-import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.openflow.IncomingFrame;
 import io.quorumlb.ovs.pipeline.SourceNatRules;
@@ -72,10 +70,6 @@ final class NatSession implements AutoCloseable {
     private void sendToAll(NatCopy copy, boolean first, boolean own) {
         refresh.onCopy(copy);
         peers.values().forEach(peer -> peer.add(copy, first, own));
-    }
-
-    void onNeighbourMoved(IpAddress address, MacAddress mac) {
-        neighbours.onMoved(address, mac);
     }
 
     /** Returns true while connections that a change has ended are being reset. */

@@ -13,16 +13,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Gives the connections of clients their new MAC address, for the case that the member sends next. */
+/**
+ * Gives the connections of clients their new MAC address, for the case that the member sends next. The host that has
+ * moved may also be a router, which the connections of its clients name only by its previous MAC address.
+ */
 final class NeighbourScan extends Scan {
-    private static final int PENDING_MAX = 1024;
+    /** The number of moves that can wait for one listing. */
+    static final int PENDING_MAX = 16_384;
+
     private static final long PAUSE_MIN = TimeUnit.SECONDS.toNanos(1);
 
     /** A pause is this many times as long as the last listing, because any host on the link can cause one. */
     private static final int PAUSE_PER_LISTING_TIME = 10;
 
-    private Map<IpAddress, MacAddress> pending = new HashMap<>();
-    private Map<IpAddress, MacAddress> running = Map.of();
+    /** A host's announcement, with the MAC address that it had before if that is known. */
+    record Move(IpAddress address, MacAddress mac, Optional<MacAddress> previous) {}
+
+    private Map<IpAddress, MacAddress> clients = Map.of();
+    private Map<MacAddress, MacAddress> routers = Map.of();
     private long startedAt;
     private long nextAt;
 
@@ -31,19 +39,24 @@ final class NeighbourScan extends Scan {
         nextAt = context.now();
     }
 
-    void onMoved(IpAddress address, MacAddress mac) {
-        if (pending.size() < PENDING_MAX || pending.containsKey(address)) {
-            pending.put(address, mac);
-        }
-    }
-
     @Override
     Optional<NatTable.Listing> start() throws DatapathException {
-        if (pending.isEmpty() || context.now() - nextAt < 0) {
+        if (context.moves().isEmpty() || context.now() - nextAt < 0) {
             return Optional.empty();
         }
-        running = pending;
-        pending = new HashMap<>();
+        List<Move> moves = new ArrayList<>();
+        context.moves().drainTo(moves);
+        moves.removeIf(move -> context.scope().isClusterAddress(move.address()));
+        if (moves.isEmpty()) {
+            return Optional.empty();
+        }
+        clients = new HashMap<>();
+        routers = new HashMap<>();
+        // In reverse, so that each address leads to the last of several moves.
+        for (Move move : moves.reversed()) {
+            MacAddress last = clients.computeIfAbsent(move.address(), _ -> move.mac());
+            move.previous().ifPresent(previous -> routers.putIfAbsent(previous, last));
+        }
         startedAt = context.now();
         return Optional.of(context.table().list(0, 0));
     }
@@ -52,7 +65,11 @@ final class NeighbourScan extends Scan {
     void visit(List<ClientSide> batch) throws DatapathException {
         List<Change> changes = new ArrayList<>();
         for (ClientSide client : batch) {
-            MacAddress mac = running.get(client.request().source());
+            IpAddress address = client.request().source();
+            MacAddress router = routers.get(client.sender());
+            MacAddress mac = router == null || context.scope().isInSegment(address)
+                    ? clients.get(address)
+                    : clients.getOrDefault(address, router);
             if (mac != null && !mac.equals(client.sender()) && !client.is(CLOSED)) {
                 changes.add(new Change(client, client.sentBy(mac, client.port())));
             }

@@ -17,6 +17,7 @@ import io.quorumlb.ovs.pipeline.sharedport.ReplyEntryPacketsTest;
 import io.quorumlb.ovs.pipeline.slot.SlotMarkPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatFailoverPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatPacketsTest;
+import io.quorumlb.ovs.pipeline.sourcenat.SourceNatPathPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatResetPacketsTest;
 import io.quorumlb.ovs.pipeline.tracking.ConnectionTablePacketsTest;
 import io.quorumlb.ovs.pipeline.tracking.SweepPacketsTest;
@@ -53,7 +54,11 @@ class KernelDatapathTest {
                 ConnectionRatePacketsTest.class,
                 SegmentClientPacketsTest.class),
         HANDOVER(ConnectionTablePacketsTest.class, SweepPacketsTest.class),
-        SOURCE_NAT(SourceNatPacketsTest.class, SourceNatFailoverPacketsTest.class, SourceNatResetPacketsTest.class),
+        SOURCE_NAT(
+                SourceNatPacketsTest.class,
+                SourceNatFailoverPacketsTest.class,
+                SourceNatPathPacketsTest.class,
+                SourceNatResetPacketsTest.class),
         SLOT_MARK(KernelSlotMarksTest.class, SlotMarkPacketsTest.class),
         ADMISSION(
                 SourceFilterPacketsTest.class,

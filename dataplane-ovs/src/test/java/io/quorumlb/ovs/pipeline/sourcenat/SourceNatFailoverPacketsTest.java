@@ -364,7 +364,7 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
             assertEquals(FlatHost.OK, busy.echo(100));
             awaitEverywhere(busy.port(), copy -> copy.sender().equals(moved));
 
-            net.node(1).nat().replicator().onNeighbourMoved(FlatFixture.client(family), moved);
+            net.node(1).nat().replicator().onNeighbourMoved(FlatFixture.client(family), moved, Optional.empty());
             assertEquals(FlatHost.OK, idle.serverSpeaks());
         } finally {
             net.client()
