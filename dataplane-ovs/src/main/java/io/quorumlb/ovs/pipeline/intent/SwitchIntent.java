@@ -189,9 +189,14 @@ public record SwitchIntent(
         return portOf(vip).number() == uplink.number() ? nextHop(vip.family()).or(() -> ofSegment) : ofSegment;
     }
 
-    /** Returns true if a pool or a listener uses source NAT. */
+    /** Returns true if a pool uses source NAT. */
+    public boolean hasSourceNatPool() {
+        return pools.stream().anyMatch(pool -> pool.forwarding() == Forwarding.SOURCE_NAT);
+    }
+
+    /** Returns true if the switch has the tables of source NAT, which a listener needs even without its pool. */
     public boolean usesSourceNat() {
-        return pools.stream().anyMatch(pool -> pool.forwarding() == Forwarding.SOURCE_NAT)
+        return hasSourceNatPool()
                 || listeners.stream().anyMatch(listener -> listener.forwarding() == Forwarding.SOURCE_NAT);
     }
 
