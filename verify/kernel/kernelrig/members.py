@@ -15,7 +15,6 @@ import signal
 import socket
 import subprocess
 import sys
-from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
@@ -40,19 +39,15 @@ def response(member: Host, client: Any) -> bytes:
     return f"{member.name} {client[0].removeprefix('::ffff:')} {client[1]}\n".encode()
 
 
-async def serve_connection(member: Host, waiting: list[Callable[[], None]], reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-    def respond() -> None:
-        if not writer.is_closing():
-            writer.write(response(member, writer.get_extra_info("peername")))
-
+async def serve_connection(member: Host, released: asyncio.Event, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
     with suppress(OSError, EOFError):
         while request := (await reader.readline()).split():
             if request[0] == b"wait":
-                waiting.append(respond)
-            elif request[0] == b"echo":
+                await released.wait()
+            if request[0] == b"echo":
                 writer.write(await reader.readexactly(int(request[1])))
             else:
-                respond()
+                writer.write(response(member, writer.get_extra_info("peername")))
     writer.close()
 
 
@@ -64,20 +59,17 @@ def serve_datagram(member: Host, server: socket.socket) -> None:
 
 async def serve() -> None:
     loop = asyncio.get_running_loop()
-    waiting: list[Callable[[], None]] = []
+    released = asyncio.Event()
     for member in MEMBERS + REMOTE_MEMBERS:
         tcp, udp = member.socket("::", socket.SOCK_STREAM), member.socket("::", socket.SOCK_DGRAM)
         udp.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_RECVPKTINFO, 1)
         tcp.bind(("::", PORT))
         udp.bind(("::", PORT))
-        await asyncio.start_server(functools.partial(serve_connection, member, waiting), sock=tcp, backlog=4096)
+        await asyncio.start_server(functools.partial(serve_connection, member, released), sock=tcp, backlog=4096)
         loop.add_reader(udp, serve_datagram, member, udp)
-    released = asyncio.Event()
     loop.add_signal_handler(signal.SIGUSR1, released.set)
     while await released.wait():
         released.clear()
-        while waiting:
-            waiting.pop()()
 
 
 if __name__ == "__main__":

@@ -17,6 +17,7 @@ from kernelrig.system import STATE, namespace, run
 
 # The namespace of the bridges.
 SWITCHES = "switches"
+LINK_DELAY = "100us"
 # Holds another IPv4 prefix for the nodes' subnet, if a job needs more addresses.
 LAN_PREFIX = STATE / "lan-prefix"
 
@@ -102,10 +103,20 @@ class Host:
         port = f"{self.name}-{interface}"
         with namespace(SWITCHES):
             run("ip", "link", "add", port, "master", subnet.bridge, "up", "type", "veth", "peer", "name", interface, "netns", self.name)
-            run("tc", "qdisc", "add", "dev", port, "root", "netem", "delay", "100us", "limit", "100000")
+            run("tc", "qdisc", "add", "dev", port, "root", "netem", "delay", LINK_DELAY, "limit", "100000")
         self.ip(f"link set {interface} address {self.mac} up",
                 f"address add {subnet.v4(number)}/{subnet.prefix4.partition('/')[2]} dev {interface}",
                 f"address add {subnet.v6(number)}/64 dev {interface} nodad")
+
+    def delay(self, time: str) -> None:
+        """Sets the delay of the frames to eth0."""
+        with namespace(SWITCHES):
+            run("tc", "qdisc", "change", "dev", f"{self.name}-eth0", "root", "netem", "delay", time, "limit", "100000")
+
+    def isolate(self) -> None:
+        """Makes the host as silent as a power loss does."""
+        with namespace(SWITCHES):
+            run("ip", "link", "set", f"{self.name}-eth0", "nomaster")
 
     def unplug(self) -> None:
         with namespace(SWITCHES):

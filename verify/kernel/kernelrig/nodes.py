@@ -3,10 +3,12 @@
 import http.client
 import json
 import os
+import re
 import shutil
 import signal
 import socket
 import subprocess
+from contextlib import closing
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -15,6 +17,7 @@ from kernelrig.network import LAN, Host
 from kernelrig.system import LOGS, PATIENCE, STATE, RigError, namespace, run, until
 
 Json = dict[str, Any]
+HEALTH_PORT = 7480
 
 
 @dataclass(frozen=True)
@@ -57,6 +60,18 @@ class Node(Host):
         if response.status != 200:
             raise RigError(f"{method} on {self.name}: {response.status} {body}")
         return dict(json.loads(body))
+
+    def metric(self, name: str) -> float:
+        """Returns the sum of a metric's series."""
+        connection = http.client.HTTPConnection("localhost")
+        connection.sock = self.socket(self.v4, socket.SOCK_STREAM)
+        with closing(connection):
+            connection.sock.connect((self.v4, HEALTH_PORT))
+            connection.request("GET", "/metrics")
+            values = re.findall(rf"(?m)^{name}(?:{{.*}})? (\S+)$", connection.getresponse().read().decode())
+        if not values:
+            raise RigError(f"{self.name} has no metric {name}")
+        return sum(map(float, values))
 
     def install_packages(self) -> None:
         """Creates the disk, in the state after `apt install ./quorumlb-*.deb`."""

@@ -6,13 +6,14 @@ from collections.abc import Iterable
 from contextlib import AbstractContextManager
 
 from kernelrig import cluster, traffic
-from kernelrig.network import CLIENTS, MEMBERS, Host
+from kernelrig.network import CLIENTS, MEMBERS, Host, Subnet
 from kernelrig.nodes import N1, NODES, Json, Node
 from kernelrig.system import until
 from kernelrig.traffic import TCP, UDP, Connection, Response, Target
 
 # A member with half of the slots gets none of this many connections once in a billion runs.
 REQUESTS = 30
+SLOTS = 256
 
 
 class Scenario(unittest.TestCase):
@@ -34,6 +35,26 @@ class Scenario(unittest.TestCase):
         time.sleep(1)
         until("the previous configuration", lambda: N1.call("Apply", {"site": manifest, "prune": True}))
         cluster.await_healthy()
+
+    def host(self, name: str, subnet: Subnet, number: int) -> Host:
+        """Returns a new host, which exists until the end of the scenario."""
+        host = Host(name, subnet, number)
+        host.plug()
+        self.addCleanup(host.remove)
+        return host
+
+    def service(self, name: str, port: int, members: Iterable[Host], member_port: int, protocol: str = "TCP", **pool: object) -> list[Target]:
+        """Creates NAME4 and NAME6 on the two VIPs, by default with source NAT and a TCP check, and waits until they serve."""
+        manifest: dict[str, list[Json]] = {"pools": [], "members": [], "listeners": []}
+        for each, vip in (f"{name}4", cluster.VIP4), (f"{name}6", cluster.VIP6):
+            manifest["pools"].append({"name": each, "slots": SLOTS, "forwarding": "FORWARDING_SOURCE_NAT", "monitor": {"type": "MONITOR_TYPE_TCP"}, **pool})
+            manifest["listeners"].append({"name": each, "vip": vip, "protocol": f"PROTOCOL_{protocol}", "port": port, "pool": each})
+            for member in members:
+                address = f"[{member.v6}]" if ":" in vip else member.v4
+                manifest["members"].append({"name": member.name, "pool": each, "segment": "lan", "address": f"{address}:{member_port}"})
+        N1.call("Apply", {"site": manifest})
+        self.await_serving(f"{name}4", f"{name}6")
+        return [(vip, port) for vip in cluster.VIPS]
 
     @staticmethod
     def keeping_connections(targets: Iterable[Target] = cluster.TARGETS) -> AbstractContextManager[list[Connection]]:

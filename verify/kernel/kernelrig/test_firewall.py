@@ -3,7 +3,7 @@
 from kernelrig import cluster, traffic
 from kernelrig.cluster import VIPS, lbctl
 from kernelrig.network import NEAR
-from kernelrig.nodes import N3, NODES
+from kernelrig.nodes import HEALTH_PORT, N3, NODES
 from kernelrig.scenario import Scenario
 
 FIREWALL = f"""
@@ -17,7 +17,6 @@ table inet filter {{
   }}
 }}
 """
-HEALTH_PORT = 7480
 
 
 class Firewall(Scenario):

@@ -3,7 +3,7 @@
 from kernelrig import cluster
 from kernelrig.cluster import lbctl
 from kernelrig.members import PORT
-from kernelrig.network import LAN, MEMBERS, Host, Subnet
+from kernelrig.network import LAN, MEMBERS, Subnet
 from kernelrig.nodes import NODES
 from kernelrig.scenario import Scenario
 from kernelrig.system import until
@@ -12,12 +12,6 @@ BRANCH = Subnet("branch", "203.0.113.128/25", "2001:db8:2::/64")
 
 
 class Network(Scenario):
-    def host(self, name: str, subnet: Subnet, number: int) -> Host:
-        host = Host(name, subnet, number)
-        host.plug()
-        self.addCleanup(host.remove)
-        return host
-
     def test_rejects_the_address_of_a_silent_host(self) -> None:
         printer = self.host("printer", LAN, 60)
         for vip, member in (printer.v4, MEMBERS[0].v4), (printer.v6, MEMBERS[0].v6):

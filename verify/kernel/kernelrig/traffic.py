@@ -5,10 +5,12 @@ import select
 import socket
 import threading
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import dataclass
 from enum import Enum
+from functools import partial
 
 from kernelrig import members
 from kernelrig.network import Host
@@ -18,6 +20,7 @@ TCP, UDP = socket.SOCK_STREAM, socket.SOCK_DGRAM
 # Shorter than TCP's first retransmission, so that a lost packet fails a request.
 REQUEST_SECONDS = 0.9
 BUSY_INTERVAL_SECONDS = 0.25
+OPENING_INTERVAL_SECONDS = 0.1
 # The cluster guarantees to keep connections that are older than a second.
 PROTECTED_AFTER_SECONDS = 1.5
 
@@ -38,10 +41,13 @@ class Response:
         return Response(member, source, int(port))
 
 
-def connect(client: Host, target: Target, protocol: int, seconds: float = REQUEST_SECONDS) -> socket.socket:
+def connect(client: Host, target: Target, protocol: int, seconds: float = REQUEST_SECONDS, source_port: int = 0) -> socket.socket:
     connection = client.socket(target[0], protocol)
     connection.settimeout(seconds)
     try:
+        if source_port:
+            connection.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+            connection.bind(("", source_port))
         connection.connect(target)
     except OSError:
         connection.close()
@@ -75,24 +81,33 @@ class Kind(Enum):
     BUSY = "busy TCP"
     IDLE = "idle TCP, on which the client sends next"
     WAITING = "idle TCP, on which the member sends next"
+    HALF_CLOSED = "TCP that the client has half closed, on which the member sends next"
     FLOW = "busy UDP"
+
+
+MEMBER_SENDS_NEXT = (Kind.WAITING, Kind.HALF_CLOSED)
+CLIENT_SENDS_NEXT = (Kind.BUSY, Kind.IDLE, Kind.FLOW)
 
 
 class Connection:
     """An open connection. It is intact while every response equals the first one."""
 
-    def __init__(self, client: Host, target: Target, kind: Kind) -> None:
+    def __init__(self, client: Host, target: Target, kind: Kind, source_port: int = 0) -> None:
         self.kind = kind
-        self.socket = connect(client, target, UDP if kind == Kind.FLOW else TCP, PATIENCE)
+        started = time.monotonic()
+        self.socket = connect(client, target, UDP if kind == Kind.FLOW else TCP, PATIENCE, source_port)
         self.name = f"{kind.value}, {client.name} port {self.socket.getsockname()[1]} to {target}"
         self.socket.send(b"who\n")
         self.first = Response.parse(self.socket.recv(200))
+        self.opening_seconds = time.monotonic() - started
         self.failure = ""
         # The time of the oldest request without a response.
         self.sent_at: float | None = None
         self.longest_wait = 0.0
-        if kind == Kind.WAITING:
+        if kind in MEMBER_SENDS_NEXT:
             self.socket.send(b"wait\n")
+        if kind == Kind.HALF_CLOSED:
+            self.socket.shutdown(socket.SHUT_WR)
 
     def fileno(self) -> int:
         return self.socket.fileno()
@@ -100,7 +115,7 @@ class Connection:
     def send(self) -> None:
         """UDP repeats a request that has no response yet; TCP leaves that to the kernel."""
         try:
-            if self.kind == Kind.FLOW or (self.sent_at is None and self.kind != Kind.WAITING):
+            if self.kind == Kind.FLOW or (self.sent_at is None and self.kind not in MEMBER_SENDS_NEXT):
                 self.socket.send(b"who\n")
             self.sent_at = self.sent_at or time.monotonic()
         except OSError as error:
@@ -141,25 +156,10 @@ def await_responses(connections: list[Connection]) -> None:
 
 
 @contextmanager
-def kept(clients: Iterable[Host], targets: Iterable[Target], count: int = 3) -> Iterator[list[Connection]]:
-    """Opens connections of every kind from each client to each target, and fails unless all survive the block."""
-    connections = [Connection(client, target, kind) for target in targets for client in clients for kind in Kind for _ in range(count)]
-    busy = [connection for connection in connections if connection.kind in (Kind.BUSY, Kind.FLOW)]
-    done = threading.Event()
-
-    def keep_busy() -> None:
-        while not done.is_set():
-            exchange(busy)
-
-    thread = threading.Thread(target=keep_busy)
-    thread.start()
+def intact(connections: list[Connection]) -> Iterator[None]:
+    """Fails unless the connections, to which the block may add, get one more response after it. Closes them."""
     try:
-        time.sleep(PROTECTED_AFTER_SECONDS)
-        try:
-            yield connections
-        finally:
-            done.set()
-            thread.join()
+        yield
         await_responses(connections)
     finally:
         for connection in connections:
@@ -168,3 +168,51 @@ def kept(clients: Iterable[Host], targets: Iterable[Target], count: int = 3) -> 
     if broken:
         raise AssertionError(f"{len(broken)} of {len(connections)} connections broke:\n" + "\n".join(broken))
     print(f"[{len(connections)} connections kept, longest wait {max(each.longest_wait for each in connections):.2f} s] ", end="")
+
+
+@contextmanager
+def repeating(actions: list[Callable[[], None]]) -> Iterator[None]:
+    """Repeats each action in a thread of its own until the block ends. Fails if one does."""
+    done = threading.Event()
+
+    def repeat(action: Callable[[], None]) -> None:
+        while not done.is_set():
+            action()
+
+    with ThreadPoolExecutor(len(actions)) as threads:
+        results = [threads.submit(repeat, action) for action in actions]
+        try:
+            yield
+        finally:
+            done.set()
+    for result in results:
+        result.result()
+
+
+@contextmanager
+def kept(clients: Iterable[Host], targets: Iterable[Target], count: int = 3, kinds: Iterable[Kind] = Kind) -> Iterator[list[Connection]]:
+    """Opens connections of each kind from each client to each target, and fails unless all survive the block."""
+    connections = [Connection(client, target, kind) for target in targets for client in clients for kind in kinds for _ in range(count)]
+    busy = [connection for connection in connections if connection.kind in (Kind.BUSY, Kind.FLOW)]
+    with intact(connections), repeating([lambda: exchange(busy)]):
+        time.sleep(PROTECTED_AFTER_SECONDS)
+        yield connections
+
+
+@contextmanager
+def opening(clients: Iterable[Host], targets: Iterable[Target]) -> Iterator[None]:
+    """Keeps opening connections of every kind during the block, and fails unless all open and survive it."""
+    connections: list[Connection] = []
+
+    def open_one(client: Host, target: Target, kind: Kind) -> None:
+        connection = Connection(client, target, kind)
+        connections.append(connection)
+        time.sleep(OPENING_INTERVAL_SECONDS)
+        if kind == Kind.BUSY:
+            connection.send()
+            connection.receive()
+
+    with intact(connections), repeating([partial(open_one, client, target, kind) for target in targets for client in clients for kind in Kind]):
+        time.sleep(BUSY_INTERVAL_SECONDS)
+        yield
+        time.sleep(BUSY_INTERVAL_SECONDS)
