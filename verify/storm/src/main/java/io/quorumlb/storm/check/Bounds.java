@@ -2,7 +2,6 @@ package io.quorumlb.storm.check;
 
 import static io.quorumlb.storm.check.Span.SECOND;
 
-import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Pool;
 
@@ -47,14 +46,11 @@ final class Bounds {
     /** connection-races.md: a lost copy is repeated. */
     static final long COPY_REPEAT = 10 * SECOND;
 
-    /** connection-races.md: two SYN retransmissions, the second of which most systems send after 3 s. */
-    static final long REUSED_PORT = 7 * SECOND / 2;
+    /** internals/protocol/source-nat.md: a controller that reaches a peer again sends it the missing copies. */
+    static final long RESYNCHRONISATION = 3 * SECOND;
 
     /** concepts/connections.md: a UDP flow must send within this time after its slot has moved. */
     static final long UDP_LEARNING = 10 * SECOND;
-
-    /** configuration/source-nat.md: the shortest UDP timeout. */
-    static final long SOURCE_NAT_UDP_IDLE = 30 * SECOND;
 
     /** concepts/connections.md: the changes of a new pool start no handover for this time plus one probe interval. */
     static final long POOL_STARTUP = 5 * SECOND;
@@ -97,9 +93,6 @@ final class Bounds {
     }
 
     static long udpIdle(Pool pool) {
-        if (pool.getForwarding() == Forwarding.FORWARDING_SOURCE_NAT) {
-            return SOURCE_NAT_UDP_IDLE;
-        }
         return pool.getUdpIdleTimeoutMillis() == 0 ? 60 * SECOND : millis(pool.getUdpIdleTimeoutMillis());
     }
 }

@@ -57,6 +57,15 @@ final class BreakCauses {
             Kind.PARTITION_CLIENT,
             Kind.BLIND_OBSERVER);
 
+    /** The faults that keep a controller from copying its switch's source NAT connections in time. */
+    private static final Set<Kind> NO_COPIES = EnumSet.of(
+            Kind.KILL_CONTROLLER,
+            Kind.FILL_DISK,
+            Kind.CLOCK_STEP,
+            Kind.PARTITION_CONTROL,
+            Kind.CUT_GOSSIP,
+            Kind.SLOW_NODE_LINK);
+
     private final Run run;
     private final Service service;
     private final MemberFaults members;
@@ -164,6 +173,7 @@ final class BreakCauses {
                             "",
                             origin,
                             connection -> paths.isTracked(life(connection))));
+            addUnprotected(fault);
         }
         if (!fault.stale().isEmpty() && paths.carriesEstablished(fault.node(), fault.stale())) {
             // The tracking that precedes a generation is not in the watch.
@@ -178,6 +188,27 @@ final class BreakCauses {
                             "",
                             origin,
                             connection -> connection.established().orElse(connection.end()) >= missed.from()));
+        }
+    }
+
+    /** A lost switch takes the source NAT connections with it that its controller could not copy. */
+    private void addUnprotected(Impairment loss) {
+        for (Impairment gap : run.nodes.of(NO_COPIES)) {
+            Span uncopied = gap.span().widen(Bounds.COPY, Bounds.RESYNCHRONISATION);
+            if (gap.node().equals(loss.node()) && uncopied.contains(loss.span().from())) {
+                add(
+                        "unprotected connection",
+                        List.of(loss.span().widen(0, Bounds.LEAVING)),
+                        "",
+                        loss.episode().began(),
+                        connection -> {
+                            Span opened = Span.at(connection.established().orElse(connection.at()));
+                            return uncopied.overlaps(opened)
+                                    && opened.from() <= loss.episode().active()
+                                    && paths.hasMode(Forwarding.FORWARDING_SOURCE_NAT, opened)
+                                    && paths.carriesNew(loss.node(), opened);
+                        });
+            }
         }
     }
 
@@ -343,7 +374,7 @@ final class BreakCauses {
     private Optional<String> findEarlyChange(Connection connection, Span breaking) {
         Span opening = new Span(connection.at(), connection.established().orElse(connection.end()) + Bounds.COPY);
         if (breaking.from() <= opening.to() + Bounds.COPY_REPEAT) {
-            if (paths.moved(opening) && paths.isTracked(opening)) {
+            if (paths.moved(opening) && paths.isTracked(opening) && !isRelayed(connection, opening)) {
                 return Optional.of("handshake in flight");
             }
             if (listenerChanges.stream().anyMatch(change -> opening.overlapsAny(installing(change)))) {
@@ -356,6 +387,16 @@ final class BreakCauses {
                         .anyMatch(start -> start.contains(connection.at()) && start.overlaps(breaking))
                 ? Optional.of("new pool")
                 : Optional.empty();
+    }
+
+    /** The switches relay the TCP packets of a young source NAT connection, so it needs only its own switch. */
+    private boolean isRelayed(Connection connection, Span opening) {
+        return connection.transport() == Transport.TCP
+                && paths.hasMode(Forwarding.FORWARDING_SOURCE_NAT, opening)
+                && run.nodes.all().stream()
+                        .filter(fault ->
+                                NodeFaults.SWITCH_LOST.contains(fault.kind()) || fault.kind() == Kind.PARTITION_CLIENT)
+                        .noneMatch(fault -> fault.span().overlaps(opening));
     }
 
     /** Returns the causes that could have broken a connection at some time. */

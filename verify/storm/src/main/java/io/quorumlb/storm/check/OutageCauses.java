@@ -3,7 +3,6 @@ package io.quorumlb.storm.check;
 import static io.quorumlb.storm.check.Span.SECOND;
 
 import io.quorumlb.proto.v1.EmptyPolicy;
-import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.storm.check.Finding.Step;
 import io.quorumlb.storm.check.MemberFaults.Fault;
 import io.quorumlb.storm.check.NodeFaults.Impairment;
@@ -174,20 +173,7 @@ final class OutageCauses {
                         .anyMatch(it -> it.getMaxNewConnectionsPerSecond() > 0)) {
             return Optional.of("connection rate limit");
         }
-        return repeatsSynForReusedPort(loss) ? Optional.of("reused client port") : Optional.empty();
-    }
-
-    private boolean repeatsSynForReusedPort(Loss loss) {
-        Connection connection = loss.connection();
-        return connection.transport() == Transport.TCP
-                && loss.span().from() == connection.at()
-                && !loss.failed()
-                && loss.span().length() <= Bounds.REUSED_PORT
-                && paths.hasMode(Forwarding.FORWARDING_SOURCE_NAT, loss.span())
-                && !connection.source().isEmpty()
-                && service.connections.stream()
-                        .anyMatch(earlier -> earlier.end() <= connection.at()
-                                && earlier.source().equals(connection.source()));
+        return Optional.empty();
     }
 
     private static boolean withdraws(List<Settings> settings) {

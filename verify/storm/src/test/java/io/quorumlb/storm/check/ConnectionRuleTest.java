@@ -151,6 +151,36 @@ class ConnectionRuleTest {
     }
 
     @Test
+    void plannedMoveKeepsAYoungSourceNatConnection() {
+        assertForbidden(sourceNat().fault(Kind.MAINTENANCE, 30, 40, "n2").reset("be1", 29.5, 29.6, 32));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"KILL_CONTROLLER", "PARTITION_CONTROL"})
+    void sourceNatConnectionThatItsControllerCouldNotCopyIsLostWithItsSwitch(Kind kind) {
+        UnaryOperator<Scenario> lost =
+                scenario -> scenario.fault(kind, 20, 35, "n2").fault(Kind.UNPLUG_NODE, 30, 40, "n2");
+        assertAllowed("unprotected connection", lost.apply(sourceNat()).reset("be1", 19.5, 29, 32));
+        assertForbidden(lost.apply(sourceNat()).reset("be1", 18.5, 29, 32));
+        assertForbidden(lost.apply(sourceNat().ownedBy("n1")).reset("be1", 25, 29, 32));
+        assertForbidden(lost.apply(nat()).reset("be1", 25, 29, 32));
+    }
+
+    @Test
+    void restartedControllerProtectsItsConnectionsAgain() {
+        Supplier<Scenario> restarted =
+                () -> sourceNat().fault(Kind.KILL_CONTROLLER, 15, 25, "n2").reset("be1", 20, 26, 36);
+        assertAllowed("unprotected connection", restarted.get().fault(Kind.UNPLUG_NODE, 27.5, 40, "n2"));
+        assertForbidden(restarted.get().fault(Kind.UNPLUG_NODE, 31, 40, "n2"));
+    }
+
+    @Test
+    void sourceNatUdpFlowLastsForThePoolsTimeout() {
+        assertAllowed("idle timeout", sourceNat().broken(Transport.UDP, Outcome.MOVED, "be1", 10, 11, 72, 72));
+        assertForbidden(sourceNat().broken(Transport.UDP, Outcome.MOVED, "be1", 10, 11, 70, 70));
+    }
+
+    @Test
     void drainAndPlainDeletionKeepConnectionsButDeletionAfterADrainCutsThem() {
         assertForbidden(reset(nat().drain(31, "be1")));
         assertForbidden(reset(nat().delete(31, "be1")));

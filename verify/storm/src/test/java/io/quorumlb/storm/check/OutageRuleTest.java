@@ -3,6 +3,7 @@ package io.quorumlb.storm.check;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.proto.v1.Forwarding;
+import io.quorumlb.proto.v1.GenerationCause;
 import io.quorumlb.proto.v1.HeldAs;
 import io.quorumlb.storm.check.Finding.Step;
 import io.quorumlb.storm.history.Connection;
@@ -185,14 +186,10 @@ class OutageRuleTest {
     }
 
     @Test
-    void reusedClientPortMayDelayASourceNatHandshake() {
-        Supplier<Scenario> sourceNat =
-                () -> new Scenario(120, pool -> pool.setForwarding(Forwarding.FORWARDING_SOURCE_NAT));
-        assertAllowed(
-                "reused client port", sourceNat.get().add(handshake(10, 10.1)).add(handshake(30, 33.1)));
-        assertForbidden(sourceNat.get().add(handshake(10, 10.1)).add(handshake(30, 34.1)));
-        assertForbidden(sourceNat.get().add(handshake(30, 33.1)));
-        assertForbidden(scenario.add(handshake(10, 10.1)).add(handshake(30, 33.1)));
+    void reusedClientPortDelaysNoSourceNatHandshake() {
+        assertForbidden(new Scenario(120, pool -> pool.setForwarding(Forwarding.FORWARDING_SOURCE_NAT))
+                .add(handshake(10, 10.1))
+                .add(handshake(30, 33.1)));
     }
 
     private static Connection handshake(double from, double to) {
@@ -242,13 +239,22 @@ class OutageRuleTest {
     }
 
     @Test
-    void moveOfAVipMayResetAHandshakeButLosesNoPackets() {
-        Supplier<Scenario> moved = () -> new Scenario(120, pool -> pool.setForwarding(Forwarding.FORWARDING_SOURCE_NAT))
+    void moveOfAVipMayResetATrackedHandshakeButLosesNoPackets() {
+        Supplier<Scenario> moved = () -> new Scenario()
                 .ownedBy("n1")
+                .generation(29.9, GenerationCause.GENERATION_CAUSE_CONFIGURATION)
                 .commit(30, "vip { address: '10.99.0.10' owner: 'n2' }");
-        assertAllowed("handshake in flight", moved.get().failing(30.2, 30.2, Outcome.RESET));
-        assertForbidden(moved.get().failing(30.2, 30.2, Outcome.TIMEOUT));
+        assertAllowed("handshake in flight", moved.get().failing(29.5, 29.5, Outcome.RESET));
+        assertForbidden(moved.get().failing(29.5, 29.5, Outcome.TIMEOUT));
         assertForbidden(moved.get().failing(35, 35, Outcome.RESET));
+    }
+
+    @Test
+    void moveOfAVipResetsNoSourceNatHandshake() {
+        assertForbidden(new Scenario(120, pool -> pool.setForwarding(Forwarding.FORWARDING_SOURCE_NAT))
+                .ownedBy("n1")
+                .commit(30, "vip { address: '10.99.0.10' owner: 'n2' }")
+                .failing(30.2, 30.2, Outcome.RESET));
     }
 
     @Test
