@@ -36,7 +36,7 @@ class Habit:
 SHORT = Habit("SHORT", 0, (0, 0), (0, 0))
 FRAGMENTED = Habit("FRAGMENTED", 2, (0.6, 1.0), (20, 180))
 FRAGMENTED_BYTES = 3000
-# The silences stay below the idle timeouts: 60 s in the storm's pools, and 30 s for UDP with source NAT.
+# The silences stay below the idle timeouts, which are 60 s in the storm's pools.
 HABITS = {
     "tcp": (Habit("LONG", 8, (0.6, 1.0), (20, 180)), Habit("IDLE", 12, (10, 45), (30, 180))),
     "udp": (Habit("LONG", 4, (0.6, 1.0), (20, 180)), Habit("IDLE", 4, (5, 20), (30, 180)), FRAGMENTED),

@@ -14,6 +14,7 @@ from kernelrig.traffic import TCP, UDP, Connection, Response, Target
 # A member with half of the slots gets none of this many connections once in a billion runs.
 REQUESTS = 30
 SLOTS = 256
+POOL = {"slots": SLOTS, "forwarding": "FORWARDING_SOURCE_NAT", "monitor": {"type": "MONITOR_TYPE_TCP"}}
 
 
 class Scenario(unittest.TestCase):
@@ -47,7 +48,7 @@ class Scenario(unittest.TestCase):
         """Creates NAME4 and NAME6 on the two VIPs, by default with source NAT and a TCP check, and waits until they serve."""
         manifest: dict[str, list[Json]] = {"pools": [], "members": [], "listeners": []}
         for each, vip in (f"{name}4", cluster.VIP4), (f"{name}6", cluster.VIP6):
-            manifest["pools"].append({"name": each, "slots": SLOTS, "forwarding": "FORWARDING_SOURCE_NAT", "monitor": {"type": "MONITOR_TYPE_TCP"}, **pool})
+            manifest["pools"].append({**POOL, "name": each, **pool})
             manifest["listeners"].append({"name": each, "vip": vip, "protocol": f"PROTOCOL_{protocol}", "port": port, "pool": each})
             for member in members:
                 address = f"[{member.v6}]" if ":" in vip else member.v4

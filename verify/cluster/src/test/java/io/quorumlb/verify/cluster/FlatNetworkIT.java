@@ -160,6 +160,22 @@ final class FlatNetworkIT {
     }
 
     @Test
+    void connectionsOpenedWithoutAControllerAreCopiedAfterItsRestart() {
+        Container owner = lab.container(lab.owner("n1", SOURCE_NAT_VIP));
+        owner.shell("touch /run/quorumlb/controller.off; kill -9 $(< /run/quorumlb/controller.pid)");
+        try (HeldConnections held = hold(SOURCE_NAT_VIP)) {
+            owner.run("/opt/lab/controller", "start");
+            lab.awaitHealthy();
+            PollTimer.start().always("copies are on their way", Duration.ofSeconds(3), Optional::empty);
+            owner.stop(0);
+            assertKept(held);
+        } finally {
+            owner.start();
+            owner.run("rm", "-f", "/run/quorumlb/controller.off");
+        }
+    }
+
+    @Test
     void anOwnerThatReturnsWithoutItsControllerYields() {
         String owner = lab.owner("n1", SOURCE_NAT_VIP);
         Container host = lab.container(owner);

@@ -40,6 +40,8 @@ final class BreakCauses {
     /** Failed probes may still contribute to a verdict for so long after a fault, and to one on the host. */
     private static final long EVIDENCE = 6 * SECOND;
 
+    private static final Set<Integer> SINGLE_EXCHANGE_PORTS = Set.of(53, 123);
+
     private static final Set<Kind> KILLS = EnumSet.of(Kind.KILL_MEMBER, Kind.FLAP_MEMBER);
 
     /** The faults that leave a node's connection table incomplete, or keep it from supplying its own. */
@@ -381,12 +383,25 @@ final class BreakCauses {
                 return Optional.of("listener changed");
             }
         }
+        if (isSingleExchange(connection) && paths.moved(breaking) && breaking.overlapsAny(generations)) {
+            return Optional.of("single exchange");
+        }
         long startup = Bounds.POOL_STARTUP + service.longest(opening, Bounds::probe) + Bounds.INSTALL;
         return newPools.stream()
                         .map(created -> created.widen(0, startup))
                         .anyMatch(start -> start.contains(connection.at()) && start.overlaps(breaking))
                 ? Optional.of("new pool")
                 : Optional.empty();
+    }
+
+    /** Source NAT copies a DNS or NTP flow only from its second exchange. On another node it follows its slot. */
+    private boolean isSingleExchange(Connection connection) {
+        return connection.transport() == Transport.UDP
+                && connection.lastResponse().equals(connection.established())
+                && service.during(Span.at(connection.at())).stream()
+                        .filter(settings -> settings.hasMode(Forwarding.FORWARDING_SOURCE_NAT))
+                        .flatMap(settings -> settings.listener().stream())
+                        .anyMatch(listener -> SINGLE_EXCHANGE_PORTS.contains(listener.getPort()));
     }
 
     /** The switches relay the TCP packets of a young source NAT connection, so it needs only its own switch. */

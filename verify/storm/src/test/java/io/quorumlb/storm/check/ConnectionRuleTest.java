@@ -13,6 +13,7 @@ import io.quorumlb.storm.history.Connection.Outcome;
 import io.quorumlb.storm.history.Connection.Transport;
 import io.quorumlb.storm.history.Disruption.Kind;
 import io.quorumlb.storm.history.History;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -178,6 +179,18 @@ class ConnectionRuleTest {
     void sourceNatUdpFlowLastsForThePoolsTimeout() {
         assertAllowed("idle timeout", sourceNat().broken(Transport.UDP, Outcome.MOVED, "be1", 10, 11, 72, 72));
         assertForbidden(sourceNat().broken(Transport.UDP, Outcome.MOVED, "be1", 10, 11, 70, 70));
+    }
+
+    @Test
+    void dnsFlowIsCopiedOnlyFromItsSecondExchange() {
+        IntFunction<Scenario> moved = port -> sourceNat()
+                .changeListener(2, listener -> listener.setPort(port))
+                .generation(25, CONFIGURATION)
+                .fault(Kind.MAINTENANCE, 30, 40, "n2");
+        assertAllowed(
+                "single exchange", moved.apply(53).broken(Transport.UDP, Outcome.MOVED, "be1", 20, 20.001, 35, 35));
+        assertForbidden(moved.apply(53).broken(Transport.UDP, Outcome.MOVED, "be1", 20, 22, 35, 35));
+        assertForbidden(moved.apply(54).broken(Transport.UDP, Outcome.MOVED, "be1", 20, 20.001, 35, 35));
     }
 
     @Test
