@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.install;
 
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
@@ -13,7 +14,9 @@ import io.quorumlb.ovs.pipeline.fragment.FragmentFlows;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.limit.ControllerLimit;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +28,7 @@ import java.util.stream.Stream;
  * packet's first fragment reassembles it; a node that receives only later ones passes them to all its peers. Thread-safe.
  */
 final class FragmentForwarder {
-    /** Bounds the multiplication of stray fragments in a large cluster. */
+    /** Bounds the multiplication of stray fragments in a large cluster, for a group of senders. All get twice that. */
     static final int RELAYED_FRAMES_PER_SECOND = 10_000;
 
     /** Spreads the counting after a flood, whose packets all expire at once. */
@@ -35,6 +38,7 @@ final class FragmentForwarder {
     private static final long SECOND_NANOS = 1_000_000_000;
 
     private final ReassemblyBuffer<Arrival> buffer = new ReassemblyBuffer<>();
+    private final int[] relayedByGroup = new int[ControllerLimit.GROUPS];
     private long relaySecond;
     private int relayedFrames;
 
@@ -56,22 +60,29 @@ final class FragmentForwarder {
         if (FragmentFlows.mayBeSeparated(received.cookie())
                 && buffer.lacksFirst(fragment.get().packet())) {
             intent.replication()
-                    .flatMap(replication -> relay(received, replication.receivers(), nowNanos))
+                    .flatMap(replication ->
+                            relay(received, fragment.get().packet().source(), replication.receivers(), nowNanos))
                     .ifPresent(responses::add);
         }
         responses.addAll(Collections.nCopies(buffer.takeFailures(COUNTED_MAX), count(Cookie.Kind.REASSEMBLY_FAILED)));
         return responses;
     }
 
-    private Optional<OutgoingFrame> relay(IncomingFrame fragment, List<Replication.Peer> peers, long nowNanos) {
+    private Optional<OutgoingFrame> relay(
+            IncomingFrame fragment, IpAddress sender, List<Replication.Peer> peers, long nowNanos) {
         if (nowNanos / SECOND_NANOS != relaySecond) {
             relaySecond = nowNanos / SECOND_NANOS;
             relayedFrames = 0;
+            Arrays.fill(relayedByGroup, 0);
         }
-        relayedFrames += peers.size();
-        if (peers.isEmpty() || relayedFrames > RELAYED_FRAMES_PER_SECOND) {
+        int group = ControllerLimit.groupOf(sender);
+        if (peers.isEmpty()
+                || relayedByGroup[group] + peers.size() > RELAYED_FRAMES_PER_SECOND
+                || relayedFrames + peers.size() > 2 * RELAYED_FRAMES_PER_SECOND) {
             return Optional.empty();
         }
+        relayedByGroup[group] += peers.size();
+        relayedFrames += peers.size();
         return Optional.of(new OutgoingFrame(
                 fragment.frame(),
                 peers.stream()

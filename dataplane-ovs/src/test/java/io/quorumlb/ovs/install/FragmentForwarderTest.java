@@ -39,6 +39,7 @@ class FragmentForwarderTest {
                             TestIntents.listener(2, 7, FlatFixture.vip(FAMILY), Traffic.port(Protocol.UDP, 81))),
                     List.of())
             .withFragments(new TreeSet<>(List.of(1)));
+    private static final int SOURCE_LAST_BYTE = 37;
     private static final long FROM_CLIENT = cookie(Cookie.Kind.REASSEMBLE, cookie -> !FragmentFlows.isRelayed(cookie));
     private static final long FROM_PEER = cookie(Cookie.Kind.REASSEMBLE, FragmentFlows::isRelayed);
 
@@ -54,16 +55,24 @@ class FragmentForwarderTest {
     }
 
     private int responses(long cookie, int id, int part, Duration now) {
+        return responses(cookie, TestFragments.fromClient(FAMILY, 1, id, 3000).get(part), now);
+    }
+
+    private int responses(long cookie, byte[] frame, Duration now) {
         return forwarder
-                .onFragment(
-                        new IncomingFrame(
-                                cookie,
-                                1,
-                                Match.of(),
-                                TestFragments.fromClient(FAMILY, 1, id, 3000).get(part)),
-                        INTENT,
-                        now.toNanos())
+                .onFragment(new IncomingFrame(cookie, 1, Match.of(), frame), INTENT, now.toNanos())
                 .size();
+    }
+
+    /** Returns how many later fragments from the client with this last address byte are passed on. */
+    private int passedOn(int client, int count) {
+        return IntStream.rangeClosed(1, count)
+                .map(id -> {
+                    byte[] frame = TestFragments.fromClient(FAMILY, 1, id, 3000).get(1);
+                    frame[SOURCE_LAST_BYTE] = (byte) client;
+                    return responses(FROM_CLIENT, frame, Duration.ZERO);
+                })
+                .sum();
     }
 
     @Test
@@ -75,13 +84,11 @@ class FragmentForwarderTest {
     }
 
     @Test
-    void framesToPeersAreLimitedPerSecond() {
+    void framesToPeersAreLimitedPerClientAndInTotal() {
         int limit = FragmentForwarder.RELAYED_FRAMES_PER_SECOND / 2;
-        assertEquals(
-                limit,
-                IntStream.rangeClosed(1, limit + 10)
-                        .map(id -> responses(FROM_CLIENT, id, 1, Duration.ZERO))
-                        .sum());
+        assertEquals(limit, passedOn(1, limit + 10));
+        assertEquals(limit, passedOn(2, limit + 10));
+        assertEquals(0, passedOn(3, 10));
         assertEquals(1, responses(FROM_CLIENT, 60_000, 1, Duration.ofSeconds(1)));
     }
 

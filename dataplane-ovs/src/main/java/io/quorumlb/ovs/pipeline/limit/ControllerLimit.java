@@ -2,6 +2,7 @@ package io.quorumlb.ovs.pipeline.limit;
 
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.call;
 
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Meter;
@@ -50,6 +51,9 @@ public enum ControllerLimit {
 
     static final int GROUP_BITS = 5;
 
+    /** The number of groups. */
+    public static final int GROUPS = 1 << GROUP_BITS;
+
     /** Holds the ID of a group's meter. Before table 123 has filled in the group, it has one of the next two flags. */
     static final Field SELECTOR = Field.REG13;
 
@@ -66,6 +70,12 @@ public enum ControllerLimit {
         this.groupBurst = groupBurst;
     }
 
+    /** Returns the group of a client. */
+    public static int groupOf(IpAddress client) {
+        byte[] address = client.bytes();
+        return address[address.length - 1] & (GROUPS - 1);
+    }
+
     /** Returns the meter that all clients share. */
     public Meter total() {
         return new Meter(id, 2 * groupRate, 2 * groupBurst);
@@ -73,7 +83,7 @@ public enum ControllerLimit {
 
     /** Returns the meters of the groups, in the order of the address bits. */
     public List<Meter> groups() {
-        return IntStream.range(0, 1 << GROUP_BITS)
+        return IntStream.range(0, GROUPS)
                 .mapToObj(group -> new Meter(id << Byte.SIZE | group, groupRate, groupBurst))
                 .toList();
     }

@@ -95,9 +95,7 @@ public class ClientLimitPacketsTest {
 
     /** Leaves a quarter of the burst, and almost no rate, to the total meter and that of the client on the link. */
     private Meter shrink(ControllerLimit limit, IpFamily family) {
-        byte[] client = FlatFixture.client(family).bytes();
-        Meter group = limit.groups()
-                .get(Math.floorMod(client[client.length - 1], limit.groups().size()));
+        Meter group = limit.groups().get(ControllerLimit.groupOf(FlatFixture.client(family)));
         Stream.of(limit.total(), group).forEach(meter -> set(meter, meter.burst() / 4));
         return group;
     }
