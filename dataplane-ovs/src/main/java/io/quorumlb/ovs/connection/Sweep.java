@@ -35,6 +35,9 @@ public final class Sweep {
     private static final List<Duration> TCP_INTERVALS =
             List.of(Duration.ofMinutes(1), Duration.ofMinutes(5), Duration.ofMinutes(25));
 
+    /** The number of passes in which the client of a lost member is probed. */
+    private static final int PROBES_MAX = 3;
+
     /** A copy can arrive before this node applies the change that starts to track its listener. */
     private static final Duration OBSOLETE_GRACE = Duration.ofSeconds(30);
 
@@ -62,6 +65,7 @@ public final class Sweep {
      * @param halfClosed the entries to send to the peers as {@link CopyKind#RESTORE_CLOSED}
      * @param hold the entries to write as {@link CopyKind#HOLD}
      * @param release the held entries to write as {@link CopyKind#FINISH}
+     * @param probe the entries whose clients must send a packet, so that their connections are reset
      * @param expired the entries that nothing has refreshed for too long
      * @param obsolete the entries that no flow uses
      */
@@ -70,6 +74,7 @@ public final class Sweep {
             List<ConnectionEntry> halfClosed,
             List<ConnectionEntry> hold,
             List<ConnectionEntry> release,
+            List<ConnectionEntry> probe,
             List<ConnectionEntry> expired,
             List<ConnectionEntry> obsolete) {
         public Decision {
@@ -77,6 +82,7 @@ public final class Sweep {
             halfClosed = List.copyOf(halfClosed);
             hold = List.copyOf(hold);
             release = List.copyOf(release);
+            probe = List.copyOf(probe);
             expired = List.copyOf(expired);
             obsolete = List.copyOf(obsolete);
         }
@@ -101,6 +107,7 @@ public final class Sweep {
     private final List<ConnectionEntry> halfClosed = new ArrayList<>();
     private final List<ConnectionEntry> hold = new ArrayList<>();
     private final List<ConnectionEntry> release = new ArrayList<>();
+    private final List<ConnectionEntry> probe = new ArrayList<>();
     private final List<ConnectionEntry> expired = new ArrayList<>();
     private final List<ConnectionEntry> obsolete = new ArrayList<>();
     private final SortedMap<EntryCounts.Key, Long> counts = new TreeMap<>();
@@ -138,6 +145,7 @@ public final class Sweep {
         total += batch.size();
         for (StoredEntry stored : batch) {
             long key = SweepNotes.key(stored.entry());
+            probeIfLost(stored.entry(), ~key);
             visit(
                             stored.entry(),
                             key,
@@ -145,14 +153,28 @@ public final class Sweep {
                             previous.notes().find(key))
                     .ifPresent(notes::add);
         }
-        var decision = new Decision(repeat, halfClosed, hold, release, expired, obsolete);
-        List.of(repeat, halfClosed, hold, release, expired, obsolete).forEach(List::clear);
+        var decision = new Decision(repeat, halfClosed, hold, release, probe, expired, obsolete);
+        List.of(repeat, halfClosed, hold, release, probe, expired, obsolete).forEach(List::clear);
         return decision;
     }
 
     /** Returns the result after the last batch. */
     public Result finish() {
         return new Result(notes, new EntryCounts(total, counts), urgent, stillHeld + newlyHeld);
+    }
+
+    /** Every node probes, because the node that has carried an idle connection may be gone. */
+    private void probeIfLost(ConnectionEntry entry, long key) {
+        boolean open = entry.is(ConnectionEntry.ESTABLISHED)
+                && !entry.hasEnded()
+                && (!entry.is(ConnectionEntry.CLOSED) || entry.is(ConnectionEntry.HELD));
+        if (entry.protocol() == Protocol.TCP && open && !notes.isFull() && rules.needsReset(entry)) {
+            int probes = previous.notes().find(key).map(Note::repeats).orElse(0);
+            if (probes < PROBES_MAX) {
+                probe.add(entry);
+            }
+            notes.add(new Note(key, Phase.PROBED, probes + 1, now, now));
+        }
     }
 
     /** Returns the entry's next note. */

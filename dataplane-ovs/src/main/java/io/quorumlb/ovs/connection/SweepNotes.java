@@ -37,7 +37,9 @@ public final class SweepNotes {
         HELD,
         /** Only packets or copies that refresh the entry keep it. */
         AGEING,
-        OBSOLETE
+        OBSOLETE,
+        /** A second note on an entry, which counts the probes of its client. */
+        PROBED
     }
 
     /**

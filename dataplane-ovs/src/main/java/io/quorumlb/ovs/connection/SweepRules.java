@@ -23,6 +23,9 @@ public interface SweepRules {
     /** Returns what the entry means to the flows. */
     Relevance relevance(ConnectionEntry entry);
 
+    /** Returns true if the entry's member has lost its connections, and the switch has a way to the client. */
+    boolean needsReset(ConnectionEntry entry);
+
     /** Returns the time for which a silent TCP connection of the pool keeps its member. */
     Duration tcpIdleTimeout(int pool);
 }

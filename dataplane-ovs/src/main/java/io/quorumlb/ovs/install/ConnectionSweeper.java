@@ -110,6 +110,7 @@ public final class ConnectionSweeper {
         table.delete(decision.expired());
         table.delete(decision.obsolete());
         table.receive(rules.replication().tag(), CopyKind.HOLD, decision.hold());
+        table.probe(decision.probe());
         table.send(rules.replication(), CopyKind.RESTORE, decision.repeat());
         repeated.addAndGet(decision.repeat().size());
     }

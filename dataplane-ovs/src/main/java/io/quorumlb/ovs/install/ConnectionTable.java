@@ -87,6 +87,14 @@ public interface ConnectionTable {
     void send(Replication replication, CopyKind kind, List<ConnectionEntry> entries) throws DatapathException;
 
     /**
+     * Sends each entry's client a segment to which an established TCP connection responds with an ACK. Delivery is not
+     * confirmed. A table whose clients have no TCP stack does nothing.
+     *
+     * @throws DatapathException if the switch rejected a request or did not respond
+     */
+    default void probe(List<ConnectionEntry> entries) throws DatapathException {}
+
+    /**
      * Deletes the entries with these addresses and ports from this switch, whatever their mark and label are by now.
      *
      * @throws DatapathException if the switch rejected a request or did not respond

@@ -5,13 +5,14 @@ import io.quorumlb.linux.conntrack.ConntrackEntry.TcpState;
 import io.quorumlb.linux.conntrack.ConntrackTuple;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
+import io.quorumlb.ovs.connection.StoredEntry;
 import java.util.Optional;
 
 /**
  * Parses the lines of {@code dpctl/dump-conntrack -s}. Their format is the same from Open vSwitch 3.1 to 3.7; fields
  * that a later version adds are ignored.
  */
-final class ConntrackLines {
+public final class ConntrackLines {
     /** The length limit of a line. One with IPv6 addresses, counters and time stamps has about 500 characters. */
     static final int LINE_MAX = 2048;
 
@@ -54,6 +55,15 @@ final class ConntrackLines {
                 unsigned(label.substring(split), 16),
                 tcpState(rest),
                 (int) Math.min(Integer.MAX_VALUE, decimal(required(rest, ",timeout="), UINT32_MAX))));
+    }
+
+    /**
+     * Returns the entry of a line; empty if it is not part of the connection table.
+     *
+     * @throws IllegalArgumentException if the line is malformed
+     */
+    public static Optional<StoredEntry> parseStored(String line) {
+        return parse(0, line).flatMap(ConntrackReader::toStored);
     }
 
     /** An IPv6 address that embeds an IPv4 address is forged. It must not make the whole listing unreadable. */

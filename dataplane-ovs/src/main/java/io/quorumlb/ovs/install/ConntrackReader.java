@@ -8,14 +8,15 @@ import io.quorumlb.linux.conntrack.ConntrackSockets;
 import io.quorumlb.linux.conntrack.ConntrackTuple;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.connection.ConnectionEntry;
-import io.quorumlb.ovs.connection.ConntrackListing;
 import io.quorumlb.ovs.connection.StoredEntry;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.ConnectionTable.BatchConsumer;
+import io.quorumlb.ovs.unixctl.LongOutput;
 import io.quorumlb.ovs.unixctl.UnixControl;
 import io.quorumlb.ovs.unixctl.UnixControlException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -72,16 +73,20 @@ final class ConntrackReader implements AutoCloseable {
         }
     }
 
-    /** The zone's limit bounds the result. */
+    /** The zone's limit bounds the result. It is one batch, because the switch holds its whole output until that is read. */
     private List<StoredEntry> readUserspace(int zone) throws DatapathException {
         lock.lock();
         try {
-            return session()
-                    .control()
-                    .call("dpctl/dump-conntrack", "-s", "netdev@ovs-netdev", "zone=" + zone)
-                    .lines()
-                    .flatMap(line -> ConntrackListing.parse(line).stream())
-                    .toList();
+            List<StoredEntry> entries = new ArrayList<>();
+            LongOutput.read(
+                    bridge.controlSocket(),
+                    bridge.timeout(),
+                    line -> ConntrackLines.parseStored(line).ifPresent(entries::add),
+                    "dpctl/dump-conntrack",
+                    "-s",
+                    "netdev@ovs-netdev",
+                    "zone=" + zone);
+            return entries;
         } catch (UnixControlException | IllegalArgumentException failed) {
             close();
             throw failure("list conntrack zone " + zone, failed);
@@ -94,23 +99,26 @@ final class ConntrackReader implements AutoCloseable {
     private static List<StoredEntry> nextBatch(ConntrackDump dump) throws LinuxException {
         List<StoredEntry> batch = new ArrayList<>();
         while (!dump.isDone() && batch.size() < KERNEL_BATCH_SIZE) {
-            for (ConntrackEntry found : dump.next()) {
-                ConntrackTuple tuple = found.original();
-                var entry = new ConnectionEntry(
-                        tuple.protocol() == Protocol.TCP.number() ? Protocol.TCP : Protocol.UDP,
-                        tuple.source(),
-                        tuple.sourcePort(),
-                        tuple.destination(),
-                        tuple.destinationPort(),
-                        found.mark(),
-                        found.labelHigh(),
-                        found.labelLow());
-                if (!found.isTranslated() && entry.listener() != 0) {
-                    batch.add(new StoredEntry(entry, found.secondsLeft()));
-                }
-            }
+            dump.next().forEach(found -> toStored(found).ifPresent(batch::add));
         }
         return batch;
+    }
+
+    /** Returns empty for an entry with a translation or without a listener, which is not part of the table. */
+    static Optional<StoredEntry> toStored(ConntrackEntry found) {
+        ConntrackTuple tuple = found.original();
+        var entry = new ConnectionEntry(
+                tuple.protocol() == Protocol.TCP.number() ? Protocol.TCP : Protocol.UDP,
+                tuple.source(),
+                tuple.sourcePort(),
+                tuple.destination(),
+                tuple.destinationPort(),
+                found.mark(),
+                found.labelHigh(),
+                found.labelLow());
+        return found.isTranslated() || entry.listener() == 0
+                ? Optional.empty()
+                : Optional.of(new StoredEntry(entry, found.secondsLeft()));
     }
 
     private Session session() throws UnixControlException {

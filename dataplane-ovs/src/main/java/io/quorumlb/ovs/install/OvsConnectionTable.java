@@ -2,6 +2,7 @@ package io.quorumlb.ovs.install;
 
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.CopyFrame;
 import io.quorumlb.ovs.connection.CopyKind;
@@ -15,7 +16,10 @@ import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.openflow.FlowFilter;
 import io.quorumlb.ovs.openflow.OutgoingFrame;
 import io.quorumlb.ovs.openflow.PacketInResponse;
+import io.quorumlb.ovs.packet.TcpHeader;
+import io.quorumlb.ovs.packet.TransportFrame;
 import io.quorumlb.ovs.pipeline.affinity.ClientEntries;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,6 +45,7 @@ final class OvsConnectionTable implements ConnectionTable {
 
     private static final MacAddress NO_ADDRESS = new MacAddress(0);
     private static final List<Action> THROUGH_TABLES = List.of(new Action.Resubmit(0));
+    private static final List<Action> TO_CLIENT = List.of(new Action.Resubmit(PipelineTable.RETURN_EGRESS.id()));
 
     /** Executes requests on the datapath's OpenFlow connection, and waits for a barrier reply. */
     @FunctionalInterface
@@ -130,6 +135,26 @@ final class OvsConnectionTable implements ConnectionTable {
                                     new CopyFrame(replication.tag(), kind, entry).bytes(peer.local(), peer.remote()),
                                     List.of(new Action.Output(peer.port())))));
         }
+    }
+
+    /** With SYN, the segment passes stateful firewalls although it is outside the window. */
+    @Override
+    public void probe(List<ConnectionEntry> entries) throws DatapathException {
+        execute(
+                entries,
+                BATCH_SIZE,
+                SEND_INTERVAL,
+                entry -> Stream.of(new OutgoingFrame(
+                        new TransportFrame(
+                                        NO_ADDRESS,
+                                        NO_ADDRESS,
+                                        entry.vip(),
+                                        entry.client(),
+                                        Protocol.TCP.number(),
+                                        entry.vipPort(),
+                                        entry.clientPort())
+                                .bytes(TcpHeader.SYN | TcpHeader.ACK),
+                        TO_CLIENT)));
     }
 
     @Override

@@ -26,6 +26,7 @@ import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -192,6 +193,16 @@ class SweepTest {
     }
 
     @Test
+    void openConnectionsOfALostMemberAreProbedThreeTimes() {
+        int lost = ESTABLISHED | TestEntries.LOST_MEMBER;
+        assertEquals(List.of(0, 10, 20), times(entry(TCP, 1, lost), 200, _ -> 0, Decision::probe));
+        assertEquals(
+                List.of(),
+                sweep(210, DAY, entry(TCP, 2, LIVE), entry(UDP, 3, lost), entry(TCP, 4, lost | CLOSED | FINISHED))
+                        .probe());
+    }
+
+    @Test
     void emptiedTableLeavesThePeersCopiesAlone() {
         var _ = sweep(0, DAY, entry(TCP, 1, LIVE), entry(UDP, 2, LIVE));
         Decision decision = sweep(10, DAY);
@@ -200,6 +211,7 @@ class SweepTest {
     }
 
     @Test
+    @Tag("long")
     void entriesBeyondTheNotesTakeTurnsAndNoneIsStarved() {
         int extra = 3_000;
         int[] repeats = new int[SweepNotes.NOTES_MAX + extra];

@@ -7,6 +7,9 @@ import java.util.List;
 
 /** Entries and rules for tests of the sweep. */
 public final class TestEntries {
+    /** A bit of the member ID, with which the rules take the member for lost. */
+    public static final int LOST_MEMBER = 1 << 23;
+
     public static final int POOL = 7;
     public static final int MEMBER = 71;
 
@@ -32,6 +35,11 @@ public final class TestEntries {
         @Override
         public Relevance relevance(ConnectionEntry entry) {
             return all;
+        }
+
+        @Override
+        public boolean needsReset(ConnectionEntry entry) {
+            return (entry.member() & LOST_MEMBER) != 0;
         }
 
         @Override

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.ovs.connection.ConnectionEntry;
-import io.quorumlb.ovs.connection.ConntrackListing;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
 import io.quorumlb.ovs.pipeline.trace.TraceReader;
@@ -34,7 +33,7 @@ class SwitchOutputFuzzTest extends FuzzTarget {
                 FuzzCase.ofText(
                                 "dump-conntrack",
                                 () -> Captures.lines("conntrack-3.1.txt"),
-                                line -> FuzzCase.present(ConntrackListing.parse(line)))
+                                line -> FuzzCase.present(ConntrackLines.parseStored(line)))
                         .rejecting(IllegalArgumentException.class)
                         .checking(stored -> {
                             ConnectionEntry entry = stored.entry();

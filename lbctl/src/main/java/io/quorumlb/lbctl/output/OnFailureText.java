@@ -9,7 +9,8 @@ public final class OnFailureText {
 
     /** The help of the option, without the default. */
     public static final String HELP = "Effect of a failed health check on the member's established TCP connections."
-            + " With reset, each is reset at the client's next packet, as a database failover needs. With drain, they"
+            + " With reset, they are reset, as a database failover needs: at once with source NAT, and in the other modes"
+            + " at the client's next packet, so that a client that only waits needs TCP keepalives. With drain, they"
             + " stay until the member's host is unreachable. UDP flows move to another member with both values.";
 
     private OnFailureText() {}

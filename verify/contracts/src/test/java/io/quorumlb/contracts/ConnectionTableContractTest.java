@@ -10,7 +10,6 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.ovs.connection.ConnectionEntry;
-import io.quorumlb.ovs.connection.ConntrackListing;
 import io.quorumlb.ovs.connection.CopyKind;
 import io.quorumlb.ovs.connection.StoredEntry;
 import io.quorumlb.ovs.flow.ConntrackZones;
@@ -19,6 +18,7 @@ import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.SwitchPort;
+import io.quorumlb.ovs.install.ConntrackLines;
 import io.quorumlb.ovs.install.Datapath;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.OvsBridge;
@@ -168,7 +168,7 @@ class ConnectionTableContractTest {
     private static List<Timed> read(PrivateSwitch ovs) {
         return ovs.appctl("dpctl/dump-conntrack", "-s")
                 .lines()
-                .flatMap(line -> ConntrackListing.parse(line).stream())
+                .flatMap(line -> ConntrackLines.parseStored(line).stream())
                 .map(Timed::of)
                 .toList();
     }

@@ -97,6 +97,11 @@ public class HalfClosedPacketsTest {
         }
 
         @Override
+        public boolean needsReset(ConnectionEntry entry) {
+            return scope.needsReset(entry);
+        }
+
+        @Override
         public Duration tcpIdleTimeout(int pool) {
             return IDLE_TIMEOUT;
         }

@@ -93,6 +93,11 @@ public class SweepPacketsTest {
         }
 
         @Override
+        public boolean needsReset(ConnectionEntry entry) {
+            return scope.needsReset(entry);
+        }
+
+        @Override
         public Duration tcpIdleTimeout(int pool) {
             return Duration.ofHours(1);
         }
@@ -171,6 +176,24 @@ public class SweepPacketsTest {
         table(2).send(TrackingFixture.replication(2), CopyKind.CLOSE, List.of(written.getFirst()));
         await(() -> stored(1).getFirst().entry().is(CLOSED));
         await(() -> stored(1).getFirst().secondsLeft() <= 120);
+    }
+
+    @ParameterizedTest
+    @EnumSource(IpFamily.class)
+    void clientThatOnlyWaitsIsResetWhenItsMemberIsLost(IpFamily tested) throws Exception {
+        family = tested;
+        SweepRules before = serve(moving());
+        network.router().steer(FlatFixture.vip(family), 2);
+        Greeting waiting = network.farClient().connect(FlatFixture.vip(family), PORT);
+        await(() -> entries(1).size() == 1);
+        pass(before);
+        assertEquals(FlatHost.OK, network.farClient().echo(waiting, 1));
+        // A delayed ACK would provoke the reset too.
+        await(() -> !network.member(2).namespace().run("ss", "-tni").contains("unacked:"));
+
+        pass(serve(TrackingFixture.losing(
+                handingOver(EPOCH, onFirst(), onSecond(), onFirst()), List.of(MEMBER_2), List.of())));
+        assertEquals("ConnectionResetError", network.farClient().hear(waiting));
     }
 
     @Test

@@ -62,6 +62,11 @@ public final class NodeSweepRules implements SweepRules {
         return relevance == Relevance.OBSOLETE && !(current && hasInstalled(entry)) ? Relevance.IGNORED : relevance;
     }
 
+    @Override
+    public boolean needsReset(ConnectionEntry entry) {
+        return current && scope.needsReset(entry);
+    }
+
     /** Returns true if the intent reflects the change that made the entry, or a later one. */
     private boolean hasInstalled(ConnectionEntry entry) {
         Handovers handovers = state.cluster().handovers();

@@ -1,10 +1,12 @@
-package io.quorumlb.ovs.connection;
+package io.quorumlb.ovs.install;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
+import io.quorumlb.ovs.connection.ConnectionEntry;
+import io.quorumlb.ovs.connection.StoredEntry;
 import io.quorumlb.testing.Captures;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ConntrackListingTest {
+class ConntrackLinesTest {
     private static final String CAPTURE = "conntrack-3.1.txt";
     private static final List<String> LINES = Captures.lines(CAPTURE);
     private static final String TCP = LINES.getFirst();
@@ -31,7 +33,7 @@ class ConntrackListingTest {
                                 0xfedc_8a98_7654_324cL,
                                 0x8000_003c_0007_0001L),
                         86_399)),
-                ConntrackListing.parse(TCP));
+                ConntrackLines.parseStored(TCP));
         assertEquals(
                 Optional.of(new StoredEntry(
                         new ConnectionEntry(
@@ -44,13 +46,13 @@ class ConntrackListingTest {
                                 0xfedc_8a98_7654_324bL,
                                 0x8000_003b_0007_0001L),
                         59)),
-                ConntrackListing.parse(LINES.get(1)));
+                ConntrackLines.parseStored(LINES.get(1)));
     }
 
     @ParameterizedTest
     @CsvSource({"0x500070001, 0, 5", "0x8000003c00070001, 0, -2147483588", "0x30000000500070001, 3, 5"})
     void labelsHaveNoLeadingZeros(String label, long high, int detail) {
-        ConnectionEntry entry = ConntrackListing.parse(TCP.replaceFirst("0x\\w+", label))
+        ConnectionEntry entry = ConntrackLines.parseStored(TCP.replaceFirst("0x\\w+", label))
                 .orElseThrow()
                 .entry();
         assertEquals(
@@ -61,7 +63,7 @@ class ConntrackListingTest {
     @Test
     void countersAndUnknownFieldsAreIgnored() {
         String extended = TCP.replace("),", ",packets=3,bytes=180),").replace(",zone=", ",future=(a=1),zone=");
-        assertEquals(ConntrackListing.parse(TCP), ConntrackListing.parse(extended));
+        assertEquals(ConntrackLines.parseStored(TCP), ConntrackLines.parseStored(extended));
     }
 
     @ParameterizedTest
@@ -72,7 +74,7 @@ class ConntrackListingTest {
             10.9.0.51            | ::ffff:10.9.0.51
             """)
     void foreignAndForgedEntriesAreSkipped(String pattern, String replacement) {
-        assertEquals(Optional.empty(), ConntrackListing.parse(TCP.replaceAll(pattern, replacement)));
+        assertEquals(Optional.empty(), ConntrackLines.parseStored(TCP.replaceAll(pattern, replacement)));
     }
 
     @ParameterizedTest
@@ -88,13 +90,13 @@ class ConntrackListingTest {
             """)
     void malformedLinesAreRejected(String pattern, String replacement) {
         assertThrows(
-                IllegalArgumentException.class, () -> ConntrackListing.parse(TCP.replaceAll(pattern, replacement)));
+                IllegalArgumentException.class, () -> ConntrackLines.parseStored(TCP.replaceAll(pattern, replacement)));
     }
 
     @Test
     void overlongLineIsRejected() {
         assertThrows(
                 IllegalArgumentException.class,
-                () -> ConntrackListing.parse(TCP + ",x".repeat(ConntrackListing.LINE_MAX)));
+                () -> ConntrackLines.parseStored(TCP + ",x".repeat(ConntrackLines.LINE_MAX)));
     }
 }
