@@ -10,7 +10,6 @@ import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.neighbour.NeighbourResolver;
 import io.quorumlb.ovs.packet.NeighbourRequest;
-import io.quorumlb.ovs.pipeline.intent.Links;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
@@ -42,8 +41,7 @@ public class SourceNatPathPacketsTest extends ThreeNodeFixture {
     SwitchIntent intent(int node, List<ServedListener> listeners, List<ServedPool> pools) {
         return FlatFixture.withSegment(
                         super.intent(node, listeners, pools), segment -> segment.withRouter(new TreeMap<>()))
-                .withNextHops(new TreeMap<>())
-                .withLinks(new Links(true, List.of(), List.of()));
+                .withNextHops(new TreeMap<>());
     }
 
     /** Passes a node's announcements to its controller, once it has seen the present MAC address of a host. */
