@@ -105,6 +105,23 @@ tests:
               runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbsourceportsexhausted
       - {eval_time: 13m, alertname: QuorumlbSourcePortsExhausted}
 
+  - name: unprotected connections raise their alert only if the node keeps reporting them as a problem
+    external_url: http://prometheus.example.com:9090
+    interval: 15s
+    input_series:
+      - {series: 'quorumlb_condition{job="quorumlb",instance="a",code="connections-unprotected",node="n1"}', values: "1+0x24"}
+      - {series: 'quorumlb_condition{job="quorumlb",instance="b",code="connections-unprotected",node="n2"}', values: "1+0x8 stale"}
+      - {series: 'quorumlb_source_nat_unprotected_connections{job="single",instance="c"}', values: "50+0x24"}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: QuorumlbConnectionsUnprotected}
+      - eval_time: 5m
+        alertname: QuorumlbConnectionsUnprotected
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlb, instance: a, code: connections-unprotected, node: n1}
+            exp_annotations:
+              summary: "Node n1 has source NAT connections that another node lacks: a failover can break them. Run lbctl doctor."
+              runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbconnectionsunprotected
+
   - name: a connection table raises its alert once it has stayed nearly full
     external_url: http://prometheus.example.com:9090
     interval: 15s

@@ -139,6 +139,16 @@ groups:
             Node {{ $labels.node }} forwards with an incomplete connection table: connections that move to it can break.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbconnectiontableincomplete'
 
+      # The node reports the condition after a minute, and never in a cluster of one.
+      - alert: QuorumlbConnectionsUnprotected
+        expr: quorumlb_condition{code="connections-unprotected"} == 1
+        for: 4m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Node {{ $labels.node }} has source NAT connections that another node lacks: a failover can break them. Run lbctl doctor.
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbconnectionsunprotected'
+
       # Also fires while another session still exports the VIPs, a case that no other alert covers.
       - alert: QuorumlbBgpSessionDown
         expr: |

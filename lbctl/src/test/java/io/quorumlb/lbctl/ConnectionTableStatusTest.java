@@ -3,7 +3,9 @@ package io.quorumlb.lbctl;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.proto.v1.ConnectionTableState;
+import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.GetNodeStatusResponse;
+import io.quorumlb.proto.v1.NodeStatus;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +29,24 @@ class ConnectionTableStatusTest {
         String out = show(ConnectionTableState.CONNECTION_TABLE_STATE_FILLING, "it was paused");
 
         assertTrue(out.contains("connection table filling because it was paused"), out);
+    }
+
+    @Test
+    void nodeAndClusterStatusShowTheUnprotectedConnections() {
+        var status = NodeStatus.newBuilder().setNode("n2").setHeard(true).setReachable(true);
+        status.getReportBuilder().getDatapathBuilder().getSourceNatBuilder().setUnprotectedConnections(12);
+        node.answers(
+                "GetNodeStatus",
+                GetNodeStatusResponse.newBuilder().setStatus(status).build());
+        node.answers(
+                "GetClusterStatus",
+                GetClusterStatusResponse.newBuilder().addNodes(status).build());
+
+        String one = CommandResult.at(node, "cluster nodes n2").out();
+        String all = CommandResult.at(node, "cluster status").out();
+
+        assertTrue(one.contains("unprotected source NAT connections: 12\n"), one);
+        assertTrue(all.contains("unprotected source NAT connections: 12 on n2\n"), all);
     }
 
     private String show(ConnectionTableState state, String reason) {

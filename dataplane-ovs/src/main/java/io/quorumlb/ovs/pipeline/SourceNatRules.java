@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.pipeline;
 
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.ovs.flow.ConntrackTimeouts;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import java.util.Collections;
@@ -29,6 +30,11 @@ public record SourceNatRules(
 
     public SourceNatRules {
         peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
+    }
+
+    /** Returns true if a listener uses source NAT. */
+    public boolean isInUse() {
+        return intent.listeners().stream().anyMatch(listener -> intent.forwardingOf(listener) == Forwarding.SOURCE_NAT);
     }
 
     /** Returns true if the rules are equal and share their intent, which is too large to compare. */

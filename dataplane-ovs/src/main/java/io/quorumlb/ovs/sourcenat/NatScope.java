@@ -44,7 +44,7 @@ final class NatScope {
     NatScope(SourceNatRules rules) {
         this.rules = rules;
         intent = rules.intent();
-        active = intent.listeners().stream().anyMatch(this::translates);
+        active = rules.isInUse();
         for (SegmentPort segment : intent.segments().values()) {
             ownSources.addAll(segment.sources());
             sources.addAll(segment.sources());

@@ -12,7 +12,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /** Runs a {@link NatReplicator} in real time. */
 public final class SourceNatThread implements AutoCloseable {
@@ -63,27 +62,42 @@ public final class SourceNatThread implements AutoCloseable {
         int failures = 0;
         try (replicator) {
             while (true) {
+                Optional<SourceNatRules> current = rules.get();
                 try {
-                    Optional<SourceNatRules> current = rules.get();
                     Duration delay = current.isPresent() ? replicator.step(current.get()) : RULES_POLL;
                     failures = 0;
                     Thread.sleep(PAUSE_MIN);
                     LockSupport.parkNanos(delay.minus(PAUSE_MIN).toNanos());
                 } catch (DatapathException | RuntimeException failed) {
-                    LOG.atLevel(
-                                    ++failures == FAILURES_BEFORE_WARNING
-                                                    || (failures == 1 && failed instanceof RuntimeException)
-                                            ? Level.WARN
-                                            : Level.DEBUG)
-                            .setCause(failed instanceof RuntimeException ? failed : null)
-                            .log(
-                                    "event=source-nat-failed new source NAT connections are not copied: {}",
-                                    failed.getMessage());
-                    Thread.sleep(NatReplicator.IDLE_DELAY);
+                    logFailure(failed, ++failures);
+                    pauseAfterFailure(current);
                 }
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void logFailure(Exception failed, int failures) {
+        if (failures == FAILURES_BEFORE_WARNING || (failures == 1 && failed instanceof RuntimeException)) {
+            LOG.warn(
+                    "event=source-nat-failed new source NAT connections are not copied: {}",
+                    failed.getMessage(),
+                    failed);
+        } else {
+            LOG.debug("a source NAT step failed: {}", failed.getMessage());
+        }
+    }
+
+    /** New rules end the pause: a restarted switch has its flows again, and its transfer is waiting. */
+    private void pauseAfterFailure(Optional<SourceNatRules> failed) throws InterruptedException {
+        for (long poll = NatReplicator.IDLE_DELAY.dividedBy(RULES_POLL); poll > 0; poll--) {
+            Thread.sleep(RULES_POLL);
+            if (rules.get()
+                    .filter(now -> failed.filter(now::isSameAs).isEmpty())
+                    .isPresent()) {
+                return;
+            }
         }
     }
 

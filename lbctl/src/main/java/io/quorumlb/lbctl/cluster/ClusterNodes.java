@@ -59,6 +59,10 @@ public final class ClusterNodes implements SessionCommand {
         if (datapath.hasConnectionTable()) {
             page.line("connection table: " + NodeTable.connectionTable(datapath.getConnectionTable()));
         }
+        if (datapath.hasSourceNat()) {
+            page.line("unprotected source NAT connections: "
+                    + datapath.getSourceNat().getUnprotectedConnections());
+        }
         ConditionText.lines(response.getStatus().getReport())
                 .forEach(problem -> page.line(new Cell("problem: " + problem, Cell.Tone.WARNING)));
     }

@@ -9,6 +9,7 @@ import io.quorumlb.proto.v1.PoolStatus;
 import io.quorumlb.proto.v1.SlotFunction;
 import io.quorumlb.proto.v1.SwitchReport;
 import io.quorumlb.proto.v1.TimedMember;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +45,22 @@ public final class ClusterStatusView implements View<GetClusterStatusResponse> {
         showHandovers(status, page);
         showHolds(status, page);
         showTimers(status, page);
+        showUnprotected(status, page);
         showProblems(status, page);
+    }
+
+    /** No warning, because the count rises during every restart. A node reports a problem if it lasts. */
+    private static void showUnprotected(GetClusterStatusResponse status, Page page) {
+        List<String> counts = new ArrayList<>();
+        for (NodeStatus node : status.getNodesList()) {
+            long count = node.getReport().getDatapath().getSourceNat().getUnprotectedConnections();
+            if (node.getReachable() && count > 0) {
+                counts.add("%d on %s".formatted(count, node.getNode()));
+            }
+        }
+        if (!counts.isEmpty()) {
+            page.blankLine().line("unprotected source NAT connections: " + String.join(", ", counts));
+        }
     }
 
     private static String slotFunction(GetClusterStatusResponse status) {

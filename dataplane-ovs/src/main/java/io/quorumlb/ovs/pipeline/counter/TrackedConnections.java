@@ -79,7 +79,7 @@ public record TrackedConnections(
             long count = Long.parseLong(line.group(3));
             counts.put(zone, count);
             capacity += shards.contains(zone) ? limit : 0;
-            if (limit > 0 && (shards.contains(zone) || zone == zones.established())) {
+            if (limit > 0 && (shards.contains(zone) || zone == zones.established() || zone == zones.clientSide())) {
                 fullest = Math.max(fullest, (double) count / limit);
             }
         }

@@ -31,6 +31,7 @@ import io.quorumlb.node.core.raft.CommittedStateCheck;
 import io.quorumlb.node.core.raft.RaftLogFollower;
 import io.quorumlb.node.core.raft.ReplicatedClockDriver;
 import io.quorumlb.node.core.sourcenat.NodeSourceNatRules;
+import io.quorumlb.node.core.sourcenat.SourceNatProtection;
 import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.vip.AddressConflicts;
@@ -100,6 +101,7 @@ enum StepPhase {
             new Task("flow installation", FlowReconciler::tick),
             new Task("revision verification", RevisionVerifier::tick),
             new Task("source NAT rules", NodeSourceNatRules::tick),
+            new Task("source NAT report", SourceNatProtection::tick),
             new Task("handover watch", HandoverWatch::tick),
             new Task("prepared changes", GenerationProposer::afterInstall)),
 

@@ -71,6 +71,7 @@ final class StepScheduler {
                     NodeEvent.NetworkRead _,
                     NodeEvent.NameResolved _,
                     NodeEvent.StatusObserved _,
+                    NodeEvent.SourceNatObserved _,
                     NodeEvent.AnnouncementRead _,
                     NodeEvent.CertificatesChecked _ -> Urgency.ROUTINE;
             // The safe choice for a new kind of event.

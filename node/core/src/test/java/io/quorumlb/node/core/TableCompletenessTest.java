@@ -279,6 +279,24 @@ class TableCompletenessTest {
     }
 
     @Test
+    void sourceNatPoolThatGetsItsFlowsLateNeedsNoSecondTransfer() {
+        sim.log.operator(new Command.UpdatePool("app", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
+        n3().ovs.flows.clear();
+        sim.restartControllers(N3);
+        var neighbours = n3().network.neighbours();
+        neighbours.keySet().forEach(link -> n3().neighbours(link, Map::clear));
+        n3().muted.add(NodeEffect.ResolveNeighbours.class);
+        sim.until(() -> !pulls(N3).isEmpty() && status(N3) == COMPLETE, LIMIT);
+        assertFalse(has(n3().ovs.flows.values(), Cookie.Kind.MARKER));
+
+        neighbours.forEach((link, macs) -> n3().neighbours(link, known -> known.putAll(macs)));
+        sim.until(() -> has(n3().ovs.flows.values(), Cookie.Kind.MARKER), LIMIT);
+        sim.run(SECOND);
+
+        assertEquals(1, pulls(N3).size());
+    }
+
+    @Test
     void restartedControllerResumesAnUnfinishedTransfer() {
         n3().muted.add(NodeEffect.PullTable.class);
         restartSwitch(n3());

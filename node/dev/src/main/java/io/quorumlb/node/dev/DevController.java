@@ -25,6 +25,7 @@ import io.quorumlb.node.http.Response;
 import io.quorumlb.node.json.HostNames;
 import io.quorumlb.node.json.JsonGateway;
 import io.quorumlb.node.peer.PeerLinks;
+import io.quorumlb.node.peer.SourceNatTable;
 import io.quorumlb.node.peer.TableReceiver;
 import io.quorumlb.node.runtime.Controller;
 import io.quorumlb.node.shell.EffectPerformer;
@@ -113,6 +114,7 @@ final class DevController implements AutoCloseable {
                 links,
                 access,
                 node.devSwitch().connections(),
+                SourceNatTable.NONE,
                 (intent, tuple) -> node.devSwitch().trace(intent, tuple),
                 () -> Doctor.examineStateOnly(controller.state(), controller.now()),
                 from -> !node.faults().partitioned(from, settings.self()),
@@ -222,7 +224,7 @@ final class DevController implements AutoCloseable {
                 _ -> {},
                 new DevAnnouncer(),
                 _ -> {},
-                new TableReceiver(links, node.devSwitch().connections())::pull);
+                new TableReceiver(links, node.devSwitch().connections(), SourceNatTable.NONE)::pull);
     }
 
     /** Delivers an event to the node's loop. */

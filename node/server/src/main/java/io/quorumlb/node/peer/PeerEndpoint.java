@@ -14,8 +14,13 @@ import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.wire.GossipCodec;
 import io.quorumlb.node.wire.GossipParts;
+import io.quorumlb.node.wire.SourceNatCodec;
+import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.sourcenat.NatPeers;
 import io.quorumlb.proto.v1.AuditRecord;
 import io.quorumlb.proto.v1.Caller;
+import io.quorumlb.proto.v1.CopyConnectionsRequest;
+import io.quorumlb.proto.v1.CopyConnectionsResponse;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.ExamineRequest;
 import io.quorumlb.proto.v1.ExamineResponse;
@@ -50,7 +55,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -77,7 +81,8 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
     private final Supplier<List<AuditRecord>> rejectedCalls;
     private final Supplier<Examination> examiner;
     private final Supplier<GetMembershipResponse> membership;
-    private final Consumer<ServerCallStreamObserver<ListConnectionsResponse>> connections;
+    private final BiConsumer<ListConnectionsRequest, ServerCallStreamObserver<ListConnectionsResponse>> connections;
+    private final SourceNatTable sourceNat;
     private final Function<ProbeAddressesRequest, ProbeAddressesResponse> addresses;
 
     /**
@@ -95,6 +100,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
      * @param membership returns the committed membership
      * @param statistics counts inbound traffic
      * @param connections streams this node's connection table; blocks
+     * @param sourceNat stores and finds source NAT connections
      * @param addresses probes addresses on a link; blocks, and throws IllegalArgumentException for a malformed one
      */
     public PeerEndpoint(
@@ -109,7 +115,8 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
             Supplier<Examination> examiner,
             Supplier<GetMembershipResponse> membership,
             PeerStatistics statistics,
-            Consumer<ServerCallStreamObserver<ListConnectionsResponse>> connections,
+            BiConsumer<ListConnectionsRequest, ServerCallStreamObserver<ListConnectionsResponse>> connections,
+            SourceNatTable sourceNat,
             Function<ProbeAddressesRequest, ProbeAddressesResponse> addresses) {
         this.authenticator = new PeerAuthenticator(settings, statistics);
         this.messages = messages;
@@ -123,6 +130,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
         this.examiner = examiner;
         this.membership = membership;
         this.connections = connections;
+        this.sourceNat = sourceNat;
         this.addresses = addresses;
     }
 
@@ -302,7 +310,21 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
         runAuthenticated(
                 response,
                 () -> authenticate(request.getCaller()),
-                () -> connections.accept((ServerCallStreamObserver<ListConnectionsResponse>) response));
+                () -> connections.accept(request, (ServerCallStreamObserver<ListConnectionsResponse>) response));
+    }
+
+    @Override
+    public void copyConnections(CopyConnectionsRequest request, StreamObserver<CopyConnectionsResponse> response) {
+        respond(request.getCaller(), response, () -> {
+            NatPeers.Request decoded = decodeOrReject(request.getCaller(), () -> SourceNatCodec.fromWire(request));
+            try {
+                return CopyConnectionsResponse.newBuilder()
+                        .addAllFound(SourceNatCodec.toWire(sourceNat.receive(decoded)))
+                        .build();
+            } catch (DatapathException e) {
+                throw Status.FAILED_PRECONDITION.withDescription(e.getMessage()).asRuntimeException();
+            }
+        });
     }
 
     private GossipMessage read(GossipRequest message) {

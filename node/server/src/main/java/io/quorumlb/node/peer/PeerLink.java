@@ -52,6 +52,7 @@ final class PeerLink implements Runnable {
     private final Executor executor;
     private final LinkTimeouts timeouts;
     private final Outbox outbox;
+    private final CopyChannel copies;
     private final PeerLinkLog log;
     private final LongSupplier nanoTime;
     private volatile long lastResponseNanos;
@@ -75,6 +76,7 @@ final class PeerLink implements Runnable {
         this.executor = executor;
         this.timeouts = timeouts;
         this.outbox = new Outbox(caller, statistics, nanoTime);
+        this.copies = new CopyChannel(this::newChannel, caller, timeouts.propose());
         this.log = new PeerLinkLog(LoggerFactory.getLogger(PeerLink.class), peer, address, installing, nanoTime);
         this.nanoTime = nanoTime;
     }
@@ -82,6 +84,10 @@ final class PeerLink implements Runnable {
     /** Queues a message without blocking; see {@link Outbox}. */
     void send(GossipMessage message) {
         outbox.put(message);
+    }
+
+    CopyChannel copies() {
+        return copies;
     }
 
     boolean connected() {
@@ -176,6 +182,7 @@ final class PeerLink implements Runnable {
             return failure.isPresent() ? failure.get() : gossip(channel);
         } finally {
             open = Optional.empty();
+            copies.onLinkDown();
             outbox.detach();
             channel.shutdownNow();
         }
@@ -188,6 +195,7 @@ final class PeerLink implements Runnable {
                 PeerServiceGrpc.newStub(channel).gossip(call));
         lastResponseNanos = nanoTime.getAsLong();
         open = Optional.of(channel);
+        copies.onLinkUp();
         while (true) {
             Optional<Status> end = call.awaitEnd(timeouts.pingInterval());
             if (end.isPresent()) {

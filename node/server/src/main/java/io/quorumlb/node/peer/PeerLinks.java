@@ -6,6 +6,7 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.state.NodeSettings;
+import io.quorumlb.ovs.sourcenat.NatPeers;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collections;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -177,6 +179,16 @@ public final class PeerLinks implements AutoCloseable {
         return link == null
                 ? request.observerFor(peer).completeWithout("no link to the node")
                 : link.ask(request, limit);
+    }
+
+    /** Sends copies of source NAT connections to a node, or asks it for some; see {@link NatPeers#send}. */
+    public void copy(NodeId peer, NatPeers.Request request, Consumer<NatPeers.Result> result) {
+        PeerLink link = link(peer);
+        if (link == null) {
+            result.accept(CopyChannel.NOT_CONNECTED);
+        } else {
+            link.copies().send(request, result);
+        }
     }
 
     /** Returns the peers that currently accept this node's gossip. */

@@ -8,33 +8,41 @@ import io.quorumlb.net.PlainText;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.wire.ConnectionCodec;
+import io.quorumlb.node.wire.SourceNatCodec;
 import io.quorumlb.ovs.install.ConnectionTable;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.TableMerge;
+import io.quorumlb.ovs.sourcenat.NatPeers;
 import io.quorumlb.proto.v1.ListConnectionsRequest;
 import io.quorumlb.proto.v1.ListConnectionsResponse;
 import io.quorumlb.proto.v1.PeerServiceGrpc;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Writes a peer's connection table into this node's switch. It reads the next message only when the switch has
+ * Writes a peer's connection table and source NAT connections into this node's switch. It reads the next message only when the switch has
  * processed the previous one. A transfer has its own connection, so that unread entries never delay gossip.
  */
 public final class TableReceiver {
     /** The peer may queue the request, and then lists a whole part before it sends the first entry. */
     private static final Duration MESSAGE_TIMEOUT = Duration.ofSeconds(30);
 
+    /** A transfer starts in the step that verifies the flows, and the source NAT table opens only after that step. */
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(5);
+
     private static final int REASON_MAX = 300;
 
     private final PeerLinks links;
     private final ConnectionTable table;
+    private final SourceNatTable sourceNat;
 
-    public TableReceiver(PeerLinks links, ConnectionTable table) {
+    public TableReceiver(PeerLinks links, ConnectionTable table, SourceNatTable sourceNat) {
         this.links = links;
         this.table = table;
+        this.sourceNat = sourceNat;
     }
 
     /** Performs a transfer and returns its result. Blocks; an interrupt ends it. */
@@ -45,12 +53,17 @@ public final class TableReceiver {
         }
         ManagedChannel channel = link.get().newChannel();
         try {
+            boolean translates = sourceNat.isInUse();
+            if (translates && !sourceNat.awaitReady(READY_TIMEOUT)) {
+                return failed(pull, "this node's switch is not ready for source NAT connections");
+            }
             var merge = new TableMerge(table, pull.replication().tag());
             if (pull.peerComplete()) {
                 merge.distrustExistingEntries();
             }
-            var request =
-                    ListConnectionsRequest.newBuilder().setCaller(link.get().caller());
+            var request = ListConnectionsRequest.newBuilder()
+                    .setCaller(link.get().caller())
+                    .setSourceNat(translates);
             return receive(
                     pull, merge, PeerServiceGrpc.newBlockingV2Stub(channel).listConnections(request.build()));
         } catch (StatusException e) {
@@ -67,7 +80,7 @@ public final class TableReceiver {
         }
     }
 
-    private static NodeEvent.TableTransferred receive(
+    private NodeEvent.TableTransferred receive(
             NodeEffect.PullTable pull, TableMerge merge, BlockingClientCall<?, ListConnectionsResponse> call)
             throws StatusException, TimeoutException, DatapathException, InterruptedException {
         long entries = 0;
@@ -80,7 +93,11 @@ public final class TableReceiver {
             merge.write(message.getConnectionsList().stream()
                     .map(ConnectionCodec::fromWire)
                     .toList());
-            entries += message.getConnectionsCount();
+            if (message.getSourceNatConnectionsCount() > 0) {
+                var _ = sourceNat.receive(new NatPeers.Request(
+                        SourceNatCodec.fromWire(message.getSourceNatConnectionsList()), List.of()));
+            }
+            entries += message.getConnectionsCount() + message.getSourceNatConnectionsCount();
             complete = message.getComplete();
         }
     }

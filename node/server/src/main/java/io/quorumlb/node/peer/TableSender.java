@@ -5,24 +5,29 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.quorumlb.node.core.install.state.TableState;
 import io.quorumlb.node.wire.ConnectionCodec;
+import io.quorumlb.node.wire.SourceNatCodec;
 import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.install.ConnectionTable;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.TableMerge;
+import io.quorumlb.ovs.sourcenat.NatCopy;
+import io.quorumlb.ovs.sourcenat.NatReplicator;
+import io.quorumlb.proto.v1.ListConnectionsRequest;
 import io.quorumlb.proto.v1.ListConnectionsResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * Streams this node's connection table to a peer. It reads the next batch only when the peer has taken the previous one,
+ * Streams this node's connection table and source NAT connections to a peer. It reads the next batch only when the peer has taken the previous one,
  * and leaves the switch at least half of the time. Thread-safe.
  */
-public final class TableSender implements Consumer<ServerCallStreamObserver<ListConnectionsResponse>> {
+public final class TableSender
+        implements BiConsumer<ListConnectionsRequest, ServerCallStreamObserver<ListConnectionsResponse>> {
     /** About 50 kB. */
     static final int ENTRIES_PER_MESSAGE = 1000;
 
@@ -30,11 +35,13 @@ public final class TableSender implements Consumer<ServerCallStreamObserver<List
     private static final int TRANSFERS_MAX = 2;
 
     private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL = Duration.ofMillis(5);
 
     private final Semaphore transfers = new Semaphore(TRANSFERS_MAX, true);
     private final ConnectionTable table;
+    private final SourceNatTable sourceNat;
     private final Supplier<TableState> state;
     private final Supplier<List<Integer>> affinityPools;
 
@@ -44,15 +51,20 @@ public final class TableSender implements Consumer<ServerCallStreamObserver<List
      * @param state supplies the core's current knowledge of the table
      * @param affinityPools supplies the IDs of the pools with client affinity
      */
-    public TableSender(ConnectionTable table, Supplier<TableState> state, Supplier<List<Integer>> affinityPools) {
+    public TableSender(
+            ConnectionTable table,
+            SourceNatTable sourceNat,
+            Supplier<TableState> state,
+            Supplier<List<Integer>> affinityPools) {
         this.table = table;
+        this.sourceNat = sourceNat;
         this.state = state;
         this.affinityPools = affinityPools;
     }
 
     /** Sends the table on the calling thread. Throws StatusRuntimeException if it cannot. */
     @Override
-    public void accept(ServerCallStreamObserver<ListConnectionsResponse> response) {
+    public void accept(ListConnectionsRequest request, ServerCallStreamObserver<ListConnectionsResponse> response) {
         try {
             if (!transfers.tryAcquire(QUEUE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw Status.RESOURCE_EXHAUSTED
@@ -60,7 +72,13 @@ public final class TableSender implements Consumer<ServerCallStreamObserver<List
                         .asRuntimeException();
             }
             try {
+                TableState before = state.get();
                 sendParts(response);
+                boolean whole = !sourceNat.isInUse() || (request.getSourceNat() && sendSourceNat(response));
+                response.onNext(ListConnectionsResponse.newBuilder()
+                        .setComplete(whole && state.get().isCompleteSince(before))
+                        .build());
+                response.onCompleted();
             } finally {
                 transfers.release();
             }
@@ -74,7 +92,6 @@ public final class TableSender implements Consumer<ServerCallStreamObserver<List
 
     private void sendParts(ServerCallStreamObserver<ListConnectionsResponse> response)
             throws DatapathException, InterruptedException {
-        TableState before = state.get();
         List<Integer> pools = affinityPools.get();
         int parts = TableMerge.parts(table, pools);
         for (int part = 0; part < parts; part++) {
@@ -90,10 +107,27 @@ public final class TableSender implements Consumer<ServerCallStreamObserver<List
                 TimeUnit.NANOSECONDS.sleep(readingNanos - sendingNanos.get());
             }
         }
-        response.onNext(ListConnectionsResponse.newBuilder()
-                .setComplete(state.get().isCompleteSince(before))
-                .build());
-        response.onCompleted();
+    }
+
+    /** Returns false if the table is not ready. When it opens, it sends all its connections to every peer. */
+    private boolean sendSourceNat(ServerCallStreamObserver<ListConnectionsResponse> response)
+            throws DatapathException, InterruptedException {
+        if (!sourceNat.awaitReady(READY_TIMEOUT)) {
+            return false;
+        }
+        try (NatReplicator.Transfer transfer = sourceNat.transfer()) {
+            while (!transfer.isDone()) {
+                long start = System.nanoTime();
+                List<NatCopy> copies = transfer.next();
+                long read = System.nanoTime();
+                awaitReady(response);
+                response.onNext(ListConnectionsResponse.newBuilder()
+                        .addAllSourceNatConnections(SourceNatCodec.toWire(copies))
+                        .build());
+                TimeUnit.NANOSECONDS.sleep((read - start) - (System.nanoTime() - read));
+            }
+        }
+        return true;
     }
 
     /** An empty batch gets a message too, which shows the peer that the transfer progresses. */

@@ -17,6 +17,7 @@ import io.quorumlb.node.core.report.PoolHealthEvaluator;
 import io.quorumlb.node.core.report.PoolMembers;
 import io.quorumlb.node.core.report.ReportBuilder;
 import io.quorumlb.node.core.report.ServiceHealthEvaluator;
+import io.quorumlb.node.core.sourcenat.SourceNatProtection;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
@@ -25,6 +26,7 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.peer.PeerEndpoint;
 import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.peer.PeerStatistics;
+import io.quorumlb.node.peer.SourceNatTable;
 import io.quorumlb.node.peer.TableSender;
 import io.quorumlb.node.shell.EffectPerformer;
 import io.quorumlb.node.shell.Inbox;
@@ -142,6 +144,7 @@ public final class Controller {
             PeerLinks links,
             ClientAccess access,
             ConnectionTable connections,
+            SourceNatTable sourceNat,
             PacketTracing.Tracer tracer,
             Supplier<Examination> examiner,
             Predicate<NodeId> acceptsGossip,
@@ -172,8 +175,10 @@ public final class Controller {
                         peerStatistics,
                         new TableSender(
                                 connections,
+                                sourceNat,
                                 () -> state().datapath().table(),
                                 () -> state().cluster().model().affinityPools()),
+                        sourceNat,
                         new AddressProber(watch, links, probe)::respond));
     }
 
@@ -213,6 +218,7 @@ public final class Controller {
                                 adapters.log(),
                                 () -> LastCommit.millis(state().cluster())))
                 .withWebhooks(() -> state().cluster().webhooks())
+                .withSourceNat(() -> SourceNatProtection.status(state()))
                 .withSharedLinks(() -> SharedLinkCheck.of(state()));
     }
 

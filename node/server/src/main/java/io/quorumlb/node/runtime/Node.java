@@ -42,6 +42,7 @@ import io.quorumlb.node.limits.KernelLimits;
 import io.quorumlb.node.peer.FormerNodes;
 import io.quorumlb.node.peer.PeerAccess;
 import io.quorumlb.node.peer.PeerLinks;
+import io.quorumlb.node.peer.SourceNatTable;
 import io.quorumlb.node.peer.TableReceiver;
 import io.quorumlb.node.probe.DatapathProbe;
 import io.quorumlb.node.probe.NeighbourOverflow;
@@ -207,6 +208,7 @@ public final class Node {
                                 database -> controller.deliver(new NodeEvent.DatabaseRead(database)),
                                 reason -> controller.deliver(new NodeEvent.DatabaseFailed(reason))));
                 var sweep = SweepThread.start(datapath.connections(), controller::state);
+                var sourceNat = new SourceNatController(controller, datapath.sourceNat(), links);
                 var doctor = Doctor.start(
                         controller::state,
                         doctorInputs(access, peers, reconciler),
@@ -220,6 +222,7 @@ public final class Node {
                     log,
                     links,
                     datapath,
+                    sourceNat,
                     access,
                     peers,
                     new PacketTracer(bridge),
@@ -240,6 +243,7 @@ public final class Node {
             RatisLog log,
             PeerLinks links,
             OvsDatapath datapath,
+            SourceNatController sourceNat,
             ClientAccess access,
             PeerAccess peers,
             PacketTracer tracer,
@@ -267,6 +271,7 @@ public final class Node {
                 links,
                 access,
                 datapath.connections(),
+                sourceNat.table(),
                 tracer::trace,
                 examiner,
                 _ -> true,
@@ -281,10 +286,10 @@ public final class Node {
                 var neighbours = NeighbourResolver.start(
                         interfaces,
                         updates -> controller.deliver(new NodeEvent.NeighbourUpdates(updates)),
-                        _ -> {},
+                        sourceNat::onNeighbourMoved,
                         kernel::logWatchState);
                 var performer = controller.performer(
-                        ports(fenced, links, peers, datapath, meters, kernel, limits, neighbours));
+                        ports(fenced, links, peers, datapath, sourceNat.table(), meters, kernel, limits, neighbours));
                 var api = ApiServer.start(
                         new ApiServer.Addresses(
                                 InetAddress.ofLiteral(configuration.address().toString()),
@@ -310,6 +315,7 @@ public final class Node {
             service.ready();
             controller.run(performer, took -> {
                 meters.recordStep(took);
+                sourceNat.onStep();
                 service.onStep(controller.now(), controller.state());
             });
         }
@@ -405,6 +411,7 @@ public final class Node {
             PeerLinks links,
             PeerAccess peers,
             Datapath datapath,
+            SourceNatTable sourceNat,
             NodeMeters meters,
             KernelNetwork kernel,
             KernelLimits limits,
@@ -444,7 +451,7 @@ public final class Node {
                                 new BirdAnnouncer(bird.birdSocket(), bird.vips(), bird.lease(), switchPidFile()))
                         .orElseGet(NoAnnouncer::new),
                 _ -> connect(links, peers),
-                new TableReceiver(links, datapath.connections())::pull);
+                new TableReceiver(links, datapath.connections(), sourceNat)::pull);
     }
 
     /** On a shared uplink BGP and BFD do not notice the end of the switch, so the watchdog needs its process ID. */

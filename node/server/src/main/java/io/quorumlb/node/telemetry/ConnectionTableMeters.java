@@ -58,7 +58,7 @@ final class ConnectionTableMeters {
                 (double) usage.capacity());
         meters.gauge(
                 "quorumlb.connection.table.usage.ratio",
-                "Entries of the fullest shard divided by its limit; on the kernel datapath all of the host's entries",
+                "Entries of the fullest shard or source NAT zone divided by its limit; on the kernel datapath all of the host's entries",
                 Tags.empty(),
                 usage.fullest());
     }

@@ -18,7 +18,9 @@ import io.quorumlb.node.core.install.state.TrafficView;
 import io.quorumlb.node.core.network.SharedLinkCheck;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.limits.LimitStatus;
+import io.quorumlb.ovs.connection.EntryCounts;
 import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
+import io.quorumlb.ovs.sourcenat.NatStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +43,7 @@ public final class NodeMeters implements AutoCloseable {
     private final StatusMeters statusMeters;
     private final SharedLinkMeters sharedLinkMeters = new SharedLinkMeters(registry);
     private final ConnectionTableMeters connectionTableMeters = new ConnectionTableMeters(registry);
+    private final SourceNatMeters sourceNatMeters = new SourceNatMeters(registry);
     private final KernelLimitMeters kernelLimitMeters = new KernelLimitMeters(registry);
     private final WebhookMeters webhookMeters = new WebhookMeters(registry);
     private final NodeCounters counters;
@@ -50,6 +53,7 @@ public final class NodeMeters implements AutoCloseable {
     private final Timer steps;
     private Supplier<Webhooks> webhooks = () -> Webhooks.NONE;
     private Supplier<List<SharedLinkCheck.Status>> sharedLinks = List::of;
+    private Supplier<Optional<NatStatus>> sourceNat = Optional::empty;
     private Supplier<List<LimitStatus>> kernelLimits = List::of;
 
     /**
@@ -109,6 +113,12 @@ public final class NodeMeters implements AutoCloseable {
         return this;
     }
 
+    /** Adds the metrics of the source NAT controller. */
+    public synchronized NodeMeters withSourceNat(Supplier<Optional<NatStatus>> status) {
+        sourceNat = status;
+        return this;
+    }
+
     /** Adds the metrics of the host's kernel limits. */
     public synchronized NodeMeters withKernelLimits(Supplier<List<LimitStatus>> limits) {
         kernelLimits = limits;
@@ -147,7 +157,12 @@ public final class NodeMeters implements AutoCloseable {
         Optional<TrafficView> traffic = counters.traffic().get();
         traffic.ifPresent(trafficMeters::update);
         TrackedConnections tracked = counters.tracked().get();
-        poolMeters.update(counters.pools().get(), tracked);
+        Optional<NatStatus> translated = sourceNat.get();
+        sourceNatMeters.update(translated);
+        poolMeters.update(
+                counters.pools().get(),
+                tracked,
+                translated.map(NatStatus::counts).orElse(EntryCounts.NONE));
         connectionTableMeters.update(tracked, traffic.map(TrafficView::copies));
         serviceMeters.update(counters.services().get());
         statusMeters.update(counters.poolStatuses().get(), counters.nodes().get(), traffic);

@@ -4,9 +4,12 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.report.PoolMembers;
+import io.quorumlb.ovs.connection.EntryCounts;
 import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Meters for the member counts of each pool, labelled by pool ID. */
 final class PoolMeters {
@@ -17,7 +20,7 @@ final class PoolMeters {
     }
 
     /** Updates the meters of these pools and removes those of all other pools. */
-    void update(List<PoolMembers> pools, TrackedConnections connections) {
+    void update(List<PoolMembers> pools, TrackedConnections connections, EntryCounts sourceNat) {
         for (PoolMembers members : pools) {
             Tags pool = Tags.of("pool", Integer.toString(members.pool().id()));
             meters.gauge("quorumlb.pool.members", "Configured members of the pool", pool, members.configured());
@@ -47,11 +50,14 @@ final class PoolMeters {
                             pool,
                             count));
             for (Protocol protocol : Protocol.values()) {
-                connections
-                        .of(members.pool().id(), protocol)
+                Stream.of(
+                                connections.of(members.pool().id(), protocol),
+                                sourceNat.of(members.pool().id(), protocol))
+                        .flatMap(Optional::stream)
+                        .reduce(Long::sum)
                         .ifPresent(count -> meters.gauge(
                                 "quorumlb.pool.tracked.connections",
-                                "Tracked connections of the pool, including recently closed ones and copies from other nodes",
+                                "Tracked connections of the pool, including copies from other nodes; with source NAT only the open, lasting ones",
                                 pool.and("protocol", protocol.name().toLowerCase(Locale.ROOT)),
                                 count));
             }

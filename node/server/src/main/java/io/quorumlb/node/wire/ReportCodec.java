@@ -221,6 +221,7 @@ public final class ReportCodec {
                 .setReadBackAgeMillis(WireField.millis(report.readBackAge()));
         report.fingerprint().ifPresent(known -> message.setFingerprint(toWire(known)));
         report.revision().map(RevisionReportCodec::toWire).ifPresent(message::setVerifiedRevision);
+        report.sourceNat().map(SourceNatCodec::toWire).ifPresent(message::setSourceNat);
         if (!report.table().equals(TableReport.NONE)) {
             message.setConnectionTable(ConnectionCodec.toWire(report.table()));
         }
@@ -270,6 +271,9 @@ public final class ReportCodec {
                 ConnectionCodec.fromWire(message.getConnectionTable()),
                 message.hasVerifiedRevision()
                         ? Optional.of(RevisionReportCodec.fromWire(message.getVerifiedRevision()))
+                        : Optional.empty(),
+                message.hasSourceNat()
+                        ? Optional.of(SourceNatCodec.fromWire(message.getSourceNat()))
                         : Optional.empty());
     }
 

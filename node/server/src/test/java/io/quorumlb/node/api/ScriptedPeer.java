@@ -5,7 +5,6 @@ import static io.quorumlb.node.api.StandaloneNode.N2;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
-import io.grpc.stub.StreamObserver;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
@@ -14,6 +13,7 @@ import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.peer.PeerEndpoint;
 import io.quorumlb.node.peer.PeerStatistics;
 import io.quorumlb.node.peer.ScriptedLog;
+import io.quorumlb.node.peer.SourceNatTable;
 import io.quorumlb.node.peer.UnreachableLeader;
 import io.quorumlb.proto.v1.AuditRecord;
 import io.quorumlb.proto.v1.Count;
@@ -90,7 +90,8 @@ final class ScriptedPeer implements AutoCloseable {
                 ScriptedPeer::examination,
                 GetMembershipResponse::getDefaultInstance,
                 new PeerStatistics(_ -> {}),
-                StreamObserver::onCompleted,
+                (_, response) -> response.onCompleted(),
+                SourceNatTable.NONE,
                 _ -> ProbeAddressesResponse.getDefaultInstance());
     }
 

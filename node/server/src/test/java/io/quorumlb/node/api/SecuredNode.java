@@ -9,7 +9,6 @@ import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.grpc.stub.MetadataUtils;
-import io.grpc.stub.StreamObserver;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
@@ -27,6 +26,7 @@ import io.quorumlb.node.json.HostNames;
 import io.quorumlb.node.json.JsonGateway;
 import io.quorumlb.node.peer.PeerEndpoint;
 import io.quorumlb.node.peer.PeerStatistics;
+import io.quorumlb.node.peer.SourceNatTable;
 import io.quorumlb.node.webui.WebUi;
 import io.quorumlb.proto.v1.AuditRecord;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
@@ -98,7 +98,8 @@ public final class SecuredNode implements AutoCloseable {
                                 Examination::getDefaultInstance,
                                 GetMembershipResponse::getDefaultInstance,
                                 new PeerStatistics(_ -> {}),
-                                StreamObserver::onCompleted,
+                                (_, response) -> response.onCompleted(),
+                                SourceNatTable.NONE,
                                 _ -> ProbeAddressesResponse.getDefaultInstance()),
                         InsecureServerCredentials.create()),
                 inner.watch,

@@ -7,7 +7,6 @@ import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
-import io.grpc.stub.StreamObserver;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.StateMachine;
@@ -36,6 +35,7 @@ import io.quorumlb.node.peer.PeerEndpoint;
 import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.peer.PeerStatistics;
 import io.quorumlb.node.peer.ScriptedLog;
+import io.quorumlb.node.peer.SourceNatTable;
 import io.quorumlb.node.shell.Inbox;
 import io.quorumlb.node.shell.NodeLoop;
 import io.quorumlb.node.shell.PacketTracing;
@@ -149,7 +149,8 @@ final class StandaloneNode implements AutoCloseable {
                                 () -> examination,
                                 GetMembershipResponse::getDefaultInstance,
                                 counters,
-                                StreamObserver::onCompleted,
+                                (_, response) -> response.onCompleted(),
+                                SourceNatTable.NONE,
                                 _ -> ProbeAddressesResponse.getDefaultInstance()),
                         InsecureServerCredentials.create()),
                 watch,

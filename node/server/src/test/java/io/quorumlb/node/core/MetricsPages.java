@@ -16,6 +16,7 @@ import io.quorumlb.node.telemetry.NodeMeters;
 import io.quorumlb.ovs.connection.EntryCounts;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
+import io.quorumlb.ovs.sourcenat.NatStatus;
 import java.io.File;
 import java.time.Duration;
 import java.time.Instant;
@@ -85,7 +86,8 @@ final class MetricsPages {
                 new NodeEnvironment(id, "1.0", disk, wall),
                 () -> Optional.of(ReportBuilder.report(state, now)),
                 counters)) {
-            String page = meters.scrape();
+            String page =
+                    meters.withSourceNat(() -> Optional.of(NatStatus.NONE)).scrape();
             return () ->
                     CLOCK.matcher(page).replaceFirst("quorumlb_clock_seconds " + wall.millis() / MILLIS_PER_SECOND);
         }

@@ -91,6 +91,7 @@ class DiagnosisTest {
                 Duration.ZERO,
                 Optional.of(new Fingerprint(tables.getOrDefault(node, TABLE), TABLE)),
                 TableReport.NONE,
+                Optional.empty(),
                 Optional.empty());
         var report = new NodeReport(
                 leads ? new Leadership.Leading(7) : new Leadership.Following(7, N1),

@@ -6,7 +6,6 @@ import io.grpc.ServerCredentials;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.net.IpFamily;
@@ -17,6 +16,7 @@ import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.GetMembershipResponse;
+import io.quorumlb.proto.v1.ListConnectionsRequest;
 import io.quorumlb.proto.v1.ListConnectionsResponse;
 import io.quorumlb.proto.v1.MemberCounters;
 import io.quorumlb.proto.v1.NodeCounters;
@@ -38,6 +38,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -61,7 +62,10 @@ final class LoopbackPeer implements AutoCloseable {
     volatile LeaderCalls leader = UnreachableLeader.forOthers();
 
     /** Streams its connection table. */
-    volatile Consumer<ServerCallStreamObserver<ListConnectionsResponse>> connections = StreamObserver::onCompleted;
+    volatile BiConsumer<ListConnectionsRequest, ServerCallStreamObserver<ListConnectionsResponse>> connections =
+            (_, response) -> response.onCompleted();
+
+    final FakeSourceNatTable sourceNat = new FakeSourceNatTable();
 
     private final Server server;
     private final int boundPort;
@@ -91,7 +95,8 @@ final class LoopbackPeer implements AutoCloseable {
                         .build(),
                 GetMembershipResponse::getDefaultInstance,
                 statistics,
-                response -> connections.accept(response),
+                (request, response) -> connections.accept(request, response),
+                sourceNat,
                 _ -> ProbeAddressesResponse.getDefaultInstance());
         server = start(port, credentials, endpoint);
         boundPort = server.getPort();

@@ -12,7 +12,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
-import io.grpc.stub.StreamObserver;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.quorumlb.consensus.model.ClusterNode;
@@ -89,7 +88,8 @@ class ReplacedHostOverTlsTest {
                 Examination::getDefaultInstance,
                 this::membership,
                 new PeerStatistics(_ -> {}),
-                StreamObserver::onCompleted,
+                (_, response) -> response.onCompleted(),
+                SourceNatTable.NONE,
                 _ -> ProbeAddressesResponse.getDefaultInstance());
         try (PeerAccess first = access(ca, N1, "192.0.2.11");
                 PeerAccess old = access(ca, N3, "192.0.2.13")) {

@@ -49,6 +49,7 @@ class TableTransferTest {
             SwitchState.initial(new MonotonicTime(0)).table().withAssessed(true);
 
     private final LoopbackPeer peer = LoopbackPeer.n2(0);
+    private final FakeSourceNatTable ownSourceNat = new FakeSourceNatTable();
 
     TableTransferTest() throws IOException {
         // Only the field initializer throws.
@@ -72,7 +73,8 @@ class TableTransferTest {
                 -1,
                 Long.MIN_VALUE);
         List<ConnectionEntry> mixed = List.of(tcp(1, 5), udp, tcp(2, ESTABLISHED | CLOSED | 5));
-        peer.connections = new TableSender(new FakeTable(List.of(many, List.of(), mixed)), () -> COMPLETE, List::of);
+        peer.connections = new TableSender(
+                new FakeTable(List.of(many, List.of(), mixed)), peer.sourceNat, () -> COMPLETE, List::of);
         var own = new FakeTable(List.of());
 
         assertEquals(new NodeEvent.TableTransferred(NUMBER, many.size() + 2, true), pull(own));
@@ -90,7 +92,7 @@ class TableTransferTest {
                 return List.of(new StoredClient(ConnectionEntry.ofClient(pool, IpAddress.parse("2001:db8::7"), 5), 1));
             }
         };
-        peer.connections = new TableSender(theirs, () -> COMPLETE, () -> List.of(3, 8));
+        peer.connections = new TableSender(theirs, peer.sourceNat, () -> COMPLETE, () -> List.of(3, 8));
         List<Integer> pools = new ArrayList<>();
         var own = new FakeTable(List.of()) {
             @Override
@@ -106,7 +108,7 @@ class TableTransferTest {
     @Test
     void completePeerOverridesOnlyTheCarriedEntriesThatDiffer() {
         List<ConnectionEntry> theirs = List.of(tcp(1, ESTABLISHED | 5), tcp(2, ESTABLISHED | 5));
-        peer.connections = new TableSender(new FakeTable(List.of(theirs)), () -> COMPLETE, List::of);
+        peer.connections = new TableSender(new FakeTable(List.of(theirs)), peer.sourceNat, () -> COMPLETE, List::of);
         var own = new FakeTable(List.of(List.of(tcp(1, ESTABLISHED | CARRIED | 5), tcp(2, ESTABLISHED | CARRIED | 6))));
 
         assertInstanceOf(NodeEvent.TableTransferred.class, pull(own));
@@ -119,7 +121,10 @@ class TableTransferTest {
     void peerThatHadAGapDuringTheTransferIsNotComplete() {
         var revision = new AtomicLong();
         peer.connections = new TableSender(
-                new FakeTable(List.of(entries(1))), () -> COMPLETE.withRevision(revision.incrementAndGet()), List::of);
+                new FakeTable(List.of(entries(1))),
+                peer.sourceNat,
+                () -> COMPLETE.withRevision(revision.incrementAndGet()),
+                List::of);
 
         assertEquals(new NodeEvent.TableTransferred(NUMBER, 1, false), pull(new FakeTable(List.of())));
     }
@@ -128,7 +133,7 @@ class TableTransferTest {
     void senderReadsNoFurtherAheadThanTheReceiverAllows() {
         List<ConnectionEntry> part = entries(20_000);
         var theirs = new FakeTable(IntStream.range(0, 100).mapToObj(_ -> part).toList());
-        peer.connections = new TableSender(theirs, () -> COMPLETE, List::of);
+        peer.connections = new TableSender(theirs, peer.sourceNat, () -> COMPLETE, List::of);
         var stalled = new FakeTable(List.of()) {
             @Override
             public void receive(long tag, CopyKind kind, List<ConnectionEntry> entries) throws DatapathException {
@@ -152,14 +157,14 @@ class TableTransferTest {
                 return 2;
             }
         };
-        peer.connections = new TableSender(theirs, () -> COMPLETE, List::of);
+        peer.connections = new TableSender(theirs, peer.sourceNat, () -> COMPLETE, List::of);
 
         assertEquals("cannot list part 1", failure(pull(new FakeTable(List.of()))));
     }
 
     @Test
     void olderPeerFailsTheTransfer() {
-        peer.connections = response -> response.onError(Status.UNIMPLEMENTED.asRuntimeException());
+        peer.connections = (_, response) -> response.onError(Status.UNIMPLEMENTED.asRuntimeException());
 
         assertEquals("the node's version does not implement this request", failure(pull(new FakeTable(List.of()))));
     }
@@ -167,12 +172,69 @@ class TableTransferTest {
     @Test
     void nodeOfAnotherClusterGetsNoEntry() {
         var theirs = new FakeTable(List.of(entries(1)));
-        peer.connections = new TableSender(theirs, () -> COMPLETE, List::of);
+        peer.connections = new TableSender(theirs, peer.sourceNat, () -> COMPLETE, List::of);
 
         String reason = failure(pull(LoopbackPeer.settings("other", N1, List.of(N1, N2)), new FakeTable(List.of())));
 
         assertTrue(reason.contains("belongs to cluster 'other'"), reason);
         assertEquals(0, theirs.reads.availablePermits());
+    }
+
+    @Test
+    void sourceNatConnectionsArriveAfterBothTablesHaveOpened() {
+        serveSourceNat(1000);
+        peer.sourceNat.failures.set(3);
+        ownSourceNat.inUse = true;
+        ownSourceNat.failures.set(3);
+
+        assertEquals(new NodeEvent.TableTransferred(NUMBER, 1001, true), pull(new FakeTable(List.of())));
+
+        assertEquals(peer.sourceNat.stored, ownSourceNat.stored);
+        assertEquals(0, peer.sourceNat.openTransfers.get());
+    }
+
+    @Test
+    void requesterOfAnOlderReleaseGetsNoSourceNatConnectionAndNoCompleteTable() {
+        serveSourceNat(10);
+
+        assertEquals(new NodeEvent.TableTransferred(NUMBER, 1, false), pull(new FakeTable(List.of())));
+        assertEquals(List.of(), ownSourceNat.stored);
+    }
+
+    @Test
+    void peerWhoseSourceNatTableDoesNotOpenIsNotComplete() {
+        serveSourceNat(10);
+        peer.sourceNat.failures.set(Integer.MAX_VALUE);
+        ownSourceNat.inUse = true;
+
+        assertEquals(new NodeEvent.TableTransferred(NUMBER, 1, false), pull(new FakeTable(List.of())));
+    }
+
+    @Test
+    void peerWithoutSourceNatIsComplete() {
+        serveSourceNat(0);
+        peer.sourceNat.inUse = false;
+        peer.sourceNat.failures.set(Integer.MAX_VALUE);
+        ownSourceNat.inUse = true;
+
+        assertEquals(new NodeEvent.TableTransferred(NUMBER, 1, true), pull(new FakeTable(List.of())));
+    }
+
+    @Test
+    void sourceNatListingThatFailsHalfwayFailsTheTransfer() {
+        serveSourceNat(1000);
+        peer.sourceNat.readableBatches = 1;
+        ownSourceNat.inUse = true;
+
+        assertEquals(FakeSourceNatTable.NOT_READY, failure(pull(new FakeTable(List.of()))));
+        assertEquals(0, peer.sourceNat.openTransfers.get());
+    }
+
+    private void serveSourceNat(int connections) {
+        peer.sourceNat.inUse = true;
+        peer.sourceNat.stored.addAll(FakeSourceNatTable.copies(connections));
+        peer.connections =
+                new TableSender(new FakeTable(List.of(entries(1))), peer.sourceNat, () -> COMPLETE, List::of);
     }
 
     private NodeEvent pull(ConnectionTable own) {
@@ -186,7 +248,7 @@ class TableTransferTest {
                 _ -> InsecureChannelCredentials.create(),
                 new PeerStatistics(_ -> {}),
                 System::nanoTime)) {
-            return new TableReceiver(links, own)
+            return new TableReceiver(links, own, ownSourceNat)
                     .pull(new NodeEffect.PullTable(NUMBER, N2, true, new Replication(TAG, List.of(), List.of(), true)));
         }
     }

@@ -21,6 +21,7 @@ import io.quorumlb.node.core.report.PoolMembers;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.limits.KernelLimit;
 import io.quorumlb.node.limits.LimitStatus;
+import io.quorumlb.ovs.sourcenat.NatStatus;
 import io.quorumlb.testing.GeneratedFile;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
@@ -102,6 +103,7 @@ class MetricsReferenceTest {
             var limit = new LimitStatus(KernelLimit.OPEN_FILES, 1024, OptionalLong.of(100), 0);
             return node.meters
                     .withKernelLimits(() -> List.of(limit))
+                    .withSourceNat(() -> Optional.of(NatStatus.NONE))
                     .withSharedLinks(() -> List.of(link))
                     .scrape();
         }

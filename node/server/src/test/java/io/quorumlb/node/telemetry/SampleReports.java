@@ -73,6 +73,7 @@ final class SampleReports {
                         Duration.ofMillis(1500),
                         Optional.empty(),
                         TableReport.NONE,
+                        Optional.empty(),
                         Optional.empty()),
                 List.of(pool),
                 true,

@@ -15,10 +15,14 @@ import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.install.state.TrafficView;
 import io.quorumlb.node.core.report.PoolHealth;
 import io.quorumlb.node.core.report.PoolMembers;
+import io.quorumlb.ovs.connection.EntryCounts;
+import io.quorumlb.ovs.sourcenat.NatStatus;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +33,28 @@ class ServiceMetersTest {
     @AfterEach
     void close() {
         node.close();
+    }
+
+    @Test
+    void sourceNatConnectionsCountAsTrackedAndHaveTheirOwnMeters() {
+        Pool pool = TestObjects.pool(
+                7,
+                "web",
+                HashAlgoVersion.V2,
+                256,
+                TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3));
+        node.pools.set(List.of(new PoolMembers(pool, 4, 0, true, false)));
+        var counts = new EntryCounts(21, new TreeMap<>(Map.of(new EntryCounts.Key(7, Protocol.TCP), 20L)));
+        var status = new NatStatus(6, new TreeMap<>(), counts, new NatStatus.Totals(1, 2, 3, 4));
+
+        String text = node.meters.withSourceNat(() -> Optional.of(status)).scrape();
+
+        assertLine(text, "quorumlb_pool_tracked_connections{pool=\"7\",protocol=\"tcp\"} 25.0");
+        assertLine(text, "quorumlb_source_nat_unprotected_connections 6.0");
+        assertLine(text, "quorumlb_source_nat_copies_sent_total 1.0");
+        assertLine(text, "quorumlb_source_nat_copies_received_total 2.0");
+        assertLine(text, "quorumlb_source_nat_resynchronisations_total 3.0");
+        assertLine(text, "quorumlb_source_nat_resets_total 4.0");
     }
 
     @Test

@@ -31,6 +31,7 @@ import io.quorumlb.node.core.report.state.PoolReport;
 import io.quorumlb.node.core.report.state.RepairCounts;
 import io.quorumlb.node.core.report.state.RouteGap;
 import io.quorumlb.node.core.report.state.RouteReport;
+import io.quorumlb.node.core.report.state.SourceNatReport;
 import io.quorumlb.node.core.report.state.SwitchReport;
 import io.quorumlb.node.core.report.state.TableReport;
 import io.quorumlb.node.core.report.state.TableStatus;
@@ -224,6 +225,8 @@ public final class GossipMessages {
                 Optional.of(new VerifiedRevision(
                                 count(random),
                                 new TreeMap<>(Map.of(7, new VerifiedRevision.Lag(count(random), text(random))))))
+                        .filter(_ -> random.nextBoolean()),
+                Optional.of(new SourceNatReport(count(random), new TreeSet<>(List.of(new NodeId("n2")))))
                         .filter(_ -> random.nextBoolean()));
         return new NodeReport(
                 leadership,

@@ -10,7 +10,11 @@ import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.CopyFrame;
 import io.quorumlb.ovs.connection.CopyKind;
+import io.quorumlb.ovs.hash.Tuple;
+import io.quorumlb.ovs.sourcenat.NatCopy;
+import io.quorumlb.ovs.sourcenat.NatPeers;
 import io.quorumlb.proto.v1.Caller;
+import io.quorumlb.proto.v1.CopyConnectionsRequest;
 import io.quorumlb.proto.v1.GossipRequest;
 import io.quorumlb.proto.v1.TransferredConnection;
 import io.quorumlb.testing.FuzzCase;
@@ -45,7 +49,13 @@ class PeerFuzzTest extends FuzzTarget {
                             assertEquals(entry, ConnectionCodec.fromWire(ConnectionCodec.toWire(entry)));
                             // The receiver writes each entry into its switch with such a frame.
                             var _ = new CopyFrame(1, CopyKind.CLOSE, entry).bytes(new MacAddress(2), new MacAddress(4));
-                        }));
+                        }),
+                message(
+                                "source-nat-copies",
+                                () -> List.of(copies(Tuple.TCP, "10.1.0.1"), copies(Tuple.UDP, "fd00::1")),
+                                bytes -> SourceNatCodec.fromWire(CopyConnectionsRequest.parseFrom(bytes)))
+                        .checking(request -> assertEquals(
+                                request, SourceNatCodec.fromWire(SourceNatCodec.toWire(CALLER, request)))));
     }
 
     private static <T> FuzzCase<T> message(
@@ -70,6 +80,14 @@ class PeerFuzzTest extends FuzzTarget {
                 .map(GossipRequest::toByteArray)
                 .filter(bytes -> bytes.length < 4_000)
                 .toList();
+    }
+
+    private static byte[] copies(int protocol, String address) {
+        IpAddress ip = IpAddress.parse(address);
+        var tuple = new Tuple(ip, ip, protocol, 40_000, 80);
+        var copy = new NatCopy(tuple, tuple.reversed(), 3, -5, true, false, new MacAddress(2), "lan", 60, true);
+        return SourceNatCodec.toWire(CALLER, new NatPeers.Request(List.of(copy), List.of(tuple)))
+                .toByteArray();
     }
 
     private static byte[] connection(Protocol protocol, String address) {

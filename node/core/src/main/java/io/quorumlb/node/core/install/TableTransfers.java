@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.install;
 
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.node.core.install.state.TableGap;
 import io.quorumlb.node.core.install.state.TableGap.Kind;
 import io.quorumlb.node.core.install.state.TableState;
@@ -117,9 +118,10 @@ public final class TableTransfers {
             TableGaps.update(step, gap.withSince(step.now));
             return;
         }
-        // The switch derives reply entries only for the pools whose flows it has.
+        // The switch derives reply entries only for the pools whose flows it has. Source NAT needs none.
         SortedSet<Integer> skipped = new TreeSet<>(step.datapath().built().keySet());
         verified.pools().forEach(pool -> skipped.remove(pool.id()));
+        skipped.removeIf(pool -> step.log().cluster().model().forwardingOf(pool) == Forwarding.SOURCE_NAT);
         if (!(skipped.isEmpty() && peers.areInStep())
                 && step.now.since(gap.since()).compareTo(IN_STEP_WAIT_MAX) < 0) {
             return;

@@ -6,6 +6,7 @@ import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.ForwardingNodes;
 import io.quorumlb.node.core.report.NodeHealth;
 import io.quorumlb.node.core.report.NodeHealthEvaluator;
+import io.quorumlb.node.core.report.SourceNatGaps;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The nodes that remain if one node is taken out.
@@ -79,11 +81,12 @@ public record RemainingNodes(SortedSet<NodeId> staying, int required, int voters
     }
 
     /**
-     * Returns one message for each other node in service whose connection table is not complete. Such a node may
-     * need the entries of the given one, and would break the connections that it takes over.
+     * Returns one message for each other node in service whose connection table is not complete, and for each
+     * node with source NAT connections that one of them lacks. Such a node may need the entries of the given one, and
+     * would break the connections that it takes over.
      */
     public static List<String> incompleteTables(NodeState state, NodeId node, MonotonicTime now) {
-        return ClusterViews.of(state, now).nodes().stream()
+        Stream<String> tables = ClusterViews.of(state, now).nodes().stream()
                 .filter(view ->
                         !view.node().equals(node) && state.cluster().nodes().isForwarding(view.node()))
                 .flatMap(view -> view
@@ -91,7 +94,8 @@ public record RemainingNodes(SortedSet<NodeId> staying, int required, int voters
                         .filter(report -> report.datapath().connected())
                         .flatMap(report -> report.datapath().table().describeGap())
                         .map(gap -> view.node() + " " + gap)
-                        .stream())
+                        .stream());
+        return Stream.concat(tables, SourceNatGaps.without(state, node, now).stream())
                 .toList();
     }
 

@@ -97,6 +97,11 @@ public final class NodeConditions {
                 FindingCode.SLOT_FUNCTION,
                 "slot function: ",
                 state.fingerprint().problem());
+        addIfSet(
+                FindingCode.CONNECTIONS_UNPROTECTED,
+                "",
+                datapath.sourceNat().protection().warning());
+        SourceNatGaps.mixedVersions(state).ifPresent(message -> add(FindingCode.SOURCE_NAT_MIXED_VERSIONS, message));
     }
 
     private void checkNetwork() {

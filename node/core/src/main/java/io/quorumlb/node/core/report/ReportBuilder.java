@@ -123,6 +123,7 @@ public final class ReportBuilder {
                 datapath.snapshot().isPresent() ? now.since(datapath.dump().at()) : Duration.ZERO,
                 state.fingerprint().known(),
                 datapath.table().report(),
-                Optional.of(datapath.revisions().verified()));
+                Optional.of(datapath.revisions().verified()),
+                datapath.sourceNat().protection().report());
     }
 }

@@ -34,6 +34,15 @@ public final class NodeSourceNatRules {
         return state.datapath().sourceNat().rules();
     }
 
+    /** Returns true if a listener uses source NAT: in the rules, or in the committed state while there are none. */
+    public static boolean isInUse(NodeState state) {
+        Model model = state.cluster().model();
+        return of(state).isPresent()
+                ? state.datapath().sourceNat().inUse()
+                : model.listeners().values().stream()
+                        .anyMatch(listener -> model.forwardingOf(listener.poolId()) == Forwarding.SOURCE_NAT);
+    }
+
     public static void tick(StepContext step) {
         SwitchState datapath = step.datapath();
         SourceNatState known = datapath.sourceNat();
@@ -62,7 +71,9 @@ public final class NodeSourceNatRules {
                     timeouts.orElseThrow(),
                     SourceNatPeers.of(step),
                     isCurrent(step, before.filter(SourceNatRules::current).isPresent()));
-            known = before.filter(rules::isSameAs).isPresent() ? known : known.withRules(Optional.of(rules));
+            if (before.filter(rules::isSameAs).isEmpty()) {
+                known = known.withRules(Optional.of(rules)).withInUse(rules.isInUse());
+            }
         }
         step.setSourceNat(known);
     }

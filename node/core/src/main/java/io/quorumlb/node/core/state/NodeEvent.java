@@ -20,6 +20,7 @@ import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.ovs.packet.NeighbourRequest;
 import io.quorumlb.ovs.packet.NeighbourUpdate;
+import io.quorumlb.ovs.sourcenat.NatStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -135,6 +136,9 @@ public sealed interface NodeEvent {
 
     /** A transfer of a peer's connection table failed. Some of its entries may have been written. */
     record TableTransferFailed(long number, String reason) implements NodeEvent {}
+
+    /** The status of the source NAT controller has changed. */
+    record SourceNatObserved(NatStatus status) implements NodeEvent {}
 
     /**
      * A delivery attempt has ended.

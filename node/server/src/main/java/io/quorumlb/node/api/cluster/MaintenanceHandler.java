@@ -20,6 +20,7 @@ import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.ForwardingNodes;
 import io.quorumlb.node.core.report.NodeHealthEvaluator;
+import io.quorumlb.node.core.report.SourceNatGaps;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -65,7 +66,11 @@ public final class MaintenanceHandler {
         NodeState state = watch.current();
         NodeId node = NodeNames.find("node", request.getNode(), state.settings().nodes());
         MemberCommands.requireReason(request.getReason());
-        return WritePlan.of(command(state, node, request, origin), SetNodeMaintenanceResponse.getDefaultInstance());
+        var response = SetNodeMaintenanceResponse.newBuilder();
+        if (request.getMaintenance()) {
+            SourceNatGaps.mixedVersions(state).ifPresent(response::addWarnings);
+        }
+        return WritePlan.of(command(state, node, request, origin), response.build());
     }
 
     private Command command(NodeState state, NodeId node, SetNodeMaintenanceRequest request, Origin origin) {
@@ -97,8 +102,13 @@ public final class MaintenanceHandler {
         return incomplete.isEmpty() || !ClusterViews.view(state, node, now).reachable()
                 ? Optional.empty()
                 : Optional.of(
-                        "%s, so connections could break without %s: retry once 'lbctl cluster status' shows CONVERGED"
-                                .formatted(String.join("; ", incomplete), node));
+                        "%s, so connections could break without %s: retry once 'lbctl cluster status' shows CONVERGED%s"
+                                .formatted(
+                                        String.join("; ", incomplete),
+                                        node,
+                                        SourceNatGaps.without(state, node, now).isEmpty()
+                                                ? ""
+                                                : " and no unprotected connections"));
     }
 
     public GetNodeMaintenanceResponse get(GetNodeMaintenanceRequest request) {
@@ -111,7 +121,10 @@ public final class MaintenanceHandler {
                 .setAnsweredBy(state.settings().self().value())
                 .setNode(node.value())
                 .setReachable(view.reachable())
-                .setUnproven(unverified(state, view))
+                .setUnproven(
+                        Stream.concat(Stream.of(unverified(state, view)), SourceNatGaps.of(state, node, now()).stream())
+                                .filter(text -> !text.isEmpty())
+                                .collect(Collectors.joining("; ")))
                 .setServing(gap.isEmpty()
                         && NodeHealthEvaluator.of(state, now()).stream()
                                 .anyMatch(status -> status.node().equals(node) && status.serving()))

@@ -6,14 +6,22 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 
 /**
- * What this node has told its source NAT controller.
+ * What this node has told its source NAT controller, and heard from it.
  *
  * @param rules replaced only when they change
+ * @param inUse true if a listener of the last rules uses source NAT
  * @param switchLosses the {@link SwitchOutage#losses} when the rules were derived
  * @param inputs the inputs of their intent and timeouts
+ * @param protection the state of the copies
  */
 @RecordBuilder
-public record SourceNatState(Optional<SourceNatRules> rules, long switchLosses, DecisionInputs inputs)
+public record SourceNatState(
+        Optional<SourceNatRules> rules,
+        boolean inUse,
+        long switchLosses,
+        DecisionInputs inputs,
+        ProtectionState protection)
         implements SourceNatStateBuilder.With {
-    static final SourceNatState INITIAL = new SourceNatState(Optional.empty(), 0, DecisionInputs.NOTHING);
+    static final SourceNatState INITIAL =
+            new SourceNatState(Optional.empty(), false, 0, DecisionInputs.NOTHING, ProtectionState.INITIAL);
 }

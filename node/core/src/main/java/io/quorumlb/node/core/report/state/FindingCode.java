@@ -349,6 +349,19 @@ public enum FindingCode {
             Severity.WARNING,
             "The node's [connection table](../operations/nodes.md#connection-table) lacks entries that other nodes have, or may lack some.",
             "Wait while the node fetches a peer's table. If the finding stays, look for event=connection-table-transfer-failed in its log and check the peer port."),
+    CONNECTIONS_UNPROTECTED(
+            "connections-unprotected",
+            Severity.WARNING,
+            "For a minute, another node has lacked [source NAT connections](../operations/nodes.md#unprotected-connections)"
+                    + " of this node. They can break if this node fails or their traffic moves.",
+            "Check the controller, the switch and the peer port of the node that the message names. The copies resume by"
+                    + " themselves."),
+    SOURCE_NAT_MIXED_VERSIONS(
+            "source-nat-mixed-versions",
+            Severity.WARNING,
+            "The cluster has a source NAT pool, and nodes of an older release, which exchange no source NAT connections"
+                    + " with this node.",
+            "[Upgrade the remaining nodes in place](../operations/upgrade.md#source-nat), without maintenance or VIP moves."),
     SWITCH_UNREAD(
             "switch-unread",
             Severity.WARNING,

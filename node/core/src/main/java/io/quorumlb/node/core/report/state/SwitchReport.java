@@ -24,6 +24,7 @@ import java.util.Optional;
  * @param fingerprint the hash fingerprint; empty until it is taken
  * @param table the completeness of its connection table
  * @param revision the configuration revision that it has verified; empty for versions that do not report it
+ * @param sourceNat the copies of its source NAT connections; empty without source NAT, and for the same versions
  */
 @RecordBuilder
 public record SwitchReport(
@@ -42,7 +43,8 @@ public record SwitchReport(
         Duration readBackAge,
         Optional<Fingerprint> fingerprint,
         TableReport table,
-        Optional<VerifiedRevision> revision)
+        Optional<VerifiedRevision> revision,
+        Optional<SourceNatReport> sourceNat)
         implements SwitchReportBuilder.With {
     /** Returns true if the switch could not be read. */
     public boolean failed() {

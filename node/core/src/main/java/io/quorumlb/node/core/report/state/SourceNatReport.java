@@ -1,0 +1,18 @@
+package io.quorumlb.node.core.report.state;
+
+import io.quorumlb.consensus.model.NodeId;
+import java.util.Collections;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * A node's report on the copies of the source NAT connections that it has opened.
+ *
+ * @param unprotected the lasting connections that another forwarding node lacks; without such a node, all of them
+ * @param lacking the live nodes that lack some, whether they forward or not
+ */
+public record SourceNatReport(long unprotected, SortedSet<NodeId> lacking) {
+    public SourceNatReport {
+        lacking = Collections.unmodifiableSortedSet(new TreeSet<>(lacking));
+    }
+}

@@ -1,0 +1,48 @@
+package io.quorumlb.node.telemetry;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.quorumlb.ovs.sourcenat.NatStatus;
+import java.util.Optional;
+
+/** Meters for the copies of source NAT connections. A node without a source NAT listener has none. */
+final class SourceNatMeters {
+    private final ObjectMeters meters;
+
+    SourceNatMeters(MeterRegistry registry) {
+        meters = new ObjectMeters(registry);
+    }
+
+    void update(Optional<NatStatus> status) {
+        status.ifPresent(this::update);
+        meters.sweep();
+    }
+
+    private void update(NatStatus status) {
+        meters.gauge(
+                "quorumlb.source.nat.unprotected.connections",
+                "Lasting source NAT connections of this node that another forwarding node lacks; all of them without such a node",
+                Tags.empty(),
+                (double) status.unprotected());
+        meters.counter(
+                "quorumlb.source.nat.copies.sent",
+                "Copies of source NAT connections that other nodes have confirmed, once for each node",
+                Tags.empty(),
+                status.totals().sent());
+        meters.counter(
+                "quorumlb.source.nat.copies.received",
+                "Copies of source NAT connections from other nodes, including transfers",
+                Tags.empty(),
+                status.totals().received());
+        meters.counter(
+                "quorumlb.source.nat.resynchronisations",
+                "Times that conntrack events or queued copies were lost, so that all source NAT connections were listed again",
+                Tags.empty(),
+                status.totals().resynchronisations());
+        meters.counter(
+                "quorumlb.source.nat.resets",
+                "Source NAT connections whose client this node has reset, because they were ended or unknown",
+                Tags.empty(),
+                status.totals().resets());
+    }
+}

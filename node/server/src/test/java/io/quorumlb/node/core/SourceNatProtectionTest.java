@@ -1,0 +1,244 @@
+package io.quorumlb.node.core;
+
+import static io.quorumlb.node.core.ClusterFixture.N1;
+import static io.quorumlb.node.core.ClusterFixture.N2;
+import static io.quorumlb.node.core.ClusterFixture.N3;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.StatusRuntimeException;
+import io.quorumlb.consensus.field.PoolFields;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.node.api.cluster.ClusterStatusHandler;
+import io.quorumlb.node.api.cluster.MaintenanceHandler;
+import io.quorumlb.node.api.cluster.VipMoveHandler;
+import io.quorumlb.node.api.request.Commands;
+import io.quorumlb.node.api.write.WritePlan;
+import io.quorumlb.node.core.report.state.Condition;
+import io.quorumlb.node.core.report.state.FindingCode;
+import io.quorumlb.node.core.report.state.SourceNatReport;
+import io.quorumlb.node.core.sourcenat.SourceNatProtection;
+import io.quorumlb.node.core.state.ClusterMembership;
+import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.peer.PeerLinks;
+import io.quorumlb.node.peer.PeerStatistics;
+import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.ovs.connection.EntryCounts;
+import io.quorumlb.ovs.sourcenat.NatPeers;
+import io.quorumlb.ovs.sourcenat.NatStatus;
+import io.quorumlb.proto.v1.GetNodeMaintenanceRequest;
+import io.quorumlb.proto.v1.GetNodeMaintenanceResponse;
+import io.quorumlb.proto.v1.MoveVipRequest;
+import io.quorumlb.proto.v1.MoveVipResponse;
+import io.quorumlb.proto.v1.RebalanceVipsResponse;
+import io.quorumlb.proto.v1.SetNodeMaintenanceRequest;
+import io.quorumlb.proto.v1.SetNodeMaintenanceResponse;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What operators see of n2's source NAT connections, and the guards that depend on them. */
+@Tag("slow")
+class SourceNatProtectionTest {
+    private static final Duration SETTLE = Duration.ofSeconds(2);
+    private static final Duration PAST_WARNING = Duration.ofSeconds(62);
+    private static final String LACK = "n2 has source NAT connections that are not copied to n3 yet";
+    private static final SimCluster TRANSLATING = translating();
+
+    private final OwnedVipCluster cluster = new OwnedVipCluster(TRANSLATING.copy());
+    private final SimCluster sim = cluster.sim;
+
+    private static SimCluster translating() {
+        SimCluster sim = new OwnedVipCluster().sim;
+        sim.log.operator(new Command.SetConnectionTag(7));
+        sim.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
+        sim.run(SETTLE);
+        return sim;
+    }
+
+    @Test
+    void countIsReportedAtOnceAndBecomesAProblemOnlyIfItLasts() {
+        observe(12);
+        sim.run(SETTLE);
+        var report = ClusterStatusHandler.of(state(N1), sim.now()).getNodes(1).getReport();
+        assertEquals(12, report.getDatapath().getSourceNat().getUnprotectedConnections());
+        assertEquals(List.of("n3"), report.getDatapath().getSourceNat().getLackingNodesList());
+        assertEquals(List.of(), conditions(N2));
+
+        runQuickly(PAST_WARNING);
+        assertEquals(
+                List.of(Condition.ofNode(
+                        "n2",
+                        FindingCode.CONNECTIONS_UNPROTECTED,
+                        "12 source NAT connections are unprotected: not copied to n3 (not connected)")),
+                conditions(N2));
+
+        observe(0);
+        sim.run(SETTLE);
+        assertEquals(List.of(), conditions(N2));
+        assertEquals(Optional.of(new SourceNatReport(0, new TreeSet<>())), report());
+    }
+
+    @Test
+    void countThatChangesAllTheTimeIsGossipedRarely() {
+        Set<Optional<SourceNatReport>> reports = new HashSet<>();
+        for (int count = 1; count <= 18; count++) {
+            observe(count);
+            sim.run(Duration.ofMillis(500));
+            reports.add(report());
+        }
+
+        assertEquals(2, reports.size(), reports::toString);
+    }
+
+    @Test
+    void failedPeerLeavesNoConnectionUnprotected() {
+        observe(12);
+        cluster.kill(N3);
+        sim.run(SETTLE.multipliedBy(2));
+
+        assertEquals(Optional.of(new SourceNatReport(0, new TreeSet<>())), report());
+    }
+
+    @Test
+    void controllerThatCannotOpenItsTableIsAProblemUnlessItsNodeIsAlone() {
+        sim.node(N2).deliver(new NodeEvent.SourceNatObserved(NatStatus.NONE));
+        sim.run(SETTLE);
+        var later = new StepContext(state(N2), sim.now().plus(PAST_WARNING));
+        SourceNatProtection.tick(later);
+        assertTrue(later.datapath().sourceNat().protection().warning().startsWith("cannot copy"));
+
+        var alone = new StepContext(state(N2), later.now);
+        alone.setSettings(alone.settings()
+                .withMembership(ClusterMembership.configured(
+                        new TreeMap<>(ClusterFixture.controlAddresses().subMap(N2, N3)))));
+        SourceNatProtection.onObserved(
+                alone, new NatStatus(12, new TreeMap<>(), EntryCounts.NONE, NatStatus.NONE.totals()));
+        SourceNatProtection.tick(alone);
+        assertEquals("", alone.datapath().sourceNat().protection().warning());
+    }
+
+    @Test
+    void onlyTheLackingNodeMayEnterMaintenanceAndItsReturnWaitsForTheCopies() {
+        observe(12);
+        sim.run(SETTLE);
+        for (String node : List.of("n1", "n2")) {
+            String error = assertThrows(StatusRuntimeException.class, () -> startMaintenance(node))
+                    .toString();
+            assertTrue(error.contains(LACK) && error.contains("--force"), error);
+        }
+        assertEquals(List.of(LACK), progress("n2").getIncompleteTablesList());
+
+        sim.log.operator(startMaintenance("n3").command());
+        sim.run(Duration.ofSeconds(6));
+
+        assertEquals(0, report().orElseThrow().unprotected());
+        assertTrue(progress("n3").getUnproven().contains(LACK), progress("n3")::toString);
+    }
+
+    @Test
+    void mixedVersionsWarnWhileASourceNatPoolExists() throws InterruptedException {
+        assertEquals(List.of(), moveVip().getWarningsList());
+        sim.featureLevels.put(N3, 2);
+        sim.log.load(sim.log.state().withFeatureLevel(2));
+        sim.restartControllers(N1, N2, N3);
+        sim.answers(OwnedVipCluster.MEMBER, true);
+        sim.run(Duration.ofSeconds(6));
+        observe(12);
+        sim.run(SETTLE);
+
+        Condition mixed = conditions(N1).getFirst();
+        assertEquals(FindingCode.SOURCE_NAT_MIXED_VERSIONS, mixed.code());
+        assertTrue(mixed.text().contains("between the upgraded nodes and n3"), mixed::text);
+        List<String> warnings = List.of(mixed.text());
+        assertEquals(warnings, moveVip().getWarningsList());
+        assertEquals(
+                warnings,
+                ((SetNodeMaintenanceResponse) startMaintenance("n2").response().orElseThrow()).getWarningsList());
+        cluster.move(OwnedVipCluster.OF_N1, N2);
+        sim.run(SETTLE);
+        assertEquals(
+                warnings, ((RebalanceVipsResponse) vips().rebalance().response().orElseThrow()).getWarningsList());
+
+        sim.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.NAT)));
+        sim.run(SETTLE);
+        assertEquals(List.of(), conditions(N1));
+    }
+
+    /** Makes n2's controller report connections that n3 lacks. */
+    private void observe(long missing) {
+        var peers = Map.of(
+                "n1",
+                new NatStatus.Peer(0, false, Optional.empty()),
+                "n3",
+                new NatStatus.Peer(missing, true, Optional.of(new NatPeers.Failed(false, "not connected"))));
+        sim.node(N2)
+                .deliver(new NodeEvent.SourceNatObserved(
+                        new NatStatus(missing, new TreeMap<>(peers), EntryCounts.NONE, NatStatus.NONE.totals())));
+    }
+
+    private void runQuickly(Duration time) {
+        for (long ticks = time.toMillis() / 250; ticks > 0; ticks--) {
+            sim.tick(Duration.ofMillis(250));
+        }
+    }
+
+    private NodeState state(NodeId node) {
+        return sim.node(node).state();
+    }
+
+    private List<Condition> conditions(NodeId node) {
+        return sim.node(node).report().conditions();
+    }
+
+    private Optional<SourceNatReport> report() {
+        return sim.node(N2).report().datapath().sourceNat();
+    }
+
+    private VipMoveHandler vips() {
+        return new VipMoveHandler(new StateWatch(state(N1)), sim::now);
+    }
+
+    private MoveVipResponse moveVip() throws InterruptedException {
+        var request = MoveVipRequest.newBuilder().setAddress(OwnedVipCluster.OF_N1.toString());
+        return (MoveVipResponse) vips().move(request.build()).response().orElseThrow();
+    }
+
+    private WritePlan startMaintenance(String node) {
+        var request = SetNodeMaintenanceRequest.newBuilder()
+                .setNode(node)
+                .setMaintenance(true)
+                .build();
+        return call(handler -> handler.set(request, Commands.origin(request.getOptions(), "digest")));
+    }
+
+    private GetNodeMaintenanceResponse progress(String node) {
+        return call(handler ->
+                handler.get(GetNodeMaintenanceRequest.newBuilder().setNode(node).build()));
+    }
+
+    private <T> T call(Function<MaintenanceHandler, T> call) {
+        try (var links = new PeerLinks(
+                state(N1).settings(),
+                new TreeMap<>(),
+                _ -> InsecureChannelCredentials.create(),
+                new PeerStatistics(_ -> {}),
+                sim.now()::nanos)) {
+            return call.apply(new MaintenanceHandler(new StateWatch(state(N1)), links, sim.now()::nanos));
+        }
+    }
+}
