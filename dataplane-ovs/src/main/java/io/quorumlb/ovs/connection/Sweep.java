@@ -88,16 +88,31 @@ public final class Sweep {
         }
     }
 
-    /**
-     * The result of a part's sweep, which is valid once the actions are done.
-     *
-     * @param urgent whether the part has entries that expire too early, here or at a peer, unless the period is at
-     *     most {@link #URGENT_PERIOD}
-     * @param held the number of held entries
-     */
-    public record Result(SweepNotes notes, EntryCounts counts, boolean urgent, int held) {
+    /** The result of a part's sweep, which is valid once the actions are done. */
+    public static final class Result {
         /** Stands for a part that has not been swept. */
         public static final Result NONE = new Result(SweepNotes.NONE, EntryCounts.NONE, false, 0);
+
+        private final SweepNotes notes;
+        private final EntryCounts counts;
+        private final boolean urgent;
+        private final int held;
+
+        private Result(SweepNotes notes, EntryCounts counts, boolean urgent, int held) {
+            this.notes = notes;
+            this.counts = counts;
+            this.urgent = urgent;
+            this.held = held;
+        }
+
+        public EntryCounts counts() {
+            return counts;
+        }
+
+        /** Returns true if entries expire too early, here or at a peer, with a period above {@link #URGENT_PERIOD}. */
+        public boolean urgent() {
+            return urgent;
+        }
     }
 
     private final SweepRules rules;
@@ -146,11 +161,7 @@ public final class Sweep {
         for (StoredEntry stored : batch) {
             long key = SweepNotes.key(stored.entry());
             probeIfLost(stored.entry(), ~key);
-            visit(
-                            stored.entry(),
-                            key,
-                            now + stored.secondsLeft(),
-                            previous.notes().find(key))
+            visit(stored.entry(), key, now + stored.secondsLeft(), previous.notes.find(key))
                     .ifPresent(notes::add);
         }
         var decision = new Decision(repeat, halfClosed, hold, release, probe, expired, obsolete);
@@ -169,7 +180,7 @@ public final class Sweep {
                 && !entry.hasEnded()
                 && (!entry.is(ConnectionEntry.CLOSED) || entry.is(ConnectionEntry.HELD));
         if (entry.protocol() == Protocol.TCP && open && !notes.isFull() && rules.needsReset(entry)) {
-            int probes = previous.notes().find(key).map(Note::repeats).orElse(0);
+            int probes = previous.notes.find(key).map(Note::repeats).orElse(0);
             if (probes < PROBES_MAX) {
                 probe.add(entry);
             }
@@ -243,7 +254,7 @@ public final class Sweep {
             }
             return note;
         }
-        if (idle || (previous.held() >= heldMax && older(note, HOLD_MIN))) {
+        if (idle || (previous.held >= heldMax && older(note, HOLD_MIN))) {
             release.add(entry);
         } else {
             stillHeld++;
@@ -252,7 +263,7 @@ public final class Sweep {
     }
 
     private boolean hasRoomToHold() {
-        return Math.max(previous.held(), stillHeld) + newlyHeld < heldMax;
+        return Math.max(previous.held, stillHeld) + newlyHeld < heldMax;
     }
 
     private Note awaitGrace(ConnectionEntry entry, Note fresh, Optional<Note> last) {
@@ -289,7 +300,7 @@ public final class Sweep {
         long interval = TCP_INTERVALS.getLast().toSeconds();
         long offset = Math.floorMod(key, interval);
         return Math.floorDiv(notes.startedAt() + offset, interval)
-                != Math.floorDiv(previous.notes().startedAt() + offset, interval);
+                != Math.floorDiv(previous.notes.startedAt() + offset, interval);
     }
 
     private Note age(ConnectionEntry entry, Note fresh, Optional<Note> last) {

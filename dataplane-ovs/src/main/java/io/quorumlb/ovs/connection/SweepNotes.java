@@ -9,9 +9,9 @@ import java.util.Optional;
  * What one sweep of a part remembers about its entries: a hash table of at most 16 MiB. Losing notes is safe: entries
  * are then repeated sooner and deleted later. Only the {@link Sweep} that creates the notes adds to them.
  */
-public final class SweepNotes {
+final class SweepNotes {
     /** The notes before the first sweep. */
-    public static final SweepNotes NONE = new SweepNotes(0);
+    static final SweepNotes NONE = new SweepNotes(0);
 
     private static final int SLOTS_MAX = 1 << 20;
 

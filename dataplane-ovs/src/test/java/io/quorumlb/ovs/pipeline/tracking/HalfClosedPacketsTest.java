@@ -38,6 +38,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -75,6 +76,10 @@ public class HalfClosedPacketsTest {
             .map(node -> new ConnectionSweeper(table(node), System::nanoTime))
             .toList();
     private final List<SweepRules> rules = new ArrayList<>();
+
+    /** The last packets of an earlier test can leave entries from other ports. */
+    private final Set<Integer> clientPorts = new TreeSet<>();
+
     private Mode mode = Mode.NAT;
     private IpFamily family = IpFamily.IPV4;
 
@@ -213,6 +218,7 @@ public class HalfClosedPacketsTest {
     private Greeting connect() {
         Greeting connection = client().connect(vip(), PORT);
         assertEquals(member().name(), connection.server());
+        clientPorts.add(connection.clientPort());
         return connection;
     }
 
@@ -247,16 +253,17 @@ public class HalfClosedPacketsTest {
         }
     }
 
-    private static long lastingReplyEntries(int node) {
+    private long lastingReplyEntries(int node) {
         String zone = "zone=" + new ConntrackZones.Unconfigured().established();
-        return Pattern.compile("timeout=(\\d+)")
+        return Pattern.compile("sport=(\\d+).*timeout=(\\d+)")
                 .matcher(network.node(node).ovs().appctl("dpctl/dump-conntrack", "-s", zone))
                 .results()
-                .filter(timeout -> Integer.parseInt(timeout.group(1)) > SILENCE_SECONDS)
+                .filter(entry -> clientPorts.contains(Integer.parseInt(entry.group(1)))
+                        && Integer.parseInt(entry.group(2)) > SILENCE_SECONDS)
                 .count();
     }
 
-    private static void awaitEntries(long count, Predicate<ConnectionEntry> condition) {
+    private void awaitEntries(long count, Predicate<ConnectionEntry> condition) {
         for (int node : NODES) {
             Conditions.await(
                     () -> stored(node).stream()
@@ -312,7 +319,9 @@ public class HalfClosedPacketsTest {
         return network.node(node).datapath().connections();
     }
 
-    private static List<StoredEntry> stored(int node) throws DatapathException {
-        return TrackingFixture.stored(table(node));
+    private List<StoredEntry> stored(int node) throws DatapathException {
+        return TrackingFixture.stored(table(node)).stream()
+                .filter(stored -> clientPorts.contains(stored.entry().clientPort()))
+                .toList();
     }
 }
