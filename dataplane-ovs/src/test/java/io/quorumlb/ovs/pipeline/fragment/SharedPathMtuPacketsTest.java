@@ -94,6 +94,9 @@ public class SharedPathMtuPacketsTest {
     void oneClientsSmallMtuLeavesLargeResponsesToAll(IpFamily family, int mtu) throws DatapathException {
         narrow(family, mtu);
         if (PrivateSwitch.onKernel()) {
+            // Without a controller, this datapath responds to no neighbour solicitation.
+            List.of(network.client(), network.router()).forEach(host -> host.steer(FlatFixture.vip(family), 1));
+            member.steer(FlatFixture.gateway(family, 1), 1);
             network.node(1).stopController();
         }
         for (int i = 0; i < 10; i++) {
