@@ -16,6 +16,7 @@ public final class ConntrackLines {
     /** The length limit of a line. One with IPv6 addresses, counters and time stamps has about 500 characters. */
     static final int LINE_MAX = 2048;
 
+    private static final int CLOSED_SECONDS_MAX = 120;
     private static final int PORT_MAX = 65_535;
     private static final long UINT32_MAX = 0xffff_ffffL;
     private static final int WORD_DIGITS = 16;
@@ -27,7 +28,7 @@ public final class ConntrackLines {
      *
      * @throws IllegalArgumentException if the line is malformed
      */
-    static Optional<ConntrackEntry> parse(int zone, String line) {
+    public static Optional<ConntrackEntry> parse(int zone, String line) {
         int original = line.indexOf(",orig=(");
         int reply = line.indexOf("),reply=(");
         int end = line.indexOf(')', reply + 1);
@@ -45,6 +46,7 @@ public final class ConntrackLines {
         if (!label.startsWith("0x") || label.length() > 2 + 2 * WORD_DIGITS) {
             throw new IllegalArgumentException("expected a label of at most 128 bits");
         }
+        int secondsLeft = (int) Math.min(Integer.MAX_VALUE, decimal(required(rest, ",timeout="), UINT32_MAX));
         int split = Math.max(2, label.length() - WORD_DIGITS);
         return Optional.of(new ConntrackEntry(
                 zone,
@@ -53,8 +55,8 @@ public final class ConntrackLines {
                 (int) decimal(field(rest, ",mark=").orElse("0"), UINT32_MAX),
                 split == 2 ? 0 : unsigned(label.substring(2, split), 16),
                 unsigned(label.substring(split), 16),
-                tcpState(rest),
-                (int) Math.min(Integer.MAX_VALUE, decimal(required(rest, ",timeout="), UINT32_MAX))));
+                tcpState(rest, secondsLeft),
+                secondsLeft));
     }
 
     /**
@@ -83,12 +85,16 @@ public final class ConntrackLines {
                         decimal(required(fields, ",dport="), PORT_MAX));
     }
 
-    /** The switch prints the further advanced state of the two ends, so the marks must tell who has closed. */
-    private static TcpState tcpState(String fields) {
+    /**
+     * The switch prints the further advanced state of the two ends, so the marks must tell who has closed. One
+     * acknowledged FIN suffices for {@code TIME_WAIT}; only its long timeout distinguishes a half-closed connection.
+     */
+    private static TcpState tcpState(String fields, int secondsLeft) {
         return field(fields, "protoinfo=(state=")
                 .map(state -> switch (state.replace(")", "")) {
                     case "SYN_SENT", "SYN_RECV" -> TcpState.HANDSHAKE;
-                    case "TIME_WAIT", "CLOSED" -> TcpState.CLOSED;
+                    case "TIME_WAIT" -> secondsLeft > CLOSED_SECONDS_MAX ? TcpState.ESTABLISHED : TcpState.CLOSED;
+                    case "CLOSED" -> TcpState.CLOSED;
                     default -> TcpState.ESTABLISHED;
                 })
                 .orElse(TcpState.UNKNOWN);

@@ -16,13 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /** What the tasks of a {@link NatReplicator} share: the clocks, the switch, the peers and the counters. */
 final class NatContext {
-    private static final int MILLIS_PER_STAMP = 125;
-
     private final NatSwitch bridge;
     private final BlockingQueue<NeighbourScan.Move> moves = new LinkedBlockingQueue<>(NeighbourScan.PENDING_MAX);
     private final NatPeers peers;
     private final LongSupplier nanoTime;
-    private final InstantSource wallClock;
+    private final StampClock stamps;
     private final Runnable wakeUp;
     private final Queue<Runnable> results = new ConcurrentLinkedQueue<>();
     private @Nullable NatTable table;
@@ -36,7 +34,7 @@ final class NatContext {
         this.bridge = bridge;
         this.peers = peers;
         this.nanoTime = nanoTime;
-        this.wallClock = wallClock;
+        stamps = new StampClock(nanoTime, wallClock);
         this.wakeUp = wakeUp;
     }
 
@@ -45,7 +43,11 @@ final class NatContext {
     }
 
     int stamp() {
-        return (int) (wallClock.millis() / MILLIS_PER_STAMP);
+        return stamps.now();
+    }
+
+    void observeStamp(int stamp) {
+        stamps.observe(stamp);
     }
 
     NatSwitch bridge() {
@@ -98,6 +100,7 @@ final class NatContext {
     }
 
     void store(List<NatCopy> copies) throws DatapathException {
+        copies.forEach(copy -> stamps.observe(copy.stamp()));
         CopyStore.store(table(), scope(), copies);
         received += copies.size();
     }

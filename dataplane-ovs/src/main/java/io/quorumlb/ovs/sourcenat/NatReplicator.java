@@ -153,10 +153,16 @@ public final class NatReplicator implements AutoCloseable {
      * Handles the request of a peer, or stores a part of its {@link Transfer}. Returns the wanted connections that this
      * switch has.
      *
-     * @throws DatapathException if the switch has failed, or has no flows for source NAT yet
+     * @throws DatapathException if the switch has failed, has no flows for source NAT yet, or may have a wanted
+     *     connection whose report was lost
      */
     public List<NatCopy> receive(NatPeers.Request request) throws DatapathException {
-        return withSession(open -> open.receive(request));
+        Optional<List<NatCopy>> conclusive = withSession(open -> {
+            List<NatCopy> found = open.receive(request);
+            return open.isConclusive(request, found) ? Optional.of(found) : Optional.empty();
+        });
+        return conclusive.orElseThrow(() -> new DatapathException(
+                DatapathException.Outcome.UNKNOWN, "the switch has lost reports of source NAT connections"));
     }
 
     /**

@@ -163,6 +163,11 @@ final class NatSession implements AutoCloseable {
                 .toList();
     }
 
+    /** Returns true if the result of {@link #receive} proves that the switch lacks the other wanted connections. */
+    boolean isConclusive(NatPeers.Request request, List<NatCopy> found) throws DatapathException {
+        return found.size() >= request.wanted().size() || table.isComplete();
+    }
+
     NatStatus status() {
         SortedMap<String, NatStatus.Peer> states = new TreeMap<>();
         peers.forEach((name, peer) -> states.put(name, peer.status()));

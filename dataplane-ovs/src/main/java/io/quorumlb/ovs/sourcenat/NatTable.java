@@ -36,6 +36,11 @@ public interface NatTable extends AutoCloseable {
      */
     boolean poll(Consumer<ClientSide> changed) throws DatapathException;
 
+    /** Returns false if the lookups may miss connections, because reports were lost since the last listing. */
+    default boolean isComplete() throws DatapathException {
+        return true;
+    }
+
     /** Returns the client sides that have these requests. */
     List<Optional<ClientSide>> clientSides(List<Tuple> requests) throws DatapathException;
 

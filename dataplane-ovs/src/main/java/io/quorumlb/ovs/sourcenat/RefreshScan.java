@@ -108,6 +108,8 @@ final class RefreshScan extends Scan {
         List<Change> changes = new ArrayList<>();
         listed += batch.size();
         for (ClientSide client : batch) {
+            // The previous controller may have had a later clock.
+            context.observeStamp(client.stamp());
             if (client.is(CLOSED)) {
                 continue;
             }

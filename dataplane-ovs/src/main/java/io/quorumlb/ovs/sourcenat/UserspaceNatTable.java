@@ -42,7 +42,14 @@ public final class UserspaceNatTable implements NatTable {
     private static final int CLOSED_POLICY_SECONDS = 65;
 
     private static final int LOSS_CHECK_SECONDS = 2;
-    private static final int RELOAD_INTERVAL_SECONDS = 30;
+
+    /** Other packet-ins can displace the only report. */
+    private static final int QUIET_LOSS_CHECK_SECONDS = 30;
+
+    /** The time between two listings is this many times that of the first, in which the switch did not forward. */
+    private static final int RELOAD_INTERVAL_PER_LISTING_TIME = 50;
+
+    private static final long RELOAD_INTERVAL_MAX = TimeUnit.SECONDS.toNanos(30);
     private static final int UNPAIRED_MAX = 4096;
     private static final int LISTED_AT_ONCE = 256;
 
@@ -52,6 +59,7 @@ public final class UserspaceNatTable implements NatTable {
     private final NatSwitch bridge;
     private final ConntrackZones zones;
     private final Supplier<ConntrackTimeouts> timeouts;
+    private final LongSupplier nanoTime;
     private final LongSupplier seconds;
     private final EntryPackets packets;
     private final ConnectionIndex index;
@@ -62,7 +70,7 @@ public final class UserspaceNatTable implements NatTable {
 
     private long session;
     private long losses;
-    private long loadedAt;
+    private long reloadAt;
     private long lossesCheckedAt;
     private boolean reported;
 
@@ -78,6 +86,7 @@ public final class UserspaceNatTable implements NatTable {
         this.bridge = bridge;
         this.zones = zones;
         this.timeouts = timeouts;
+        this.nanoTime = nanoTime;
         seconds = () -> TimeUnit.NANOSECONDS.toSeconds(nanoTime.getAsLong());
         packets = new EntryPackets(zones);
         index = new ConnectionIndex(seconds);
@@ -87,13 +96,14 @@ public final class UserspaceNatTable implements NatTable {
     private void load() throws DatapathException {
         losses = bridge.losses();
         session = bridge.session();
-        loadedAt = seconds.getAsLong();
+        lossesCheckedAt = seconds.getAsLong();
+        long start = nanoTime.getAsLong();
         index.clear();
         Map<Tuple, ClientSide> clients = new HashMap<>();
         bridge.list(
                 zones.clientSide(),
                 entry -> ClientSide.of(entry)
-                        .filter(client -> client.is(COPIED) || (client.established() && !client.is(CLOSED)))
+                        .filter(UserspaceNatTable::wasReported)
                         .ifPresent(client -> clients.put(client.translated(), client.marked(REPORTING, 0))));
         if (!clients.isEmpty()) {
             bridge.list(zones.memberSide(), entry -> {
@@ -105,6 +115,14 @@ public final class UserspaceNatTable implements NatTable {
                 }
             });
         }
+        long end = nanoTime.getAsLong();
+        reloadAt = end + Math.min(RELOAD_INTERVAL_MAX, (end - start) * RELOAD_INTERVAL_PER_LISTING_TIME);
+    }
+
+    /** The switch lists a connection as established from its SYN-ACK on, which a SYN flood gets too. */
+    private static boolean wasReported(ClientSide client) {
+        return client.is(COPIED)
+                || (client.established() && !client.is(CLOSED) && (client.is(CARRIED) || !client.is(REPORTING)));
     }
 
     private int lifetime(ClientSide client) {
@@ -200,12 +218,19 @@ public final class UserspaceNatTable implements NatTable {
 
     private boolean hasLostReports() throws DatapathException {
         long now = seconds.getAsLong();
-        if (!reported || now - lossesCheckedAt < LOSS_CHECK_SECONDS) {
+        if (now - lossesCheckedAt < (reported ? LOSS_CHECK_SECONDS : QUIET_LOSS_CHECK_SECONDS)) {
             return false;
         }
         lossesCheckedAt = now;
         reported = bridge.losses() != losses;
-        return reported && now - loadedAt >= RELOAD_INTERVAL_SECONDS;
+        return reported && nanoTime.getAsLong() - reloadAt >= 0;
+    }
+
+    @Override
+    public boolean isComplete() throws DatapathException {
+        boolean complete = bridge.losses() == losses && bridge.session() == session;
+        reported |= !complete;
+        return complete;
     }
 
     @Override

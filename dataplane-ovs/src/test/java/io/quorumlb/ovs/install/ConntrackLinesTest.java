@@ -3,6 +3,7 @@ package io.quorumlb.ovs.install;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.quorumlb.linux.conntrack.ConntrackEntry.TcpState;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.connection.ConnectionEntry;
@@ -47,6 +48,13 @@ class ConntrackLinesTest {
                                 0x8000_003b_0007_0001L),
                         59)),
                 ConntrackLines.parseStored(LINES.get(1)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"899, ESTABLISHED", "64, CLOSED"})
+    void timeoutTellsAHalfClosedConnectionFromAClosedOne(int seconds, TcpState state) {
+        String line = TCP.replace("ESTABLISHED", "TIME_WAIT").replace("timeout=86399", "timeout=" + seconds);
+        assertEquals(state, ConntrackLines.parse(1, line).orElseThrow().tcp());
     }
 
     @ParameterizedTest
