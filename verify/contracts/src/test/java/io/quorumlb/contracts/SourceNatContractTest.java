@@ -4,68 +4,92 @@ import static io.quorumlb.ovs.testbed.FlatFixture.PORT;
 import static io.quorumlb.ovs.testbed.FlatFixture.nodeMac;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlb.linux.conntrack.ConntrackEntry;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
+import io.quorumlb.ovs.flow.ConntrackTimeouts;
+import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.SwitchPort;
+import io.quorumlb.ovs.hash.Tuple;
+import io.quorumlb.ovs.install.ConntrackLines;
 import io.quorumlb.ovs.install.CookieOwner;
 import io.quorumlb.ovs.install.Datapath;
 import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.install.NatSwitch;
 import io.quorumlb.ovs.install.OvsBridge;
 import io.quorumlb.ovs.install.OvsDatapath;
+import io.quorumlb.ovs.openflow.IncomingFrame;
+import io.quorumlb.ovs.openflow.PacketInResponse;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
+import io.quorumlb.ovs.packet.TcpHeader;
+import io.quorumlb.ovs.packet.TransportFrame;
 import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.TestIntents;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout;
+import io.quorumlb.ovs.sourcenat.ClientSide;
+import io.quorumlb.ovs.sourcenat.NatConnection;
+import io.quorumlb.ovs.sourcenat.NatTable;
+import io.quorumlb.ovs.sourcenat.UserspaceNatTable;
 import io.quorumlb.ovs.testbed.FlatFixture;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.ovs.testbed.TrackingFixture;
 import io.quorumlb.simulated.ovs.Packet;
 import io.quorumlb.simulated.ovs.SimulatedSwitch;
 import io.quorumlb.simulated.ovs.Verdict;
+import io.quorumlb.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Sends the same packets through source NAT in the simulated switch and in Open vSwitch, and compares the flows that
- * they match. A trace would not do, because it does not consult conntrack.
+ * Sends the same packets and packet-outs through source NAT in the simulated switch and in Open vSwitch. It compares
+ * the packet-ins and conntrack entries after each, and at the end the flows that they matched. A trace would not do,
+ * because it does not consult conntrack.
  */
 @Tag("slow")
 class SourceNatContractTest {
     private static final CookieOwner OWNER = new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK);
+    private static final ConntrackZones ZONES = new ConntrackZones.Unconfigured();
+    private static final ConntrackTimeouts TIMEOUTS =
+            new ConntrackTimeouts(Duration.ofHours(1), Duration.ofSeconds(30));
+    private static final int MEMBER_ID = 71;
     private static final int SOURCE_PORT = 1000;
+    private static final int FIN = 0x11;
     private static final int SYN = 0x02;
     private static final int SYN_ACK = 0x12;
     private static final int ACK = 0x10;
     private static final int RST = 0x04;
+    private static final MacAddress CLIENT_MAC = FlatFixture.mac(50);
+    private static final MacAddress MEMBER_MAC = FlatFixture.mac(21);
 
     private final SimulatedSwitch model = new SimulatedSwitch(OWNER, List.of(new SwitchPort(PORT, "p1", nodeMac(1))));
 
     @ParameterizedTest
     @EnumSource
-    void bothSwitchesMatchTheSameFlows(IpFamily family, @TempDir Path directory) throws DatapathException {
+    void bothSwitchesBehaveAlike(IpFamily family, @TempDir Path directory) throws DatapathException {
         IpAddress vip = FlatFixture.vip(family);
-        IpAddress client = FlatFixture.client(family);
-        IpAddress member = FlatFixture.member(family, 1);
-        IpAddress source = FlatFixture.gateway(family, 1);
-        MacAddress clientMac = FlatFixture.mac(50);
-        MacAddress memberMac = FlatFixture.mac(21);
         SwitchIntent intent = TrackingFixture.intent(
                 1,
                 List.of(
@@ -87,34 +111,11 @@ class SourceNatContractTest {
                 datapath.install(FlowDelta.between(datapath.readBack().ownFlows(), flows));
             }
             ovs.appctl("dpctl/ct-disable-tcp-seq-chk");
-            Packet request = Packet.tcp(PORT, clientMac, nodeMac(1), client, 4711, vip, 80);
-            Packet reply = Packet.tcp(PORT, memberMac, nodeMac(1), member, 8080, source, SOURCE_PORT);
-            Packet datagram = Packet.udp(PORT, clientMac, nodeMac(1), client, 4711, vip, 80);
+            var both = new Switches(ovs, new DummyDatapath(ovs, real.sourceNat()), family);
 
-            assertEquals(Optional.empty(), send(ovs, reply.with(Field.TCP_FLAGS, SYN_ACK)));
-            Packet forwarded = send(ovs, request.with(Field.TCP_FLAGS, SYN)).orElseThrow();
-            assertEquals(List.of(source, SOURCE_PORT, member, 8080, memberMac), endpoints(forwarded));
-            Packet returned = send(ovs, reply.with(Field.TCP_FLAGS, SYN_ACK)).orElseThrow();
-            assertEquals(List.of(vip, 80, client, 4711, clientMac), endpoints(returned));
-            assertEquals(
-                    endpoints(forwarded),
-                    endpoints(send(ovs, request.with(Field.TCP_FLAGS, ACK)).orElseThrow()));
-            assertEquals(
-                    Optional.empty(),
-                    send(ovs, request.with(Field.TCP_SRC, 4712).with(Field.TCP_FLAGS, SYN)));
-
-            assertEquals(
-                    endpoints(forwarded),
-                    endpoints(send(ovs, request.with(Field.TCP_FLAGS, ACK)).orElseThrow()));
-            assertEquals(
-                    endpoints(returned),
-                    endpoints(send(ovs, reply.with(Field.TCP_FLAGS, RST)).orElseThrow()));
-
-            Packet response = Packet.udp(PORT, memberMac, nodeMac(1), member, 8080, source, SOURCE_PORT);
-            for (int i = 0; i < 2; i++) {
-                assertEquals(endpoints(forwarded), endpoints(send(ovs, datagram).orElseThrow()));
-                assertEquals(endpoints(returned), endpoints(send(ovs, response).orElseThrow()));
-            }
+            both.openAndCloseConnections();
+            both.exchangeDatagrams();
+            both.storeCopies();
 
             ovs.appctl("revalidator/purge");
             assertEquals(counters(real), counters(model));
@@ -129,19 +130,230 @@ class SourceNatContractTest {
         return counted;
     }
 
-    private static List<Object> endpoints(Packet packet) {
-        return List.of(
-                packet.source(),
-                packet.sourcePort(),
-                packet.destination(),
-                packet.destinationPort(),
-                packet.destinationMac());
+    /** Both switches, each with the controller's table. */
+    private final class Switches {
+        private final PrivateSwitch ovs;
+        private final NatSwitch real;
+        private final NatTable realTable;
+        private final NatTable modelTable;
+        private final Tuple request;
+        private final Tuple reply;
+        private final IpAddress peerSource;
+
+        Switches(PrivateSwitch ovs, NatSwitch real, IpFamily family) throws DatapathException {
+            this.ovs = ovs;
+            this.real = real;
+            realTable = new UserspaceNatTable(real, ZONES, () -> TIMEOUTS, () -> 0);
+            modelTable = new UserspaceNatTable(model.sourceNat(), ZONES, () -> TIMEOUTS, () -> 0);
+            request = new Tuple(FlatFixture.client(family), FlatFixture.vip(family), Tuple.TCP, 4711, 80);
+            reply = new Tuple(
+                    FlatFixture.member(family, 1), FlatFixture.gateway(family, 1), Tuple.TCP, 8080, SOURCE_PORT);
+            peerSource = FlatFixture.gateway(family, 2);
+        }
+
+        void openAndCloseConnections() throws DatapathException {
+            assertEquals(Optional.empty(), send(MEMBER_MAC, reply, SYN_ACK));
+            Packet relayed = send(CLIENT_MAC, request, ACK).orElseThrow();
+            assertEquals(List.of(request, nodeMac(2)), List.of(relayed.tuple(), relayed.destinationMac()));
+
+            open();
+            assertEquals(Optional.empty(), send(CLIENT_MAC, request.from(request.source(), 4712), SYN));
+            // The client's address changes, and changes back.
+            assertEquals(
+                    reply.reversed(),
+                    send(FlatFixture.mac(51), request, ACK).orElseThrow().tuple());
+            assertEquals(
+                    FlatFixture.mac(51),
+                    send(MEMBER_MAC, reply, ACK).orElseThrow().destinationMac());
+            exchange(request, ACK, reply, ACK);
+            // The client reuses its port without a close.
+            open();
+            exchange(request, FIN, reply, ACK);
+            exchange(request, ACK, reply, FIN);
+            exchange(request, ACK, reply, ACK);
+            reopen();
+            exchange(request, ACK, reply, RST);
+            reopen();
+        }
+
+        /** The inner port of an entry that replaces a closed one depends on the version of Open vSwitch. */
+        private void reopen() throws DatapathException {
+            ClientSide closed = copy(request, reply, ClientSideLayout.CLOSED).client();
+            onBothTables(table -> table.delete(List.of(closed)));
+            open();
+        }
+
+        private void open() throws DatapathException {
+            exchange(request, SYN, reply, SYN_ACK);
+            exchange(request, ACK, reply, ACK);
+            assertEquals(
+                    Optional.of(reply),
+                    modelTable.byRequest(List.of(request)).getFirst().map(NatConnection::reply));
+        }
+
+        void exchangeDatagrams() throws DatapathException {
+            for (int i = 0; i < 2; i++) {
+                exchange(udp(request), 0, udp(reply), 0);
+            }
+        }
+
+        /** The copies are of a peer's connections, and the first replaces one of this switch. */
+        void storeCopies() throws DatapathException {
+            Tuple peerReply = reply.reversed().from(peerSource, 2000).reversed();
+            NatConnection connection = copy(request, peerReply, 0);
+            NatConnection flow = copy(udp(request), udp(peerReply), 0);
+            onBothTables(table -> table.create(List.of(connection, flow)));
+            exchange(request, ACK, peerReply, ACK);
+            exchange(udp(request), 0, udp(peerReply), 0);
+
+            ClientSide carried =
+                    modelTable.clientSides(List.of(request)).getFirst().orElseThrow();
+            onBothTables(table -> table.update(List.of(new NatTable.Change(carried, connection.client()))));
+            exchange(request, FIN, peerReply, ACK);
+
+            ClientSide closed =
+                    copy(request, peerReply, ClientSideLayout.CLOSED).client();
+            onBothTables(table -> table.update(List.of(new NatTable.Change(connection.client(), closed))));
+            onBothTables(table -> table.delete(List.of(closed, flow.client())));
+            assertEquals(
+                    nodeMac(2), send(CLIENT_MAC, request, ACK).orElseThrow().destinationMac());
+        }
+
+        private static NatConnection copy(Tuple request, Tuple reply, int bits) {
+            int mark = ClientSideLayout.KNOWN | ClientSideLayout.REPORTING | ClientSideLayout.COPIED | bits | MEMBER_ID;
+            Tuple translated = reply.reversed().from(request.source(), request.sourcePort());
+            return new NatConnection(new ClientSide(request, translated, mark, 99, CLIENT_MAC, PORT, true, 30), reply);
+        }
+
+        private static Tuple udp(Tuple tuple) {
+            return new Tuple(
+                    tuple.source(), tuple.destination(), Tuple.UDP, tuple.sourcePort(), tuple.destinationPort());
+        }
+
+        private void onBothTables(TableCall call) throws DatapathException {
+            call.run(realTable);
+            call.run(modelTable);
+            compare();
+        }
+
+        private void exchange(Tuple sent, int sentFlags, Tuple returned, int returnedFlags) throws DatapathException {
+            Packet forwarded = send(CLIENT_MAC, sent, sentFlags).orElseThrow();
+            assertEquals(
+                    List.of(returned.reversed(), MEMBER_MAC), List.of(forwarded.tuple(), forwarded.destinationMac()));
+            Packet back = send(MEMBER_MAC, returned, returnedFlags).orElseThrow();
+            assertEquals(List.of(sent.reversed(), CLIENT_MAC), List.of(back.tuple(), back.destinationMac()));
+        }
+
+        /** Sends a packet through both switches, and returns it as it leaves the simulated one. */
+        private Optional<Packet> send(MacAddress sender, Tuple tuple, int flags) throws DatapathException {
+            IpAddress from = tuple.source();
+            IpAddress to = tuple.destination();
+            Packet packet = tuple.protocol() == Tuple.TCP
+                    ? Packet.tcp(PORT, sender, nodeMac(1), from, tuple.sourcePort(), to, tuple.destinationPort())
+                            .with(Field.TCP_FLAGS, flags)
+                    : Packet.udp(PORT, sender, nodeMac(1), from, tuple.sourcePort(), to, tuple.destinationPort());
+            DummyPort.receive(ovs, packet);
+            Verdict verdict = model.forward(packet);
+            compare();
+            return verdict instanceof Verdict.Sent sent
+                    ? Optional.of(sent.first().packet())
+                    : Optional.empty();
+        }
+
+        private void compare() throws DatapathException {
+            List<String> expected = new ArrayList<>();
+            List<String> received = new ArrayList<>();
+            drain(model.sourceNat(), modelTable, expected);
+            Await.until(
+                    () -> "the packet-ins " + expected + " after " + received,
+                    () -> drain(real, realTable, received) >= expected.size());
+            assertEquals(
+                    received.stream().sorted().toList(),
+                    expected.stream().sorted().toList());
+            assertEquals(entries(real), entries(model.sourceNat()));
+        }
     }
 
-    /** Sends a packet through both switches, and returns it as it leaves the simulated one. */
-    private Optional<Packet> send(PrivateSwitch ovs, Packet packet) {
-        DummyPort.receive(ovs, packet);
-        Verdict verdict = model.forward(packet);
-        return verdict instanceof Verdict.Sent sent ? Optional.of(sent.first().packet()) : Optional.empty();
+    /** The product's own listing cannot address the dummy datapath. */
+    private record DummyDatapath(PrivateSwitch ovs, NatSwitch bridge) implements NatSwitch {
+        @Override
+        public void list(int zone, Consumer<ConntrackEntry> consumer) {
+            ovs.appctl("dpctl/dump-conntrack", "-s", "zone=" + zone)
+                    .lines()
+                    .forEach(line -> ConntrackLines.parse(zone, line).ifPresent(consumer));
+        }
+
+        @Override
+        public void onPacket(Runnable action) {
+            bridge.onPacket(action);
+        }
+
+        @Override
+        public Optional<IncomingFrame> poll() {
+            return bridge.poll();
+        }
+
+        @Override
+        public long session() {
+            return bridge.session();
+        }
+
+        @Override
+        public long losses() throws DatapathException {
+            return bridge.losses();
+        }
+
+        @Override
+        public void execute(List<? extends PacketInResponse> requests) throws DatapathException {
+            bridge.execute(requests);
+        }
+    }
+
+    @FunctionalInterface
+    private interface TableCall {
+        void run(NatTable table) throws DatapathException;
+    }
+
+    /** Adds the descriptions of the queued packet-ins to a list, and returns its size. */
+    private static int drain(NatSwitch bridge, NatTable table, List<String> packets) {
+        for (Optional<IncomingFrame> next = bridge.poll(); next.isPresent(); next = bridge.poll()) {
+            IncomingFrame packet = next.get();
+            List<Object> parts = new ArrayList<>(List.of(
+                    packet.cookie(),
+                    packet.port(),
+                    TransportFrame.parse(packet.frame()),
+                    TcpHeader.parse(packet.frame())));
+            if (Cookie.isKind(packet.cookie(), Cookie.Kind.REPORT)) {
+                table.onReport(packet);
+                Stream.of(Field.values())
+                        .filter(field -> field.ovsName().startsWith("ct_"))
+                        .forEach(field -> parts.add(
+                                "%s=%x:%x".formatted(field.ovsName(), packet.high(field), packet.register(field))));
+            }
+            packets.add(parts.toString());
+        }
+        return packets.size();
+    }
+
+    /** Describes the entries of both zones. A slow host may take some seconds off their timeouts. */
+    private static SortedSet<String> entries(NatSwitch bridge) throws DatapathException {
+        SortedSet<String> entries = new TreeSet<>();
+        for (int zone : List.of(ZONES.clientSide(), ZONES.memberSide())) {
+            bridge.list(
+                    zone,
+                    entry -> entries.add("%d %s %s mark=%x label=%x:%x %s %s"
+                            .formatted(
+                                    zone,
+                                    entry.original(),
+                                    entry.reply(),
+                                    entry.mark(),
+                                    entry.labelHigh(),
+                                    entry.labelLow(),
+                                    entry.tcp(),
+                                    entry.secondsLeft() > 900
+                                            ? "open"
+                                            : entry.secondsLeft() > 60 ? "half-closed" : "expiring")));
+        }
+        return entries;
     }
 }

@@ -57,6 +57,7 @@ final class BugInjector {
         }
     }
 
+    final SourceNatBugs sourceNat;
     private final World world;
     private final PlantedBug planted;
     private final SortedMap<NodeId, Memory> memories = new TreeMap<>();
@@ -64,6 +65,7 @@ final class BugInjector {
     BugInjector(World world, PlantedBug planted) {
         this.world = world;
         this.planted = planted;
+        this.sourceNat = new SourceNatBugs(planted);
     }
 
     private Memory memory(SimNode node) {

@@ -5,13 +5,17 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Protocol;
-import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.packet.TcpHeader;
 import io.quorumlb.simulated.ovs.Packet;
 import io.quorumlb.simulated.ovs.SimulatedConntrack;
 import io.quorumlb.simulated.ovs.Verdict;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The packets of one TCP connection or UDP flow. It sends them through the switches and tells whether both ends would
@@ -63,13 +67,16 @@ final class ClientConnection {
     private final Exclusions exclusions;
     private final Deque<Sent> recent = new ArrayDeque<>();
     private Optional<Socket> socket = Optional.empty();
-    private Optional<SimNode> synNode = Optional.empty();
+    private final int sequence;
+    private final SortedSet<NodeId> synNodes = new TreeSet<>();
+    private Optional<SimNode> translator = Optional.empty();
     private boolean passedCutOffNode;
 
     ClientConnection(World world, Exclusions exclusions, Tuple tuple) {
         this.world = world;
         this.exclusions = exclusions;
         this.tuple = tuple;
+        this.sequence = Long.hashCode(world.now());
     }
 
     /** Returns the member's socket; empty until a first packet has reached a member. */
@@ -81,13 +88,38 @@ final class ClientConnection {
         return passedCutOffNode;
     }
 
-    /** Returns true if the last packet reached another node than the one that translated the SYN's source. */
-    boolean hasLeftItsHandshake() {
-        return hasSourceNat() && !lastNode().equals(synNode);
+    boolean hasSourceNat() {
+        return socket.filter(it -> !it.peer.equals(tuple.client)).isPresent();
     }
 
-    private boolean hasSourceNat() {
-        return socket.filter(it -> !it.peer.equals(tuple.client)).isPresent();
+    /** Returns the last node that the latest packet has entered. */
+    SimNode translator() {
+        return translator.orElseThrow();
+    }
+
+    /** Returns true if all SYNs have ended at the same node. */
+    boolean hasOneHandshake() {
+        return synNodes.size() == 1;
+    }
+
+    io.quorumlb.ovs.hash.Tuple requestTuple() {
+        return new io.quorumlb.ovs.hash.Tuple(
+                tuple.client, tuple.vip, tuple.protocol.number(), tuple.clientPort, world.topology.vipPort());
+    }
+
+    io.quorumlb.ovs.hash.Tuple replyTuple() {
+        Socket from = socket.orElseThrow();
+        return new io.quorumlb.ovs.hash.Tuple(
+                from.local, from.peer, tuple.protocol.number(), from.localPort, from.peerPort);
+    }
+
+    /** Returns the sequence number of all the client's packets, which differs between connections. */
+    int clientSequence() {
+        return sequence;
+    }
+
+    int memberSequence() {
+        return ~sequence;
     }
 
     /** Returns the node that received the last packet. */
@@ -98,18 +130,19 @@ final class ClientConnection {
     /** Sends a packet of the client through a node. A SYN or the first datagram creates the member's socket. */
     Fate request(SimNode node, int flags) {
         Packet packet = fromClient(node, flags);
-        Verdict verdict = carry(node, packet);
-        Optional<Socket> reached = socketOf(packet, verdict);
+        List<Verdict> verdicts = carry(node, packet);
+        List<Socket> reached = verdicts.stream()
+                .flatMap(verdict -> socketOf(packet, verdict).stream())
+                .toList();
         if (flags == SYN || socket.isEmpty()) {
-            socket = reached.or(() -> socket);
-            synNode = Optional.of(node);
+            socket = reached.stream().findFirst().or(() -> socket);
+            synNodes.add(translator().id);
         }
-        Fate fate;
-        if (reached.isPresent()) {
-            fate = reached.equals(socket) ? new Fate.Delivered() : new Fate.Misdelivered("it reaches " + reached.get());
-        } else {
-            fate = undelivered(node, verdict);
-        }
+        Fate fate = reached.stream()
+                .filter(other -> !socket.equals(Optional.of(other)))
+                .findFirst()
+                .<Fate>map(other -> new Fate.Misdelivered("it reaches " + other))
+                .orElseGet(() -> reached.isEmpty() ? undelivered(node, verdicts) : new Fate.Delivered());
         return record(node, flags, false, fate);
     }
 
@@ -126,22 +159,34 @@ final class ClientConnection {
             return new Fate.NoRoute();
         }
         MacAddress sender = world.topology.isRouted(from.host) ? SimTopology.ROUTER_MAC : world.hosts.mac(from.host);
-        Verdict verdict = carry(
+        var header = new TcpHeader(memberSequence(), clientSequence(), flags);
+        List<Verdict> verdicts = carry(
                 node.get(),
-                packet(segment, sender, node.get(), from.local, from.localPort, from.peer, from.peerPort, flags));
-        Fate fate = verdict instanceof Verdict.Sent sent ? checkReply(sent.first()) : undelivered(node.get(), verdict);
+                packet(segment, sender, node.get(), from.local, from.localPort, from.peer, from.peerPort, header));
+        Fate fate = verdicts.stream()
+                .flatMap(verdict -> verdict instanceof Verdict.Sent sent ? Stream.of(sent.first()) : Stream.empty())
+                .findFirst()
+                .<Fate>map(departure -> reachesClient(departure)
+                        ? new Fate.Delivered()
+                        : new Fate.Misdelivered("it leaves as " + departure.packet()))
+                .orElseGet(() -> undelivered(node.get(), verdicts));
         return record(node.get(), flags, true, fate);
     }
 
-    private Fate checkReply(Verdict.Departure departure) {
-        Packet reply = departure.packet();
-        boolean accepted = departure.port() == SimTopology.port(world.topology.uplink())
-                && reply.destinationMac().equals(SimTopology.ROUTER_MAC)
-                && reply.source().equals(tuple.vip)
-                && reply.sourcePort() == world.topology.vipPort()
-                && reply.destination().equals(tuple.client)
-                && reply.destinationPort() == tuple.clientPort;
-        return accepted ? new Fate.Delivered() : new Fate.Misdelivered("it leaves as " + reply);
+    boolean reachesClient(Verdict.Departure departure) {
+        return departure.port() == SimTopology.port(world.topology.uplink())
+                && departure.packet().destinationMac().equals(SimTopology.ROUTER_MAC)
+                && departure.packet().tuple().equals(requestTuple().reversed());
+    }
+
+    boolean reachesMember(Verdict.Departure departure) {
+        int host = socket.orElseThrow().host;
+        MacAddress next = departure.packet().destinationMac();
+        return departure.port() == SimTopology.port(world.topology.segmentOf(host))
+                && (world.topology.isRouted(host)
+                        ? next.equals(SimTopology.ROUTER_MAC)
+                        : SimTopology.host(next) == host)
+                && departure.packet().tuple().equals(replyTuple().reversed());
     }
 
     /** Returns true if a new connection with the same tuple would reach another host through the node. */
@@ -152,15 +197,20 @@ final class ClientConnection {
                 .isPresent();
     }
 
-    private Verdict carry(SimNode node, Packet packet) {
-        return world.lan.carry(node, packet, next -> passedCutOffNode |= exclusions.isCutOff(next));
+    private List<Verdict> carry(SimNode node, Packet packet) {
+        return world.lan.carry(node, packet, next -> {
+            passedCutOffNode |= exclusions.isCutOff(next);
+            translator = Optional.of(next);
+        });
     }
 
-    private static Fate undelivered(SimNode node, Verdict verdict) {
+    private static Fate undelivered(SimNode node, List<Verdict> verdicts) {
         if (!node.ovs.forwards()) {
             return new Fate.NoRoute();
         }
-        return node.ovs.rejects(verdict) ? new Fate.Misdelivered("the node rejects it") : new Fate.Dropped();
+        return verdicts.stream().anyMatch(node.ovs::rejects)
+                ? new Fate.Misdelivered("the node rejects it")
+                : new Fate.Dropped();
     }
 
     private Optional<Socket> socketOf(Packet request, Verdict verdict) {
@@ -186,7 +236,7 @@ final class ClientConnection {
                 tuple.clientPort,
                 tuple.vip,
                 world.topology.vipPort(),
-                flags);
+                new TcpHeader(clientSequence(), memberSequence(), flags));
     }
 
     private Packet packet(
@@ -197,12 +247,12 @@ final class ClientConnection {
             int fromPort,
             IpAddress to,
             int toPort,
-            int flags) {
+            TcpHeader header) {
         int port = SimTopology.port(network);
         MacAddress mac = SimTopology.ownMac(node.id, network);
         return tuple.protocol == Protocol.UDP
                 ? Packet.udp(port, sender, mac, from, fromPort, to, toPort)
-                : Packet.tcp(port, sender, mac, from, fromPort, to, toPort).with(Field.TCP_FLAGS, flags);
+                : Packet.tcp(port, sender, mac, from, fromPort, to, toPort).with(header);
     }
 
     private Fate record(SimNode node, int flags, boolean reply, Fate fate) {

@@ -167,9 +167,7 @@ final class ConnectionScenario {
     }
 
     private Optional<String> remainingEntry() {
-        // Source NAT keeps the entry of a vanished client for an hour beyond the idle timeout.
         return world.nodes().stream()
-                .filter(_ -> world.settings.network().modes().getFirst() != Forwarding.SOURCE_NAT)
                 .flatMap(
                         node -> node.ovs.entries().stream().map(entry -> "%s still holds %s".formatted(node.id, entry)))
                 .findFirst();

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 /** Plays one connection from its SYN to its end, and checks {@link Invariant#ESTABLISHED_CONNECTIONS_SURVIVE} for it. */
 final class ConnectionScript {
     /** A connection counts as established once its copy has had this time to arrive. */
-    private static final Duration COPY_TIME = Duration.ofSeconds(1);
+    static final Duration COPY_TIME = Duration.ofSeconds(1);
 
     private static final Duration RETRANSMISSION = Duration.ofSeconds(1);
     private static final Duration MEMBER_DELAY = Duration.ofNanos(500_000);
@@ -36,6 +36,8 @@ final class ConnectionScript {
     private final int flowHash;
     private final long openedAt;
     private final long endsAt;
+    private final boolean firstUseOfPort;
+    private Optional<SourceNatConnection> sourceNat = Optional.empty();
     private long establishedAt = NOT_YET;
     private long deliveredAt;
     private boolean exceededIdleTimeout;
@@ -58,12 +60,14 @@ final class ConnectionScript {
         this.dice = dice;
         this.wanders = dice.percent(40);
         this.flowHash = dice.below(Integer.MAX_VALUE);
+        this.firstUseOfPort = !traffic.hasUsed(tuple);
         this.openedAt = world.now();
         this.deliveredAt = openedAt;
         this.endsAt = openedAt + lifetime.toNanos();
     }
 
     void open() {
+        world.sourceNat.onOpen(connection.requestTuple());
         sendFirst(1);
     }
 
@@ -82,6 +86,10 @@ final class ConnectionScript {
         after(MEMBER_DELAY, () -> {
             // The network loses some SYN-ACKs.
             if (connection.reply(SYN | ACK) instanceof Fate.Delivered && dice.percent(92)) {
+                if (connection.hasSourceNat()) {
+                    sourceNat = Optional.of(new SourceNatConnection(
+                            world, traffic, this, connection, firstUseOfPort && connection.hasOneHandshake()));
+                }
                 after(dice.millis(1, 100), this::completeHandshake);
             } else {
                 retransmit.run();
@@ -90,9 +98,9 @@ final class ConnectionScript {
     }
 
     private void completeHandshake() {
-        // A source NAT handshake that changes nodes is a documented limitation, even if its ACK arrives by chance.
-        if (!(request(ACK) instanceof Fate.Delivered) || connection.hasLeftItsHandshake()) {
-            end(ConnectionTraffic.NOT_ESTABLISHED);
+        sourceNat.ifPresent(SourceNatConnection::onHandshake);
+        if (!(request(ACK) instanceof Fate.Delivered)) {
+            broken("its handshake does not complete");
             return;
         }
         establishedAt = world.now() + COPY_TIME.toNanos();
@@ -111,13 +119,16 @@ final class ConnectionScript {
         switch (fate) {
             case Fate.Delivered _ -> {
                 drops = 0;
-                if (world.now() >= endsAt) {
+                if (world.now() >= endsAt || (habit == Habit.SHORT && sourceNat.isPresent() && flowHash % 2 == 0)) {
                     close();
                 } else {
                     after(pause(), () -> exchange(ACK));
                 }
             }
             case Fate.Misdelivered(String how) -> broken(how);
+            case Fate.Dropped _
+            when world.now() < establishedAt && isCoveredWhileYoung() && isCovered() ->
+                broken("the switches drop a packet");
             case Fate.Dropped _ when drops >= DROPS_MAX -> broken("the switches drop all retransmissions");
             case Fate.Dropped _, Fate.NoRoute _ -> after(RETRANSMISSION, () -> exchange(flags));
         }
@@ -134,9 +145,14 @@ final class ConnectionScript {
         };
     }
 
-    private Fate request(int flags) {
+    private boolean isCoveredWhileYoung() {
+        return sourceNat.filter(SourceNatConnection::isCoveredWhileYoung).isPresent();
+    }
+
+    /** Sends a packet of the client through the node that its route selects. */
+    Fate request(int flags) {
         var routes = new SimRoutes(world);
-        if (wanders && world.now() >= establishedAt) {
+        if (wanders && (world.now() >= establishedAt || isCoveredWhileYoung())) {
             List<SimNode> nodes = routes.towards(connection.tuple.vip());
             return nodes.isEmpty() ? new Fate.NoRoute() : request(dice.pick(nodes), flags);
         }
@@ -150,6 +166,7 @@ final class ConnectionScript {
                 > traffic.idleTimeout(connection.tuple).toNanos();
         boolean first = connection.socket().isEmpty();
         Fate fate = connection.request(node, flags);
+        sourceNat.ifPresent(it -> it.onRequest(node));
         if (fate instanceof Fate.Delivered) {
             if (world.now() >= establishedAt && !outlivedItsSlot && dice.percent(habit == Habit.IDLE ? 100 : 25)) {
                 outlivedItsSlot = connection.hasOutlivedItsSlot(node);
@@ -163,6 +180,7 @@ final class ConnectionScript {
     /** Ends the connection in one of the usual ways. Its last packets are checked too, but not retransmitted. */
     private void close() {
         finishing = true;
+        sourceNat.ifPresent(SourceNatConnection::close);
         int ending = habit == Habit.DATAGRAMS ? 0 : dice.below(10);
         switch (ending) {
             // The client vanishes.
@@ -185,6 +203,7 @@ final class ConnectionScript {
             world.scheduler.after(MEMBER_DELAY, () -> closeWith(packets.subList(1, packets.size())));
         } else {
             endIntact();
+            sourceNat.ifPresent(SourceNatConnection::onClosed);
             traffic.onPortFree(connection.tuple);
         }
     }
@@ -208,6 +227,9 @@ final class ConnectionScript {
     }
 
     private void finishThrough(List<SimNode> nodes) {
+        if (over) {
+            return;
+        }
         if (nodes.isEmpty()) {
             close();
             return;
@@ -233,12 +255,22 @@ final class ConnectionScript {
         return over;
     }
 
+    /** Returns true if no exclusion applies so far. */
+    boolean isCovered() {
+        return exclusion().isEmpty();
+    }
+
     private Optional<Exclusions.Reason> exclusion() {
         ClientConnection.Socket socket = connection.socket().orElseThrow();
         return traffic.exclusions
                 .find(openedAt, socket.host(), socket.peer(), habit == Habit.DATAGRAMS)
                 .or(() -> Optional.of(Exclusions.Reason.IDLE_TIMEOUT).filter(_ -> exceededIdleTimeout))
-                .or(() -> Optional.of(Exclusions.Reason.NODE_CUT_OFF).filter(_ -> connection.passedCutOffNode()));
+                .or(() -> Optional.of(Exclusions.Reason.NODE_CUT_OFF).filter(_ -> connection.passedCutOffNode()))
+                .or(() -> sourceNat
+                        .filter(SourceNatConnection::hasLostItsListener)
+                        .map(_ -> Exclusions.Reason.CUT_BY_OPERATOR))
+                .or(() ->
+                        sourceNat.filter(SourceNatConnection::wasUnprotected).map(_ -> Exclusions.Reason.UNPROTECTED));
     }
 
     private void endIntact() {
@@ -249,12 +281,16 @@ final class ConnectionScript {
         end(exclusion.map(ConnectionTraffic::excused).orElse(ConnectionTraffic.CHECKED));
     }
 
-    private void broken(String how) {
-        if (world.now() < establishedAt) {
-            end(ConnectionTraffic.NOT_ESTABLISHED);
+    /** Ends the connection, which must have an excuse for that. */
+    void broken(String how) {
+        if (over) {
             return;
         }
         traffic.exclusions.refresh();
+        if (world.now() < establishedAt && !(isCoveredWhileYoung() && isCovered())) {
+            end(ConnectionTraffic.NOT_ESTABLISHED);
+            return;
+        }
         Exclusions.Reason reason = exclusion()
                 .or(() -> Optional.of(Exclusions.Reason.NODE_CUT_OFF)
                         .filter(_ -> connection
@@ -279,6 +315,7 @@ final class ConnectionScript {
     private void end(String outcome) {
         if (!over) {
             over = true;
+            sourceNat.filter(it -> !it.isReset()).ifPresent(SourceNatConnection::close);
             traffic.count(outcome);
         }
     }

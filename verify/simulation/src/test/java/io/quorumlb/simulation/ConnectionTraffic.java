@@ -24,6 +24,15 @@ final class ConnectionTraffic {
     /** Counts the connections that had to reach their client's earlier member. */
     static final String AFFINITY = "checked for affinity";
 
+    /** Counts the source NAT connections whose packets reached a second node before their copy. */
+    static final String MOVED_WHILE_YOUNG = "moved while young";
+
+    /** Counts the source NAT connections that had to stay without a copy. */
+    static final String NOT_COPIED = "too short for a copy";
+
+    /** Counts the source NAT connections of which a probe has led to a reset of both ends. */
+    static final String RESET_BY_PROBE = "reset at both ends after a probe";
+
     static final String NOT_ESTABLISHED = "not established";
 
     /** Counts those of the excused connections that did break. */
@@ -63,6 +72,7 @@ final class ConnectionTraffic {
     void start(int connections) {
         opening = true;
         exclusions.watch();
+        world.sourceNat.watch(exclusions);
         for (int i = 0; i < connections; i++) {
             Duration latest = i < connections / 5 ? Duration.ofMillis(200) : world.settings.faults();
             world.scheduler.after(dice.between(Duration.ZERO, latest), this::openAny);
@@ -91,6 +101,21 @@ final class ConnectionTraffic {
         var script = new ConnectionScript(world, this, tuple, habit, lifetime, dice.fork("script " + scripts.size()));
         scripts.add(script);
         script.open();
+    }
+
+    boolean hasUsed(ClientConnection.Tuple tuple) {
+        return scripts.stream().anyMatch(script -> script.tuple().equals(tuple));
+    }
+
+    /** Opens an idle connection to each TCP listener. */
+    void openIdleConnections() {
+        for (Listener listener : listeners()) {
+            if (protocol(listener) == Protocol.TCP) {
+                var tuple =
+                        new ClientConnection.Tuple(Protocol.TCP, new Ipv4Address(0x0a33_0001), 9_000, listener.vip());
+                open(tuple, Habit.IDLE, Duration.ofHours(1));
+            }
+        }
     }
 
     /** Sometimes reuses the port of a closed TCP connection, for the same VIP or another. */

@@ -52,5 +52,11 @@ class ConnectionsTest {
                 outcomes.getOrDefault(ConnectionTraffic.OUTLIVED_SLOT, 0) > checked / 10,
                 () -> "too few connections depend on the table: " + outcomes);
         assertTrue(outcomes.containsKey(ConnectionTraffic.AFFINITY), () -> "no client has affinity: " + outcomes);
+        for (String outcome : List.of(
+                ConnectionTraffic.MOVED_WHILE_YOUNG, ConnectionTraffic.NOT_COPIED, ConnectionTraffic.RESET_BY_PROBE)) {
+            assertTrue(
+                    outcomes.containsKey(outcome),
+                    () -> "no source NAT connection is %s: %s".formatted(outcome, outcomes));
+        }
     }
 }

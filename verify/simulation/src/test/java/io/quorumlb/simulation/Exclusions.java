@@ -8,6 +8,7 @@ import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.net.IpAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,9 @@ final class Exclusions {
     /** The time for which a failed probe can contribute to a verdict. */
     private static final Duration EVIDENCE = Duration.ofSeconds(6);
 
+    /** The time in which the other nodes take over the addresses of a stopped switch. */
+    private static final Duration FAILOVER = Duration.ofSeconds(4);
+
     private static final Duration PERIOD = Duration.ofMillis(100);
     private static final long NEVER = Long.MIN_VALUE / 2;
 
@@ -45,7 +49,9 @@ final class Exclusions {
         /** A packet passed a node that had missed a change or was cut off from the other switches. */
         NODE_CUT_OFF,
         SECOND_FAILURE,
-        MODE_CHANGED
+        MODE_CHANGED,
+        /** A source NAT connection needed a copy that a fault had kept the controllers from making. */
+        UNPROTECTED
     }
 
     /** A condition of the world, of which the last occurrence is recorded. */
@@ -56,9 +62,19 @@ final class Exclusions {
 
         record WithoutCopies(NodeId node) implements Condition {}
 
+        /** The switch keeps its connections, but the controller cannot exchange their copies. */
+        record Isolated(NodeId node) implements Condition {}
+
+        record Replicating(NodeId node) implements Condition {}
+
+        record Forwarding(NodeId node) implements Condition {}
+
         record ProbeFails(NodeId node, int host) implements Condition {}
 
         record NoResponse(NodeId node, int host) implements Condition {}
+
+        /** The host itself is silent, whatever the node's switch does. */
+        record Silent(NodeId node, int host) implements Condition {}
 
         record Unhealthy(int host) implements Condition {}
 
@@ -71,12 +87,20 @@ final class Exclusions {
 
         enum Cluster implements Condition {
             CHANGE,
+            /** A node has a fault. */
+            FAULT,
+            /** A node has a fault, other than a switch that has long been stopped. */
+            UNSETTLED,
             SECOND_FAILURE,
             MODE_CHANGE
         }
     }
 
+    /** The moment at which a switch stopped forwarding, and the last one at which its controller replicated. */
+    private record Loss(NodeId node, long at, long replicatedAt) {}
+
     private final World world;
+    private final List<Loss> losses = new ArrayList<>();
     private final Map<Condition, Long> lastSeen = new HashMap<>();
     /** For each node that is or lately was without the log, when that began. */
     private final Map<NodeId, Long> withoutLogSince = new HashMap<>();
@@ -98,9 +122,12 @@ final class Exclusions {
         sampleLog();
         SortedSet<NodeId> cutOff = world.logLinks.troubledNodes(world.nodes());
         SortedSet<NodeId> unheard = world.gossip.troubledNodes(world.nodes());
+        unheard.addAll(world.sourceNatLinks.troubledNodes(world.nodes()));
         for (SimNode node : world.nodes()) {
             boolean withoutLog = !node.acting() || cutOff.contains(node.id) || node.ovs.wasTroubledWithin(PERIOD);
-            note(new Condition.Troubled(node.id), withoutLog || unheard.contains(node.id));
+            boolean troubled = withoutLog || unheard.contains(node.id) || node.ovs.losesReports();
+            note(new Condition.Troubled(node.id), troubled);
+            sampleReplication(node, troubled);
             if (node.ovs.wasStoppedWithin(PERIOD)) {
                 // An empty switch has no outdated flows.
                 withoutLogSince.remove(node.id);
@@ -125,6 +152,70 @@ final class Exclusions {
         }
     }
 
+    private void sampleReplication(SimNode node, boolean troubled) {
+        var forwarding = new Condition.Forwarding(node.id);
+        var replicating = new Condition.Replicating(node.id);
+        var isolated = new Condition.Isolated(node.id);
+        boolean forwards = node.ovs.hasForwardedFor(PERIOD) && !isDisconnected(node);
+        if (!forwards && within(forwarding, PERIOD)) {
+            losses.add(new Loss(node.id, world.now(), lastSeen.getOrDefault(replicating, NEVER)));
+        }
+        note(forwarding, forwards);
+        if (node.ovs.wasStoppedWithin(PERIOD.multipliedBy(2))) {
+            // An empty switch is filled before it gets traffic.
+            lastSeen.remove(isolated);
+        } else {
+            note(isolated, troubled);
+        }
+        note(replicating, !within(isolated, CATCH_UP));
+        note(Condition.Cluster.FAULT, troubled);
+        note(
+                Condition.Cluster.UNSETTLED,
+                troubled && (within(forwarding, FAILOVER) || !node.ovs.wasStoppedWithin(Duration.ZERO)));
+    }
+
+    /** Returns true if no node has had a fault since a time, nor was recovering from one. */
+    boolean isUndisturbedSince(long nanos) {
+        return !since(Condition.Cluster.FAULT, nanos - RECOVERY.toNanos());
+    }
+
+    /** Returns true if each node has been either undisturbed or failed over since a time. */
+    boolean isSettledSince(long nanos) {
+        return !since(
+                Condition.Cluster.UNSETTLED,
+                nanos
+                        - (world.nodes().stream().allMatch(node -> node.ovs.forwards()) ? RECOVERY : INSTALLATION)
+                                .toNanos());
+    }
+
+    boolean hadSecondFailureSince(long nanos) {
+        return since(Condition.Cluster.SECOND_FAILURE, nanos - INSTALLATION.toNanos());
+    }
+
+    /** Returns true if a pool's forwarding mode has changed lately. */
+    boolean hasChangedMode() {
+        return within(Condition.Cluster.MODE_CHANGE, CATCH_UP);
+    }
+
+    /** Returns true if a host has failed to respond to some node since about a time. */
+    boolean wasSilentSince(int host, long nanos) {
+        return world.nodes().stream()
+                .anyMatch(node -> since(new Condition.Silent(node.id, host), nanos - INSTALLATION.toNanos()));
+    }
+
+    /** Returns true if a node's controller could exchange copies at some moment since a time. */
+    boolean hasReplicatedSince(SimNode node, long nanos) {
+        return since(new Condition.Replicating(node.id), nanos - PERIOD.toNanos());
+    }
+
+    /** Returns true if a node's switch was lost after a connection's handshake, and before it had to be copied. */
+    boolean wasLostBeforeReplicating(SimNode node, long handshakeAt, long copiedAt) {
+        return losses.stream()
+                .anyMatch(loss -> loss.node.equals(node.id)
+                        && loss.at >= handshakeAt - PERIOD.toNanos()
+                        && Math.min(loss.at, loss.replicatedAt + PERIOD.toNanos()) < copiedAt);
+    }
+
     private boolean isDisconnected(SimNode node) {
         return world.nodes().stream()
                 .anyMatch(other -> !world.lan.connected(node.id, other.id) || !world.lan.connected(other.id, node.id));
@@ -139,7 +230,9 @@ final class Exclusions {
             var fails = new Condition.ProbeFails(node.id, host);
             var noResponse = new Condition.NoResponse(node.id, host);
             note(fails, blocked || !world.hosts.sound(List.of(node.id), host, world.settings.monitor()));
-            note(noResponse, blocked || !world.hosts.responds(node.id, host, world.settings.monitor()));
+            boolean responds = world.hosts.responds(node.id, host, world.settings.monitor());
+            note(new Condition.Silent(node.id, host), !responds);
+            note(noResponse, blocked || !responds);
             failing += voters.contains(node) && within(fails, EVIDENCE) ? 1 : 0;
             silent += voters.contains(node) && within(noResponse, EVIDENCE) ? 1 : 0;
         }

@@ -269,6 +269,38 @@ final class FaultGenerator {
         };
     }
 
+    /** Returns a fault that keeps one node's controller from replicating source NAT connections. */
+    Fault ofReplication(SimNode node) {
+        return switch (dice.below(3)) {
+            case 0 -> {
+                Duration step = dice.between(Duration.ofHours(-2), Duration.ofHours(2));
+                yield new Fault("kills %s and steps its clock".formatted(node.id), node::stop, () -> {
+                    node.stepWallClock(step);
+                    node.start();
+                });
+            }
+            case 1 -> {
+                int percent = (int) dice.between(20, 90);
+                SeededRandom chance = dice.fork("reports");
+                yield new Fault(
+                        "switch of %s loses %d %% of its reports".formatted(node.id, percent),
+                        () -> node.ovs.loseReports(percent, chance),
+                        () -> node.ovs.loseReports(0, chance));
+            }
+            default -> slowReplication(node, dice.pick(List.of(50, 85, 100, 100)));
+        };
+    }
+
+    /** The source NAT calls from and to a node need many retransmissions, or never arrive. */
+    Fault slowReplication(SimNode node, int lossPercent) {
+        var impairment = new SimNetwork.Impairment(
+                (from, to) -> from.equals(node.id) || to.equals(node.id), lossPercent, SimNetwork.DELAY_MAX, 0);
+        return new Fault(
+                "source NAT calls of %s are slow and lose %d %%".formatted(node.id, lossPercent),
+                () -> world.sourceNatLinks.add(impairment),
+                () -> world.sourceNatLinks.remove(impairment));
+    }
+
     Fault dead(int dead) {
         boolean refuses = dice.percent(60);
         return host(

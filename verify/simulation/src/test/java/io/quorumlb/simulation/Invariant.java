@@ -42,6 +42,12 @@ enum Invariant {
     UNMOVED_SLOTS_KEEP_THEIR_MEMBER,
     /** An established connection keeps its member and stays reachable, except for a reason in {@link Exclusions}. */
     ESTABLISHED_CONNECTIONS_SURVIVE,
+    /** While no node has a fault, every switch has each lasting source NAT connection, and no node reports otherwise. */
+    CONNECTIONS_BECOME_PROTECTED,
+    /** A source NAT connection that closes within half a second is never copied. */
+    SHORT_CONNECTIONS_ARE_NOT_COPIED,
+    /** Both ends of a source NAT connection that the cluster ends get a reset, even if they are idle. */
+    ENDED_CONNECTIONS_ARE_RESET,
     /** With an affinity timeout, a client's new connections reach the member of its earlier ones. */
     CLIENTS_KEEP_THEIR_MEMBER,
     /** Without traffic every handover ends, and the connection tables become empty. */

@@ -2,6 +2,7 @@ package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.Forwarding;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +67,11 @@ final class Nemesis {
         while (at.compareTo(faults) < 0) {
             SimNode node = dice.pick(world.nodes());
             Duration length = length();
-            if (dice.percent(20)) {
+            if (world.settings.network().startsWith(Forwarding.SOURCE_NAT) && dice.percent(35)) {
+                // A queue is dropped after half a minute.
+                length = dice.percent(15) ? dice.millis(30_000, 40_000) : length;
+                put(at, drawn.ofReplication(node), length);
+            } else if (dice.percent(20)) {
                 Duration restart = dice.millis(500, 5_000);
                 length = length.plus(restart).plus(MaintenanceScenario.LEAVES);
                 put(at, work.on(node, restart), length);

@@ -52,6 +52,10 @@ record NetworkPlan(boolean flat, boolean ownedVip, boolean routedHosts, List<For
         };
     }
 
+    boolean startsWith(Forwarding mode) {
+        return modes.getFirst() == mode;
+    }
+
     boolean hasTunnels() {
         return modes.contains(Forwarding.TUNNEL);
     }

@@ -40,7 +40,7 @@ enum PlantedBug {
     TAKES_VIPS_WITHOUT_QUORUM,
     /** A node ignores handovers. */
     CONNECTIONS_GO_WITH_SLOTS,
-    /** The copy of a new connection is lost, so the peers learn of it only from the sweep. */
+    /** The connection table's copy of a new connection is lost, so the peers learn of it only from the sweep. */
     DROPS_COPIES,
     /** A node with an empty switch takes its table for complete without fetching any entry. */
     SKIPS_TABLE_TRANSFER,
@@ -52,6 +52,14 @@ enum PlantedBug {
     OVERWRITES_PREVIOUS_OWNERS,
     /** No sweep runs, so stale entries stay and the copies of UDP flows expire. */
     NEVER_SWEEPS,
+    /** A switch does not pass unknown packets of source NAT on to its peers. */
+    NEVER_RELAYS,
+    /** A controller resets an unknown source NAT connection although a peer has it. */
+    RESETS_WITHOUT_QUERY,
+    /** A peer that has missed copies of source NAT connections gets no listing of them. */
+    NEVER_RESYNCHRONISES,
+    /** An ended source NAT connection is reset only when one of its ends sends a packet. */
+    NEVER_ENDS_IDLE_CONNECTIONS,
     /** Every failed health check counts as a host that does not respond. */
     FAILED_CHECK_IS_DEATH,
     /** The switches release the connections that a generation keeps for a failed member. */

@@ -114,6 +114,18 @@ class PlantedBugsTest {
                 EnumSet.of(Invariant.ESTABLISHED_CONNECTIONS_SURVIVE));
     }
 
+    /** The bugs of source NAT, each with the seed that last found it. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "NEVER_RELAYS, 13, ESTABLISHED_CONNECTIONS_SURVIVE",
+        "RESETS_WITHOUT_QUERY, 13, ESTABLISHED_CONNECTIONS_SURVIVE",
+        "NEVER_RESYNCHRONISES, 1, CONNECTIONS_BECOME_PROTECTED",
+        "NEVER_ENDS_IDLE_CONNECTIONS, 13, ENDED_CONNECTIONS_ARE_RESET"
+    })
+    void plantedBugInSourceNatIsDetected(PlantedBug planted, long from, Invariant by) {
+        requireFound(seed -> WorldSettings.withConnections(seed, 3), planted, from, EnumSet.of(by));
+    }
+
     @Test
     void acknowledgingBeforeTheSyncLosesACommittedEntry() {
         requireFound(

@@ -15,6 +15,7 @@ import io.quorumlb.simulated.ovs.Packet;
 import io.quorumlb.simulated.ovs.SimulatedConntrack;
 import io.quorumlb.simulated.ovs.Verdict;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -33,6 +34,7 @@ final class SimLan {
     private static final Duration DELAY = Duration.ofMillis(1);
     private static final Duration COPY_DELAY = Duration.ofNanos(200_000);
     private static final int HOPS_MAX = 8;
+    private static final int RELAYED_TTL = 255;
     private static final int ECHO_REQUEST = 8;
 
     private record Announcement(NodeId node, long at) {}
@@ -151,40 +153,56 @@ final class SimLan {
 
     /**
      * Sends real traffic through a node's switch, which counts and tracks it, and through the other switches to which
-     * it is passed on. Copies of the connection leave for the peers. Returns the verdict of the last switch.
+     * it is passed on or relayed. Copies of the connection leave for the peers. Returns the verdicts of the switches at
+     * which it ends.
      *
-     * @param onPass receives each node that the packet enters
+     * @param onPass receives each node that the packet enters, except those that ignore a relayed one
      */
-    Verdict carry(SimNode first, Packet packet, Consumer<SimNode> onPass) {
-        SimNode node = first;
-        Packet next = packet;
-        for (int hop = 0; hop < HOPS_MAX; hop++) {
-            onPass.accept(node);
-            Verdict verdict = node.ovs.forward(next);
-            if (!(verdict instanceof Verdict.Sent sent)) {
-                return verdict;
-            }
-            for (Verdict.Departure departure : sent.departures()) {
-                if (departure.packet().isCopy()) {
-                    sendCopy(node, departure);
+    List<Verdict> carry(SimNode first, Packet packet, Consumer<SimNode> onPass) {
+        onPass.accept(first);
+        List<Verdict> ends = new ArrayList<>();
+        passOn(first, first.ovs.forward(packet), packet.get(Field.TCP_FLAGS), HOPS_MAX, onPass, ends);
+        return ends;
+    }
+
+    private void passOn(
+            SimNode node, Verdict verdict, long flags, int hops, Consumer<SimNode> onPass, List<Verdict> ends) {
+        if (!(verdict instanceof Verdict.Sent sent)) {
+            ends.add(verdict);
+            return;
+        }
+        for (Verdict.Departure departure : sent.departures()) {
+            Optional<SimNode> peer = nodeAt(departure.port(), departure.packet().destinationMac());
+            boolean relayed = departure.packet().get(Field.IP_TTL) == RELAYED_TTL;
+            if (departure.packet().isCopy()) {
+                sendCopy(node, departure);
+            } else if (peer.isEmpty()) {
+                ends.add(new Verdict.Sent(List.of(departure), sent.path()));
+            } else if (hops > 0
+                    && connected(node.id, peer.get().id)
+                    && (!relayed || world.mischief.sourceNat.relays())) {
+                Verdict next = peer.get().ovs.forward(arriving(departure).with(Field.TCP_FLAGS, flags));
+                if (!relayed || next instanceof Verdict.Sent) {
+                    onPass.accept(peer.get());
+                    passOn(peer.get(), next, flags, hops - 1, onPass, ends);
                 }
             }
-            Verdict.Departure departure = sent.first();
-            Optional<SimNode> peer = nodeAt(departure.port(), departure.packet().destinationMac());
-            if (peer.isEmpty()) {
-                return verdict;
-            }
-            if (departure.packet().isCopy() || !connected(node.id, peer.get().id)) {
-                break;
-            }
-            node = peer.get();
-            next = arriving(departure).with(Field.TCP_FLAGS, packet.get(Field.TCP_FLAGS));
         }
-        return new Verdict.Dropped(0, Verdict.Cause.PORT, List.of());
+    }
+
+    /** Delivers a copy or a packet of source NAT that a controller has sent. */
+    void send(SimNode from, Verdict.Departure frame) {
+        Packet packet = frame.packet();
+        if (packet.isCopy()) {
+            sendCopy(from, frame);
+        } else {
+            world.note(from, () -> "sends %s %s".formatted(packet.tuple(), packet.tcpHeader()));
+            world.scheduler.after(DELAY, () -> world.sourceNat.onPacket(frame));
+        }
     }
 
     /** Delivers the copy of a connection to the switch with its destination address, unless the link is cut. */
-    void sendCopy(SimNode from, Verdict.Departure copy) {
+    private void sendCopy(SimNode from, Verdict.Departure copy) {
         world.note(
                 from,
                 () -> "sends a copy of kind %d for %s:%d to %s"

@@ -40,6 +40,11 @@ final class SimNetwork {
 
     /** Returns when the message arrives, once for each time that it does. */
     List<Duration> delays(NodeId from, NodeId to) {
+        return delays(from, to, dice);
+    }
+
+    /** Returns the same for another protocol on these links, which has its own dice. */
+    List<Duration> delays(NodeId from, NodeId to, SeededRandom dice) {
         Duration delay = dice.between(Duration.ofNanos(100_000), Duration.ofMillis(3));
         boolean twice = false;
         for (Impairment impairment : impairments) {

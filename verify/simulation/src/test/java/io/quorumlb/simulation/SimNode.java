@@ -10,6 +10,7 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.Step;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -38,6 +39,7 @@ final class SimNode {
     private final SimEffectPerformer edge;
     private final List<NodeEvent> inbox = new ArrayList<>();
     private NodeState state;
+    private Optional<SimSourceNat> sourceNat = Optional.empty();
     private Optional<UnaryOperator<ClusterState>> injected = Optional.empty();
     private int featureLevel;
     private int life;
@@ -88,6 +90,15 @@ final class SimNode {
         return clock.at(world.scheduler.nowNanos());
     }
 
+    Instant wallClock() {
+        return Instant.EPOCH.plus(Duration.ofDays(20_000)).plusNanos(world.now() + wallClockOffset);
+    }
+
+    /** Returns the controller's source NAT thread; empty while the controller is stopped. */
+    Optional<SimSourceNat> sourceNat() {
+        return sourceNat;
+    }
+
     NodeState state() {
         return state;
     }
@@ -128,6 +139,7 @@ final class SimNode {
                 world.log.freeze(this);
             }
             wake();
+            sourceNat = Optional.of(new SimSourceNat(world, this));
             if (world.mischief.sweeps()) {
                 new SimSweep(world, this).start();
             }
@@ -139,6 +151,7 @@ final class SimNode {
         if (stopped == 1) {
             world.note(this, () -> "controller killed");
             world.log.stop(this);
+            sourceNat = Optional.empty();
             inbox.clear();
             gossipWaiting = 0;
         }
@@ -260,6 +273,7 @@ final class SimNode {
             world.mischief.outgoing(this, effect).ifPresent(edge::perform);
         });
         world.checks.after(this, taken);
+        sourceNat.ifPresent(SimSourceNat::onNodeStep);
         planTick();
     }
 

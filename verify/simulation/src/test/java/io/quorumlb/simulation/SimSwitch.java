@@ -6,6 +6,7 @@ import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.ovs.connection.StoredEntry;
 import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.ConntrackTimeouts;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Field;
@@ -17,11 +18,14 @@ import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
+import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.ConnectionTable;
 import io.quorumlb.ovs.install.CookieOwner;
 import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.install.NatSwitch;
 import io.quorumlb.ovs.packet.AddressFrame;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.match.ConntrackMark;
 import io.quorumlb.ovs.pipeline.slot.SlotSets;
 import io.quorumlb.simulated.ovs.Packet;
 import io.quorumlb.simulated.ovs.SimulatedConntrack;
@@ -50,6 +54,8 @@ final class SimSwitch {
     private static final long FOREIGN_COOKIE = 0xf00dL;
     private static final Verdict NOT_REDIRECTED = new Verdict.Dropped(0, Verdict.Cause.NO_SWITCH, List.of());
 
+    private static final ConntrackZones ZONES = new ConntrackZones.Unconfigured();
+
     /** Packets to send through it. */
     final PacketCorpus corpus;
 
@@ -75,6 +81,7 @@ final class SimSwitch {
     private long startedAt;
     private long resumedAt;
     private boolean altered;
+    private boolean losesReports;
     private final List<Packet> waitingCopies = new ArrayList<>();
 
     SimSwitch(World world, SimNode node, SeededRandom dice) {
@@ -86,7 +93,7 @@ final class SimSwitch {
                 new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK),
                 world.topology.ports(node.id).values(),
                 world::now,
-                copy -> world.lan.sendCopy(node, copy));
+                frame -> world.lan.send(node, frame));
         if (PlannedChanges.slotFunctions(world.settings).contains(SlotFunction.PACKET_MARK)) {
             model.setFingerprint(Fingerprint.predicted().withPredictedMarks());
         }
@@ -159,6 +166,30 @@ final class SimSwitch {
         return model.connections();
     }
 
+    /** Returns the switch for a new controller's source NAT, whose calls take no time. */
+    NatSwitch openSourceNat() {
+        model.resetSourceNat();
+        return model.sourceNat();
+    }
+
+    /** Sets the timeouts of source NAT's zones, as the host setup does. */
+    void setTimeouts(ConntrackTimeouts timeouts) {
+        model.conntrack().setTimeouts(ZONES.clientSide(), timeouts);
+        model.conntrack().setTimeouts(ZONES.memberSide(), timeouts);
+    }
+
+    /** Returns the member ID of a source NAT connection; empty unless the switch has both of its entries. */
+    Optional<Integer> sourceNatMember(Tuple request, Tuple reply) {
+        return model.conntrack()
+                .lookUp(ZONES.clientSide(), request)
+                .filter(client -> model.conntrack()
+                        .lookUp(ZONES.memberSide(), reply)
+                        .filter(member ->
+                                member.original().equals(client.reply().reversed()))
+                        .isPresent())
+                .map(client -> client.mark() & (int) ConntrackMark.MEMBER);
+    }
+
     /** Asks for the fingerprint after a while; the answer comes after another. */
     void fingerprint(NodeEffect.TakeFingerprint take, Consumer<NodeEvent> answer) {
         call(answer, () -> {
@@ -223,8 +254,7 @@ final class SimSwitch {
 
     /** Returns the entries of the connection table. */
     List<StoredEntry> entries() {
-        var zones = new ConntrackZones.Unconfigured();
-        return zones.table(DatapathType.NETDEV).stream()
+        return ZONES.table(DatapathType.NETDEV).stream()
                 .flatMap(zone -> model.conntrack().entries(zone).stream())
                 .toList();
     }
@@ -292,6 +322,10 @@ final class SimSwitch {
     /** Returns true if the switch is neither stopped nor frozen. */
     boolean forwards() {
         return stops == 0 && freezes == 0;
+    }
+
+    boolean isPaused() {
+        return freezes > 0;
     }
 
     boolean hasForwardedFor(Duration time) {
@@ -433,6 +467,16 @@ final class SimSwitch {
     void slow(Duration most) {
         fail();
         slowness = most;
+    }
+
+    /** Loses a share of the packet-ins of source NAT from now on. */
+    void loseReports(int percent, SeededRandom chance) {
+        losesReports = percent > 0;
+        model.losePacketIns(() -> chance.percent(percent));
+    }
+
+    boolean losesReports() {
+        return losesReports;
     }
 
     void failNext(int times) {

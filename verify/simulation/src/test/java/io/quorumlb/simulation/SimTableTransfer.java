@@ -6,10 +6,13 @@ import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.TableMerge;
+import io.quorumlb.ovs.sourcenat.NatCopy;
+import io.quorumlb.ovs.sourcenat.NatPeers;
+import io.quorumlb.ovs.sourcenat.NatReplicator;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One transfer of a peer's connection table. Time passes between reading each part and writing it. */
+/** One transfer of a peer's connection table and source NAT connections. Time passes between reading each part and writing it. */
 final class SimTableTransfer {
     private final World world;
     private final SimNode node;
@@ -52,8 +55,11 @@ final class SimTableTransfer {
 
     private void transfer(int part) throws DatapathException {
         if (part == TableMerge.parts(peer.ovs.connections(), pools)) {
-            boolean complete = peer.state().datapath().table().isCompleteSince(peerTable);
-            node.deliver(life, new NodeEvent.TableTransferred(pull.number(), entries, complete));
+            if (sourceNat(node).isActive() && sourceNat(peer).isActive()) {
+                transfer(sourceNat(peer).replicator.transfer());
+            } else {
+                finish();
+            }
             return;
         }
         List<ConnectionEntry> read = new ArrayList<>();
@@ -63,6 +69,29 @@ final class SimTableTransfer {
             merge.write(read);
             transfer(part + 1);
         });
+    }
+
+    private void transfer(NatReplicator.Transfer listing) throws DatapathException {
+        if (listing.isDone()) {
+            listing.close();
+            finish();
+            return;
+        }
+        List<NatCopy> copies = listing.next();
+        entries += copies.size();
+        later(() -> {
+            var _ = sourceNat(node).replicator.receive(new NatPeers.Request(copies, List.of()));
+            transfer(listing);
+        });
+    }
+
+    private static SimSourceNat sourceNat(SimNode node) {
+        return node.sourceNat().orElseThrow();
+    }
+
+    private void finish() {
+        boolean complete = peer.state().datapath().table().isCompleteSince(peerTable);
+        node.deliver(life, new NodeEvent.TableTransferred(pull.number(), entries, complete));
     }
 
     private void later(Work work) {

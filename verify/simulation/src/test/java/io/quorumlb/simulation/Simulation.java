@@ -5,6 +5,7 @@ import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.VotingRole;
+import io.quorumlb.net.Forwarding;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -198,7 +199,14 @@ final class Simulation {
         world.run(LAST_WRITES);
         configureAndConverge(scenario.restoreListener());
         traffic.finish();
+        if (world.settings.network().startsWith(Forwarding.SOURCE_NAT)) {
+            // Some of them lose their listener.
+            traffic.openIdleConnections();
+            world.run(LAST_WRITES);
+        }
         configureAndConverge(scenario.quiesce());
+        world.run(SourceNatConnection.RESET_MAX);
+        traffic.finish();
         scenario.requireHandoversEnd();
         if (world.settings.seed() % 3 == 0) {
             // The next handover must ignore the entries that the first one has left for the same ports.

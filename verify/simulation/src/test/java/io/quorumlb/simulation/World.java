@@ -28,6 +28,10 @@ final class World {
     final Scheduler scheduler = new Scheduler();
     final SimNetwork gossip;
     final SimNetwork logLinks;
+    /** Impairs only the calls between the controllers of source NAT, which also share the links of gossip. */
+    final SimNetwork sourceNatLinks;
+
+    final SourceNatChecks sourceNat = new SourceNatChecks(this);
     final MemberHosts hosts;
     final ArpOracle arp = new ArpOracle(this);
     final ReportingHosts weights;
@@ -48,6 +52,7 @@ final class World {
         this.transcript = transcript;
         this.gossip = new SimNetwork(dice.fork("gossip"));
         this.logLinks = new SimNetwork(dice.fork("log links"));
+        this.sourceNatLinks = new SimNetwork(dice.fork("source NAT links"));
         this.hosts = new MemberHosts(dice.fork("hosts"));
         this.weights = new ReportingHosts(this, new SeededRandom(settings.seed()).fork("reported weights"));
         this.mischief = new BugInjector(this, planted);

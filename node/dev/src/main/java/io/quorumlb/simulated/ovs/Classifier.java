@@ -46,6 +46,12 @@ final class Classifier {
             Field.CT_STATE,
             Field.CT_MARK,
             Field.CT_LABEL,
+            Field.CT_IPV4_SRC,
+            Field.CT_IPV4_DST,
+            Field.CT_IPV6_SRC,
+            Field.CT_IPV6_DST,
+            Field.CT_TP_SRC,
+            Field.CT_TP_DST,
             Field.PKT_MARK,
             Field.TCP_FLAGS);
 
@@ -140,6 +146,9 @@ final class Classifier {
 
         /** Receives a learn action of the client table, with the packet at that point. */
         default void onLearn(Action.Learn learn, long[] fields) {}
+
+        /** Receives a packet that a flow with the cookie sends to the controller. */
+        default void onPacketIn(long cookie, long[] fields) {}
     }
 
     /**
@@ -165,6 +174,14 @@ final class Classifier {
         return traversal.verdict();
     }
 
+    /** Returns the verdict for a packet-out. */
+    Verdict execute(Packet packet, List<Action> actions, Observer observer, SimulatedConntrack conntrack) {
+        long[] fields = packet.values();
+        var traversal = new Traversal(fields, observer, Optional.of(conntrack));
+        traversal.apply(actions, fields);
+        return traversal.verdict();
+    }
+
     /** One packet's way through the tables. */
     private final class Traversal {
         private final Observer observer;
@@ -177,6 +194,8 @@ final class Classifier {
 
         private Verdict.Cause cause = Verdict.Cause.FLOW;
         private int lastTable;
+        /** The cookie of the flow whose actions run. */
+        private long cookie;
         /** Set when no further action may run. */
         private boolean aborted;
 
@@ -205,7 +224,14 @@ final class Classifier {
                 return;
             }
             observer.onMatch(flow.get().key());
-            for (Instruction instruction : flow.get().instructions()) {
+            long caller = cookie;
+            cookie = flow.get().cookie();
+            run(flow.get().instructions(), fields);
+            cookie = caller;
+        }
+
+        private void run(List<Instruction> instructions, long[] fields) {
+            for (Instruction instruction : instructions) {
                 if (aborted) {
                     return;
                 }
@@ -250,9 +276,9 @@ final class Classifier {
                     }
                     case Action.Multipath(var reads, int basis, int maxLink, Field register) ->
                         fields[FieldIndex.of(register)] = PacketHash.link(fields, reads, basis, maxLink + 1);
-                    case Action.Controller _, Action.ToMeter _ -> {
-                        // The simulation has no controller to receive packets, and no time in which a meter could
-                        // overflow.
+                    case Action.Controller _ -> observer.onPacketIn(cookie, fields);
+                    case Action.ToMeter _ -> {
+                        // Simulated meters never drop.
                     }
                     case Action.Learn learn when learn.key().table() == FlowKey.CLIENT_TABLE -> learn(learn, fields);
                     case Action.Learn _ -> {

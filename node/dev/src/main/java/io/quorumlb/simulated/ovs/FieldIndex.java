@@ -12,7 +12,10 @@ final class FieldIndex {
     /** The position of the first word that {@link Encapsulation} uses. */
     static final int ENCAPSULATED = 2 * FIELDS;
 
-    static final int WORDS = ENCAPSULATED + Encapsulation.WORDS;
+    /** The TCP sequence and acknowledgement numbers, which no flow can match. */
+    static final int SEQUENCES = ENCAPSULATED + Encapsulation.WORDS;
+
+    static final int WORDS = SEQUENCES + 1;
 
     private FieldIndex() {}
 

@@ -176,6 +176,7 @@ final class FlowTables implements Classifier.Observer {
 
     boolean sendsToController(FlowKey key) {
         return Stream.ofNullable(flows.get(key))
+                .filter(entry -> !SimulatedNatSwitch.receives(entry.flow.cookie()))
                 .flatMap(entry -> actions(entry.flow))
                 .anyMatch(Action.Controller.class::isInstance);
     }

@@ -10,8 +10,11 @@ import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.CopyFrame;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.packet.ArpFrame;
 import io.quorumlb.ovs.packet.NeighbourFrame;
+import io.quorumlb.ovs.packet.TcpHeader;
+import io.quorumlb.ovs.packet.TransportFrame;
 import io.quorumlb.ovs.packet.VipClaim;
 import java.util.Arrays;
 import java.util.stream.Collectors;
@@ -166,6 +169,57 @@ public final class Packet {
                 .with(Field.NSH_C2, copy.tag() & Field.NSH_C2.fullMask())
                 .with(Field.NSH_C3, entry.labelLow() & Field.NSH_C3.fullMask())
                 .with(Field.NSH_C4, entry.labelLow() >>> Integer.SIZE);
+    }
+
+    /** Returns the TCP or UDP packet in a frame, with a TTL of 64. */
+    static Packet parse(int inPort, byte[] frame) {
+        TransportFrame headers = TransportFrame.parse(frame)
+                .orElseThrow(() -> new IllegalStateException("the simulated switch parses only TCP and UDP"));
+        MacAddress source = headers.source();
+        MacAddress destination = headers.destination();
+        int fromPort = headers.sourcePort();
+        int toPort = headers.destinationPort();
+        return TcpHeader.parse(frame)
+                .map(header -> tcp(inPort, source, destination, headers.from(), fromPort, headers.to(), toPort)
+                        .with(header))
+                .orElseGet(() -> udp(inPort, source, destination, headers.from(), fromPort, headers.to(), toPort));
+    }
+
+    /** Returns the frame of a TCP or UDP packet. */
+    byte[] frame() {
+        return new TransportFrame(
+                        destinationMac(),
+                        sourceMac(),
+                        source(),
+                        destination(),
+                        (int) get(Field.IP_PROTO),
+                        sourcePort(),
+                        destinationPort())
+                .bytes(tcpHeader());
+    }
+
+    /** Returns true for TCP and UDP. */
+    boolean hasPorts() {
+        return !isCopy() && (get(Field.IP_PROTO) == IPPROTO_TCP || get(Field.IP_PROTO) == IPPROTO_UDP);
+    }
+
+    /** Returns a copy with other TCP flags and sequence numbers. */
+    public Packet with(TcpHeader header) {
+        Packet copy = with(Field.TCP_FLAGS, header.flags());
+        copy.words[FieldIndex.SEQUENCES] =
+                (long) header.sequence() << Integer.SIZE | Integer.toUnsignedLong(header.acknowledgement());
+        return copy;
+    }
+
+    /** Returns the TCP flags and sequence numbers; zeros for other protocols. */
+    public TcpHeader tcpHeader() {
+        long sequences = words[FieldIndex.SEQUENCES];
+        return new TcpHeader((int) (sequences >>> Integer.SIZE), (int) sequences, (int) get(Field.TCP_FLAGS));
+    }
+
+    /** Returns the addresses and ports. */
+    public Tuple tuple() {
+        return new Tuple(source(), destination(), (int) get(Field.IP_PROTO), sourcePort(), destinationPort());
     }
 
     /** Returns true if this is the copy of a connection. */

@@ -1,6 +1,8 @@
 package io.quorumlb.simulated.ovs;
 
+import io.quorumlb.linux.conntrack.ConntrackEntry.TcpState;
 import java.time.Duration;
+import java.util.Map;
 
 /**
  * The protocol state of one conntrack entry, which selects its timeout. The transitions are those of the userspace
@@ -27,8 +29,15 @@ abstract sealed class ProtocolState {
 
     abstract Update update(int flags, boolean reply);
 
-    /** Returns the lifetime of the entry from its last packet on. */
-    abstract Duration timeout();
+    /**
+     * Returns the lifetime of the entry from its last packet on.
+     *
+     * @param policy the zone's {@code CT_Timeout_Policy}, in seconds
+     */
+    abstract Duration timeout(Map<String, Integer> policy);
+
+    /** Returns the state that a listing shows. */
+    abstract TcpState listed();
 
     /** UDP and every other protocol without connections. */
     static final class Datagrams extends ProtocolState {
@@ -41,8 +50,14 @@ abstract sealed class ProtocolState {
         }
 
         @Override
-        Duration timeout() {
-            return Duration.ofSeconds(answered ? 30 : 60);
+        Duration timeout(Map<String, Integer> policy) {
+            return Duration.ofSeconds(
+                    answered ? policy.getOrDefault("udp_multiple", 30) : policy.getOrDefault("udp_single", 60));
+        }
+
+        @Override
+        TcpState listed() {
+            return TcpState.UNKNOWN;
         }
     }
 
@@ -110,15 +125,35 @@ abstract sealed class ProtocolState {
         }
 
         @Override
-        Duration timeout() {
-            if (both(End.CLOSED) || !both(End.ESTABLISHED)) {
-                return Duration.ofSeconds(30);
+        Duration timeout(Map<String, Integer> policy) {
+            return Duration.ofSeconds(seconds(policy));
+        }
+
+        private int seconds(Map<String, Integer> policy) {
+            if (!both(End.ESTABLISHED)) {
+                return 30;
+            }
+            if (both(End.CLOSED)) {
+                return policy.getOrDefault("tcp_close", 30);
             }
             if (both(End.FIN_SENT)) {
-                return Duration.ofSeconds(45);
+                return policy.getOrDefault("tcp_time_wait", 45);
             }
-            boolean halfClosed = originator.atLeast(End.FIN_SENT) || responder.atLeast(End.FIN_SENT);
-            return halfClosed ? Duration.ofMinutes(15) : Duration.ofDays(1);
+            return either(End.FIN_SENT)
+                    ? policy.getOrDefault("tcp_fin_wait", 900)
+                    : policy.getOrDefault("tcp_established", 86_400);
+        }
+
+        private boolean either(End least) {
+            return originator.atLeast(least) || responder.atLeast(least);
+        }
+
+        @Override
+        TcpState listed() {
+            if (either(End.CLOSED) && both(End.FIN_SENT)) {
+                return TcpState.CLOSED;
+            }
+            return either(End.ESTABLISHED) ? TcpState.ESTABLISHED : TcpState.HANDSHAKE;
         }
     }
 }

@@ -1,13 +1,18 @@
 package io.quorumlb.simulated.ovs;
 
+import io.quorumlb.linux.conntrack.ConntrackEntry;
+import io.quorumlb.linux.conntrack.ConntrackTuple;
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.StoredEntry;
 import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.ConntrackTimeouts;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Nat;
+import io.quorumlb.ovs.hash.Tuple;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -36,6 +41,9 @@ public final class SimulatedConntrack {
     private static final int EPHEMERAL_FIRST = 1024;
     private static final int PORT_MAX = 0xffff;
 
+    /** The lowest ports of a range are tried first, so that a few connections suffice to reuse them. */
+    private static final int PREFERRED_PORTS = 64;
+
     private static final int STATE = FieldIndex.of(Field.CT_STATE);
     /** The words of the mark and the label. */
     private static final int[] STORED = {
@@ -49,7 +57,11 @@ public final class SimulatedConntrack {
     private final Map<Integer, Set<Entry>> zones = new TreeMap<>();
 
     private final Map<Integer, Integer> limits = new TreeMap<>();
+    private final Map<Integer, Map<String, Integer>> policies = new TreeMap<>();
     private final LongSupplier nanos;
+
+    /** The translation of the entry that a SYN has last replaced, which stays taken. */
+    private Optional<Key> lingering = Optional.empty();
 
     /** Creates a table whose entries never expire. */
     public SimulatedConntrack() {
@@ -71,6 +83,23 @@ public final class SimulatedConntrack {
                     packet.get(Field.IP_PROTO),
                     new Endpoint(packet.source(), packet.sourcePort()),
                     new Endpoint(packet.destination(), packet.destinationPort()));
+        }
+
+        static Key of(int zone, Tuple tuple) {
+            return new Key(
+                    zone,
+                    tuple.protocol(),
+                    new Endpoint(tuple.source(), tuple.sourcePort()),
+                    new Endpoint(tuple.destination(), tuple.destinationPort()));
+        }
+
+        ConntrackTuple tuple() {
+            return new ConntrackTuple(
+                    source.address(), destination.address(), (int) protocol, source.port(), destination.port());
+        }
+
+        boolean hasPorts() {
+            return isTcp() || protocol == Packet.IPPROTO_UDP;
         }
 
         boolean isTcp() {
@@ -108,6 +137,11 @@ public final class SimulatedConntrack {
     void track(Action.Conntrack action, int zone, long[] fields, Runnable onCommit) {
         Key key = keyOnArrival(zone, fields);
         int flags = (int) fields[FieldIndex.of(Field.TCP_FLAGS)];
+        // A packet that this zone has translated keeps those bits of its state.
+        long translated = fields[STATE] & (SOURCE_TRANSLATED | DESTINATION_TRANSLATED);
+        if (translated != 0 && key.equals(Key.of(zone, fields))) {
+            translated = 0;
+        }
         clear(fields);
         Optional<Entry> found = find(key);
         if (found.isPresent() && action.force() && !key.equals(found.get().original)) {
@@ -122,6 +156,10 @@ public final class SimulatedConntrack {
                 case STILL_NEW -> state = NEW;
                 case INVALID -> state = INVALID;
                 case REOPENED -> {
+                    // Open vSwitch 3.1 gives the new entry another inner port; here only every second port does so.
+                    lingering = found.filter(entry -> entry.side == Nat.Side.DESTINATION
+                                    && key.source().port() % 2 == 1)
+                            .map(entry -> entry.translated);
                     remove(found.get());
                     found = Optional.empty();
                 }
@@ -132,14 +170,16 @@ public final class SimulatedConntrack {
         } else if (found.isEmpty() && action.commit()) {
             found = create(key, action.nat().orElse(Nat.EXISTING));
         }
-        fields[STATE] = TRACKED | state;
+        fields[STATE] = TRACKED | state | translated;
         if (found.isEmpty()) {
             return;
         }
         Entry entry = found.get();
         if (state != INVALID) {
-            entry.expiresAt = nanos.getAsLong() + entry.state.timeout().toNanos();
+            entry.expiresAt = nanos.getAsLong()
+                    + entry.state.timeout(policies.getOrDefault(zone, Map.of())).toNanos();
         }
+        writeOriginal(entry.original, fields);
         for (int i = 0; i < STORED.length; i++) {
             fields[STORED[i]] = entry.stored[i];
         }
@@ -167,7 +207,7 @@ public final class SimulatedConntrack {
     /** Returns the TCP and UDP entries of a zone, oldest first; the client is the end that created the entry. */
     public List<StoredEntry> entries(int zone) {
         return live(zone).stream()
-                .filter(entry -> entry.original.isTcp() || entry.original.protocol() == Packet.IPPROTO_UDP)
+                .filter(entry -> entry.original.hasPorts())
                 .map(entry -> new StoredEntry(
                         new ConnectionEntry(
                                 entry.original.isTcp() ? Protocol.TCP : Protocol.UDP,
@@ -178,7 +218,7 @@ public final class SimulatedConntrack {
                                 (int) entry.stored[0],
                                 entry.stored[2],
                                 entry.stored[1]),
-                        (int) TimeUnit.NANOSECONDS.toSeconds(entry.expiresAt - nanos.getAsLong())))
+                        secondsLeft(entry)))
                 .toList();
     }
 
@@ -192,6 +232,45 @@ public final class SimulatedConntrack {
                 .ifPresent(this::remove);
     }
 
+    /** Deletes the entry with a tuple in either direction, if the zone has one. */
+    void delete(int zone, Tuple tuple) {
+        find(Key.of(zone, tuple)).ifPresent(this::remove);
+    }
+
+    /** Returns the TCP and UDP entries of a zone with their translations, oldest first. */
+    List<ConntrackEntry> list(int zone) {
+        return live(zone).stream()
+                .filter(entry -> entry.original.hasPorts())
+                .map(this::describe)
+                .toList();
+    }
+
+    /** Returns the entry with a tuple in either direction. */
+    public Optional<ConntrackEntry> lookUp(int zone, Tuple tuple) {
+        return find(Key.of(zone, tuple)).map(this::describe);
+    }
+
+    private ConntrackEntry describe(Entry entry) {
+        return new ConntrackEntry(
+                entry.original.zone(),
+                entry.original.tuple(),
+                entry.translated.reversed().tuple(),
+                (int) entry.stored[0],
+                entry.stored[2],
+                entry.stored[1],
+                entry.state.listed(),
+                secondsLeft(entry));
+    }
+
+    private int secondsLeft(Entry entry) {
+        return (int) TimeUnit.NANOSECONDS.toSeconds(entry.expiresAt - nanos.getAsLong());
+    }
+
+    /** Sets a zone's timeout policy, which applies from each entry's next packet on and outlasts a restart. */
+    public void setTimeouts(int zone, ConntrackTimeouts timeouts) {
+        policies.put(zone, timeouts.userspacePolicy());
+    }
+
     /** Limits the number of entries in a zone; existing entries stay. */
     public void limit(int zone, int entriesMax) {
         limits.put(zone, entriesMax);
@@ -202,6 +281,7 @@ public final class SimulatedConntrack {
         entries.clear();
         zones.clear();
         limits.clear();
+        lingering = Optional.empty();
     }
 
     private Optional<Entry> find(Key key) {
@@ -246,7 +326,8 @@ public final class SimulatedConntrack {
             return Optional.empty();
         }
         Optional<Entry> created = translations(key, nat)
-                .filter(translated -> find(translated.reversed()).isEmpty())
+                .filter(translated ->
+                        find(translated.reversed()).isEmpty() && !lingering.equals(Optional.of(translated)))
                 .findFirst()
                 .map(translated -> new Entry(key, translated, nat.side()));
         created.ifPresent(entry -> {
@@ -270,20 +351,41 @@ public final class SimulatedConntrack {
                         nat.address().get(),
                         nat.firstPort() == 0 ? key.destination().port() : nat.firstPort());
         IntStream ports = ofSource && nat.firstPort() != 0
-                ? IntStream.rangeClosed(nat.firstPort(), nat.lastPort())
+                ? sourcePorts(key, nat.firstPort(), nat.lastPort())
                 : IntStream.concat(IntStream.of(key.source().port()), IntStream.rangeClosed(EPHEMERAL_FIRST, PORT_MAX));
         return ports.mapToObj(port -> new Key(key.zone(), key.protocol(), new Endpoint(from, port), to));
     }
 
+    private static IntStream sourcePorts(Key key, int first, int last) {
+        int size = last - first + 1;
+        int start = Math.floorMod(key.source().port() * 7919, size);
+        return IntStream.range(-Math.min(size, PREFERRED_PORTS), size)
+                .map(index -> first + (index < 0 ? index + Math.min(size, PREFERRED_PORTS) : (start + index) % size));
+    }
+
+    private static void writeOriginal(Key original, long[] fields) {
+        write(original.source().address(), Field.CT_IPV4_SRC, Field.CT_IPV6_SRC, fields);
+        write(original.destination().address(), Field.CT_IPV4_DST, Field.CT_IPV6_DST, fields);
+        fields[FieldIndex.of(Field.CT_TP_SRC)] = original.source().port();
+        fields[FieldIndex.of(Field.CT_TP_DST)] = original.destination().port();
+    }
+
+    private static void write(IpAddress address, Field ipv4, Field ipv6, long[] fields) {
+        switch (address) {
+            case Ipv4Address(int bits) -> fields[FieldIndex.of(ipv4)] = Integer.toUnsignedLong(bits);
+            case Ipv6Address(long high, long low) -> {
+                fields[FieldIndex.high(ipv6)] = high;
+                fields[FieldIndex.of(ipv6)] = low;
+            }
+        }
+    }
+
     private static void write(Key key, long[] fields) {
-        boolean ipv6 = key.source().address().family() == IpFamily.IPV6;
-        boolean tcp = key.isTcp();
-        long[] rewritten = Packet.withRegisters(fields)
-                .with(ipv6 ? Field.IPV6_SRC : Field.IPV4_SRC, key.source().address())
-                .with(ipv6 ? Field.IPV6_DST : Field.IPV4_DST, key.destination().address())
-                .with(tcp ? Field.TCP_SRC : Field.UDP_SRC, key.source().port())
-                .with(tcp ? Field.TCP_DST : Field.UDP_DST, key.destination().port())
-                .values();
-        System.arraycopy(rewritten, 0, fields, 0, fields.length);
+        write(key.source().address(), Field.IPV4_SRC, Field.IPV6_SRC, fields);
+        write(key.destination().address(), Field.IPV4_DST, Field.IPV6_DST, fields);
+        fields[FieldIndex.of(key.isTcp() ? Field.TCP_SRC : Field.UDP_SRC)] =
+                key.source().port();
+        fields[FieldIndex.of(key.isTcp() ? Field.TCP_DST : Field.UDP_DST)] =
+                key.destination().port();
     }
 }

@@ -1,6 +1,8 @@
 package io.quorumlb.simulated.ovs;
 
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
@@ -14,6 +16,7 @@ import io.quorumlb.ovs.install.CookieOwner;
 import io.quorumlb.ovs.install.Datapath;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.DatapathException.Outcome;
+import io.quorumlb.ovs.install.NatSwitch;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -22,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
@@ -59,6 +63,9 @@ public final class SimulatedSwitch implements Datapath {
     private final Map<Integer, Long> packetsOut = new TreeMap<>();
     private final Deque<Failure> failures = new ArrayDeque<>();
     private final Connection first = new Connection();
+    private final Classifier.Observer traffic = new Traffic();
+    private SimulatedNatSwitch sourceNat = new SimulatedNatSwitch(this, this::requireReachable);
+    private BooleanSupplier losesPacketIn = () -> false;
     private Optional<Classifier> classifier = Optional.empty();
     private boolean running = true;
     private boolean reachable = true;
@@ -81,7 +88,7 @@ public final class SimulatedSwitch implements Datapath {
      * Creates a running switch with a clock and a network.
      *
      * @param nanos the clock by which conntrack entries expire
-     * @param network receives the copies of connections that the controller sends
+     * @param network receives the copies of connections and the packets of source NAT that the controller sends
      */
     public SimulatedSwitch(
             CookieOwner owner, Collection<SwitchPort> ports, LongSupplier nanos, Consumer<Verdict.Departure> network) {
@@ -235,6 +242,22 @@ public final class SimulatedSwitch implements Datapath {
         return first.connections();
     }
 
+    /** Returns the interface for the controller of source NAT. */
+    public NatSwitch sourceNat() {
+        return sourceNat;
+    }
+
+    /** Replaces {@link #sourceNat} as a restarted controller would, which loses the queued packet-ins. */
+    public void resetSourceNat() {
+        sourceNat = new SimulatedNatSwitch(this, this::requireReachable);
+    }
+
+    private void requireReachable() throws DatapathException {
+        if (!running || !reachable) {
+            throw new DatapathException(Outcome.UNREACHABLE, "cannot use the switch: no response");
+        }
+    }
+
     /** Returns how many frames controllers have sent out of the port. */
     public long packetsOut(int port) {
         return packetsOut.getOrDefault(port, 0L);
@@ -282,6 +305,7 @@ public final class SimulatedSwitch implements Datapath {
     /** Undoes {@link #disconnect}; the next call reconnects. */
     public void reconnect() {
         reachable = true;
+        sourceNat.onConnect();
     }
 
     /** Stops the switch: it loses its flows and conntrack entries, and forwards nothing. */
@@ -296,12 +320,18 @@ public final class SimulatedSwitch implements Datapath {
     /** Starts the switch with empty tables. */
     public void start() {
         running = true;
+        sourceNat.onConnect();
     }
 
     /** Restarts the switch with empty tables. */
     public void restart() {
         stop();
         start();
+    }
+
+    /** Drops and counts each packet-in for which the supplier returns true, as an overloaded switch does. */
+    public void losePacketIns(BooleanSupplier lost) {
+        losesPacketIn = lost;
     }
 
     /** Limits the number of flows in a table; existing flows stay. */
@@ -358,7 +388,7 @@ public final class SimulatedSwitch implements Datapath {
         return tables.flows();
     }
 
-    /** Returns true if a flow sends its packets to the controller. */
+    /** Returns true if a flow sends its packets to the controller, other than to {@link #sourceNat}. */
     public boolean sendsToController(FlowKey key) {
         return tables.sendsToController(key);
     }
@@ -388,9 +418,39 @@ public final class SimulatedSwitch implements Datapath {
         network.accept(frame);
     }
 
+    /** Executes a packet-out. Its departures keep their TCP flags. */
+    void execute(Packet packet, List<Action> actions) {
+        if (classifier().execute(packet, actions, traffic, conntrack) instanceof Verdict.Sent sent) {
+            for (Verdict.Departure departure : sent.departures()) {
+                transmit(new Verdict.Departure(
+                        departure.port(), departure.packet().with(Field.TCP_FLAGS, packet.get(Field.TCP_FLAGS))));
+            }
+        }
+    }
+
+    /** The effects of a packet that is not merely traced. */
+    private final class Traffic implements Classifier.Observer {
+        @Override
+        public void onMatch(FlowKey key) {
+            tables.onMatch(key);
+        }
+
+        @Override
+        public void onLearn(Action.Learn learn, long[] fields) {
+            tables.onLearn(learn, fields);
+        }
+
+        @Override
+        public void onPacketIn(long cookie, long[] fields) {
+            if (reachable) {
+                sourceNat.onPacketIn(cookie, Packet.withRegisters(fields), losesPacketIn);
+            }
+        }
+    }
+
     /** Sends a packet through the flows, counts it and executes the learn actions of its last flow. */
     public Verdict forward(Packet packet) {
-        Verdict verdict = forward(packet, tables, Optional.of(conntrack), _ -> {});
+        Verdict verdict = forward(packet, traffic, Optional.of(conntrack), _ -> {});
         if (!verdict.path().isEmpty() && tables.learn(verdict.path().getLast())) {
             changed();
         }

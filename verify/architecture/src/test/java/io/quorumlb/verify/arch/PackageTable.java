@@ -290,10 +290,12 @@ final class PackageTable {
         shell("simulated.log", "consensus.log", "consensus.machine", "consensus.model", "consensus.wire");
         shell(
                 "simulated.ovs",
+                "linux.conntrack",
                 "ovs.connection",
                 "ovs.flow",
                 "ovs.hash",
                 "ovs.install",
+                "ovs.openflow",
                 "ovs.packet",
                 "ovs.pipeline",
                 "maglev",

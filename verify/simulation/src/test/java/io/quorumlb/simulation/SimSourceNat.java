@@ -1,0 +1,162 @@
+package io.quorumlb.simulation;
+
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.sourcenat.NodeSourceNatRules;
+import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.pipeline.SourceNatRules;
+import io.quorumlb.ovs.sourcenat.NatCopy;
+import io.quorumlb.ovs.sourcenat.NatPeers;
+import io.quorumlb.ovs.sourcenat.NatReplicator;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The source NAT thread of one life of a controller: the real {@link NatReplicator} on virtual time. */
+final class SimSourceNat {
+    private static final Duration WAKE_UP = Duration.ofMillis(2);
+    private static final Duration PAUSED_POLL = Duration.ofMillis(100);
+    private static final Duration CALL_DEADLINE = Duration.ofSeconds(2);
+    private static final Duration RETRANSMISSION = Duration.ofMillis(200);
+
+    final NatReplicator replicator;
+    private final World world;
+    private final SimNode node;
+    private final int life;
+    private final SeededRandom dice;
+    private Optional<SourceNatRules> rules = Optional.empty();
+    private long stepAt = Long.MAX_VALUE;
+    private long notBefore;
+
+    SimSourceNat(World world, SimNode node) {
+        this.world = world;
+        this.node = node;
+        this.life = node.life();
+        this.dice =
+                new SeededRandom(world.settings.seed()).fork("source NAT of %s in life %d".formatted(node.id, life));
+        this.replicator = new NatReplicator(
+                node.ovs.openSourceNat(),
+                () -> {
+                    throw new IllegalStateException("the simulation has no kernel datapath");
+                },
+                (peer, request, result) -> new Call(world.find(new NodeId(peer)), request, result).start(),
+                () -> node.now().nanos(),
+                node::wallClock,
+                () -> plan(WAKE_UP));
+    }
+
+    /** Takes the rules from the node's latest state. */
+    @SuppressWarnings("ReferenceEquality") // unchanged rules keep their identity
+    void onNodeStep() {
+        Optional<SourceNatRules> current = NodeSourceNatRules.of(node.state());
+        if (current.orElse(null) != rules.orElse(null)) {
+            rules = current;
+            current.ifPresent(it -> node.ovs.setTimeouts(it.timeouts()));
+            plan(WAKE_UP);
+        }
+    }
+
+    /** Returns true if the switch has flows for source NAT. */
+    boolean isActive() {
+        return rules.filter(it -> it.intent().hasSourceNatPool()).isPresent();
+    }
+
+    private boolean isAlive() {
+        return node.life() == life && node.running();
+    }
+
+    private boolean isPaused() {
+        return !node.acting() || node.ovs.isPaused();
+    }
+
+    private void plan(Duration delay) {
+        long at = Math.max(notBefore, world.now() + delay.toNanos());
+        if (at < stepAt) {
+            stepAt = at;
+            world.scheduler.at(at, () -> {
+                if (stepAt == at) {
+                    stepAt = Long.MAX_VALUE;
+                    step();
+                }
+            });
+        }
+    }
+
+    private void step() {
+        if (!isAlive() || rules.isEmpty()) {
+            return;
+        }
+        try {
+            plan(isPaused() ? PAUSED_POLL : replicator.step(world.mischief.sourceNat.rules(rules.get())));
+        } catch (DatapathException failed) {
+            world.note(node, () -> "source NAT fails: " + failed.getMessage());
+            stepAt = Long.MAX_VALUE;
+            notBefore = world.now() + NatReplicator.IDLE_DELAY.toNanos();
+            plan(Duration.ZERO);
+        }
+    }
+
+    /** One call to a peer. A paused peer handles it when it resumes, even after the deadline. */
+    private final class Call {
+        private final Optional<SimNode> peer;
+        private final NatPeers.Request request;
+        private final Consumer<NatPeers.Result> consumer;
+        private boolean finished;
+
+        Call(Optional<SimNode> peer, NatPeers.Request request, Consumer<NatPeers.Result> consumer) {
+            this.peer = peer;
+            this.request = request;
+            this.consumer = consumer;
+        }
+
+        void start() {
+            request.copies().forEach(world.sourceNat::onCopy);
+            world.scheduler.after(CALL_DEADLINE, () -> finish(new NatPeers.Failed(false, "deadline exceeded")));
+            peer.ifPresent(to -> transmit(node, to, () -> handle(to, to.life())));
+        }
+
+        private void transmit(SimNode from, SimNode to, Runnable arrival) {
+            if (finished || !isAlive()) {
+                return;
+            }
+            List<Duration> shared = world.gossip.delays(from.id, to.id, dice);
+            List<Duration> own = world.sourceNatLinks.delays(from.id, to.id, dice);
+            if (shared.isEmpty() || own.isEmpty()) {
+                world.scheduler.after(RETRANSMISSION, () -> transmit(from, to, arrival));
+            } else {
+                world.scheduler.after(shared.getFirst().plus(own.getFirst()), arrival);
+            }
+        }
+
+        private void handle(SimNode to, int peerLife) {
+            Optional<SimSourceNat> receiver = to.sourceNat().filter(_ -> to.life() == peerLife);
+            if (receiver.filter(SimSourceNat::isPaused).isPresent()) {
+                world.scheduler.after(PAUSED_POLL, () -> handle(to, peerLife));
+                return;
+            }
+            NatPeers.Result result = receiver.map(it -> it.receive(node, request))
+                    .orElseGet(() -> new NatPeers.Failed(false, "connection refused"));
+            transmit(to, node, () -> finish(result));
+        }
+
+        private void finish(NatPeers.Result result) {
+            if (!finished && isAlive()) {
+                finished = true;
+                consumer.accept(result);
+            }
+        }
+    }
+
+    private NatPeers.Result receive(SimNode sender, NatPeers.Request request) {
+        try {
+            List<NatCopy> found = replicator.receive(world.mischief.sourceNat.request(request));
+            request.copies().forEach(copy -> world.note(node, () -> "stores from %s %s".formatted(sender.id, copy)));
+            if (!request.wanted().isEmpty()) {
+                world.note(node, () -> "%s wants %s, and gets %s".formatted(sender.id, request.wanted(), found));
+            }
+            return new NatPeers.Done(found);
+        } catch (DatapathException failed) {
+            return new NatPeers.Failed(false, failed.getMessage());
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.quorumlb.simulation;
+
+import io.quorumlb.ovs.hash.Tuple;
+import io.quorumlb.ovs.sourcenat.NatCopy;
+import io.quorumlb.ovs.sourcenat.NatStatus;
+import io.quorumlb.simulated.ovs.Verdict;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Delivers the controllers' probes and resets to the source NAT connections, and checks those periodically. */
+final class SourceNatChecks {
+    private static final Duration PERIOD = Duration.ofMillis(500);
+
+    private final World world;
+    private final List<SourceNatConnection> connections = new ArrayList<>();
+    /** The requests of the connections that have closed too early to be copied. */
+    private final Set<Tuple> closedEarly = new HashSet<>();
+
+    SourceNatChecks(World world) {
+        this.world = world;
+    }
+
+    /** Checks the connections and the nodes' status from now on. */
+    void watch(Exclusions exclusions) {
+        world.scheduler.after(PERIOD, () -> {
+            connections.removeIf(SourceNatConnection::isOver);
+            exclusions.refresh();
+            connections.forEach(SourceNatConnection::check);
+            if (exclusions.isUndisturbedSince(world.now()) && !exclusions.hasChangedMode()) {
+                world.nodes().forEach(node -> node.sourceNat().ifPresent(it -> check(node, it.replicator.status())));
+            }
+            watch(exclusions);
+        });
+    }
+
+    private void check(SimNode node, NatStatus status) {
+        if (status.unprotected() > 0 || status.peers().values().stream().anyMatch(NatStatus.Peer::behind)) {
+            throw new InvariantViolation(
+                    Invariant.CONNECTIONS_BECOME_PROTECTED,
+                    "%s reports %s at %d ms, although no node has a fault"
+                            .formatted(node.id, status, world.now() / 1_000_000));
+        }
+    }
+
+    void add(SourceNatConnection connection) {
+        connections.add(connection);
+    }
+
+    /** Notes a connection's first packet. An earlier connection with the same ports is gone by then. */
+    void onOpen(Tuple request) {
+        closedEarly.remove(request);
+    }
+
+    void onClosedEarly(Tuple request) {
+        closedEarly.add(request);
+    }
+
+    void onCopy(NatCopy copy) {
+        if (closedEarly.contains(copy.request())) {
+            throw new InvariantViolation(
+                    Invariant.SHORT_CONNECTIONS_ARE_NOT_COPIED,
+                    "%s is sent at %d ms".formatted(copy, world.now() / 1_000_000));
+        }
+    }
+
+    /** Passes a packet that a controller has sent to the end that it reaches, if any. */
+    void onPacket(Verdict.Departure departure) {
+        List.copyOf(connections).forEach(connection -> connection.onPacket(departure));
+    }
+}

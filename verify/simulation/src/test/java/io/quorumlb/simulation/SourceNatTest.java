@@ -1,0 +1,154 @@
+package io.quorumlb.simulation;
+
+import static io.quorumlb.simulation.ClientConnection.ACK;
+import static io.quorumlb.simulation.ClientConnection.RST;
+import static io.quorumlb.simulation.ClientConnection.SYN;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.ovs.sourcenat.NatStatus;
+import io.quorumlb.simulation.ClientConnection.Fate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Takes source NAT connections through the faults of their replication, one fixed sequence each. */
+@Tag("slow")
+@Tag("simulation")
+class SourceNatTest {
+    /** This seed has source NAT, BGP and a shared link. */
+    private final World world = Simulation.converged(WorldSettings.withConnections(13, 3));
+
+    private final SimNode opener = world.nodes().getFirst();
+    private final SimNode other = world.nodes().get(1);
+    private final SimNode third = world.nodes().getLast();
+    private final SeededRandom dice = new SeededRandom(1);
+
+    @Test
+    void connectionOpenedWithoutItsControllerIsCopiedAfterTheRestart() {
+        opener.stop();
+        ClientConnection connection = open(1);
+        ClientConnection halfOpen = startHandshake(2);
+        requireRelayWithoutReset(connection);
+
+        opener.start();
+        world.run(Duration.ofSeconds(3));
+
+        assertEquals(world.nodes(), holders(connection));
+        assertEquals(List.of(opener), holders(halfOpen));
+        opener.stop();
+        opener.ovs.stop();
+        world.run(Duration.ofSeconds(3));
+        assertEquals(new Fate.Delivered(), connection.request(other, ACK));
+        assertEquals(new Fate.Delivered(), connection.reply(ACK));
+    }
+
+    @Test
+    void connectionWhoseReportsAreLostIsCopiedAndNotReset() {
+        opener.ovs.loseReports(100, dice);
+        ClientConnection connection = open(1);
+        opener.ovs.loseReports(0, dice);
+
+        requireRelayWithoutReset(connection);
+
+        world.run(Duration.ofSeconds(3));
+        assertEquals(world.nodes(), holders(connection));
+    }
+
+    @Test
+    void connectionOpenedWhileItsSwitchIsDisconnectedIsCopiedAndNotReset() {
+        opener.ovs.cut();
+        ClientConnection connection = open(1);
+        requireRelayWithoutReset(connection);
+
+        opener.ovs.repair();
+        world.run(Duration.ofSeconds(3));
+
+        assertEquals(world.nodes(), holders(connection));
+    }
+
+    @Test
+    void staleCopyFromALaterClockDoesNotReplaceANewerConnection() {
+        opener.stop();
+        opener.stepWallClock(Duration.ofHours(1));
+        opener.start();
+        world.run(Duration.ofSeconds(2));
+        ClientConnection earlier = open(1);
+        world.run(Duration.ofSeconds(1));
+        third.stop();
+        assertEquals(new Fate.Delivered(), earlier.request(opener, RST | ACK));
+        world.run(Duration.ofSeconds(1));
+        var later = new ClientConnection(world, new Exclusions(world), earlier.tuple);
+        assertEquals(new Fate.Delivered(), later.request(other, SYN));
+        assertEquals(new Fate.Delivered(), later.reply(SYN | ACK));
+        assertEquals(new Fate.Delivered(), later.request(other, ACK));
+        world.run(Duration.ofSeconds(1));
+
+        third.start();
+        world.run(Duration.ofSeconds(3));
+
+        assertEquals(world.nodes(), holders(later));
+    }
+
+    @Test
+    @Tag("long")
+    void peerWhoseQueueOverflowsGetsAllConnections() {
+        Fault unreachable = new FaultGenerator(world, dice).slowReplication(third, 100);
+        world.run(Duration.ofSeconds(1));
+        unreachable.on().run();
+        List<ClientConnection> connections = new ArrayList<>();
+        while (connections.size() < 34_000) {
+            connections.add(open(connections.size()));
+            if (connections.size() % 2_000 == 0) {
+                world.run(Duration.ofMillis(200));
+            }
+        }
+        world.run(Duration.ofSeconds(2));
+        assertEquals(1, status(opener).totals().resynchronisations());
+        assertEquals(connections.size(), status(opener).unprotected());
+
+        unreachable.off().run();
+        world.run(Duration.ofSeconds(10));
+
+        assertEquals(0, status(opener).unprotected());
+        assertTrue(
+                connections.stream().allMatch(connection -> holders(connection).equals(world.nodes())));
+    }
+
+    private void requireRelayWithoutReset(ClientConnection connection) {
+        assertEquals(new Fate.Delivered(), connection.request(other, ACK));
+        world.run(Duration.ofSeconds(2));
+        assertEquals(0, status(other).totals().resets());
+    }
+
+    private ClientConnection startHandshake(int client) {
+        var tuple = new ClientConnection.Tuple(
+                Protocol.TCP, new Ipv4Address(0x0a32_0000 + client), 10_000 + client, world.topology.vip());
+        var connection = new ClientConnection(world, new Exclusions(world), tuple);
+        assertEquals(new Fate.Delivered(), connection.request(opener, SYN));
+        assertEquals(new Fate.Delivered(), connection.reply(SYN | ACK));
+        return connection;
+    }
+
+    private ClientConnection open(int client) {
+        ClientConnection connection = startHandshake(client);
+        assertEquals(new Fate.Delivered(), connection.request(opener, ACK));
+        return connection;
+    }
+
+    private List<SimNode> holders(ClientConnection connection) {
+        return world.nodes().stream()
+                .filter(node -> node.ovs
+                        .sourceNatMember(connection.requestTuple(), connection.replyTuple())
+                        .isPresent())
+                .toList();
+    }
+
+    private static NatStatus status(SimNode node) {
+        return node.sourceNat().orElseThrow().replicator.status();
+    }
+}
