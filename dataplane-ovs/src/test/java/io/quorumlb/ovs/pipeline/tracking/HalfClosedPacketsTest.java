@@ -203,7 +203,11 @@ public class HalfClosedPacketsTest {
     private void prepare(Mode tested, IpFamily addresses) {
         mode = tested;
         family = addresses;
-        network.nodes().forEach(node -> node.ovs().appctl("dpctl/flush-conntrack"));
+        for (FlatNode node : network.nodes()) {
+            node.ovs().appctl("dpctl/flush-conntrack");
+            // Open vSwitch 3.1.0 can keep the old actions of a megaflow that has outlived several configurations.
+            node.ovs().appctl("revalidator/purge");
+        }
         network.node(2).redirect(new TreeSet<>(List.of(FlatFixture.farClient(family))));
         network.router().steer(vip(), 1);
         IpAddress gateway = FlatFixture.gateway(family, 2);
