@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
@@ -23,8 +24,10 @@ import java.util.stream.Stream;
  * @param mac the shared interface's MAC address
  * @param shared the shared interface's index
  * @param hostEnd the veth end that receives the redirected frames
+ * @param kernelPort the index of the other end, if IP packets skip the pair. Only the kernel datapath allows that: it
+ *     takes a packet from its port's ingress hook, with any offloads still pending
  */
-record RedirectRules(MacAddress mac, int shared, NetworkDevice hostEnd) {
+record RedirectRules(MacAddress mac, int shared, NetworkDevice hostEnd, OptionalInt kernelPort) {
     private static final int ETH_P_ALL = 0x0003;
     private static final int ETH_P_IP = 0x0800;
     private static final int ETH_P_ARP = 0x0806;
@@ -41,6 +44,8 @@ record RedirectRules(MacAddress mac, int shared, NetworkDevice hostEnd) {
     private static final Chain ARP_OUT = new Chain(Hook.EGRESS, 7405, ETH_P_ARP);
     private static final Chain NSH_IN = new Chain(Hook.INGRESS, 7406, ETH_P_NSH);
     private static final Chain FROM_SWITCH = new Chain(Hook.INGRESS, 7400, ETH_P_ALL);
+    private static final Chain IPV4_FROM_PORT = new Chain(Hook.EGRESS, 7400, ETH_P_IP);
+    private static final Chain IPV6_FROM_PORT = new Chain(Hook.EGRESS, 7401, ETH_P_IPV6);
 
     /** The chain of the {@link VlanGuard}. Its verdict is final, so it follows the filters of other programs. */
     static final Chain VLAN_GUARD = new Chain(Hook.INGRESS, 65_000, ETH_P_8021Q);
@@ -57,6 +62,7 @@ record RedirectRules(MacAddress mac, int shared, NetworkDevice hostEnd) {
     private static final int ETH_TYPE = -4;
 
     private static final Match MULTICAST = new Match(ETH_DESTINATION, 0x0100_0000, 0x0100_0000);
+    private static final Match UNICAST = new Match(ETH_DESTINATION, 0, 0x0100_0000);
     /** Next header 58 (ICMPv6) and type 135. */
     private static final List<Match> SOLICITATION =
             List.of(new Match(4, 58 << 8, 0xff00), new Match(40, 135 << 24, 0xff00_0000));
@@ -154,6 +160,27 @@ record RedirectRules(MacAddress mac, int shared, NetworkDevice hostEnd) {
                 act(FROM_SWITCH, 3, List.of(), new Mirred(shared, Hook.EGRESS, false)));
     }
 
+    /**
+     * Returns the filters on the switch's end, which send IP packets straight to the network. Whatever they do not match
+     * crosses the pair. A solicitation must, because {@link #base} recognises it by the host end.
+     */
+    List<U32Filter> fromPort() {
+        var toNetwork = new Mirred(shared, Hook.EGRESS, false);
+        return kernelPort.isEmpty()
+                ? List.of()
+                : List.of(
+                        pass(IPV4_FROM_PORT, mac(ETH_DESTINATION), ""),
+                        act(IPV4_FROM_PORT, 2, List.of(UNICAST), toNetwork),
+                        pass(IPV6_FROM_PORT, mac(ETH_DESTINATION), ""),
+                        new U32Filter(IPV6_FROM_PORT, 2, SOLICITATION, "", Optional.empty(), Optional.empty()),
+                        act(IPV6_FROM_PORT, 3, List.of(UNICAST), toNetwork));
+    }
+
+    /** Returns the rules with which every frame crosses the pair. They work on both datapaths. */
+    RedirectRules throughPair() {
+        return new RedirectRules(mac, shared, hostEnd, OptionalInt.empty());
+    }
+
     /** Returns the three filters of an address. */
     List<U32Filter> of(IpAddress address) {
         ByteBuffer bytes = ByteBuffer.wrap(address.bytes());
@@ -169,7 +196,9 @@ record RedirectRules(MacAddress mac, int shared, NetworkDevice hostEnd) {
                         table.chain,
                         table.id << U32Filter.TABLE_SHIFT | bucket << U32Filter.BUCKET_SHIFT,
                         keys,
-                        new Mirred(hostEnd.index(), Hook.EGRESS, table.copies())));
+                        kernelPort.isEmpty() || table.copies()
+                                ? new Mirred(hostEnd.index(), Hook.EGRESS, table.copies())
+                                : new Mirred(kernelPort.getAsInt(), Hook.INGRESS, false)));
             }
         }
         return filters;

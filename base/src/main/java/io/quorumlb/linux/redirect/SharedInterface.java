@@ -12,10 +12,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -35,6 +38,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public record SharedInterface(String name, String hostEnd, String switchEnd) {
     private static final String CLSACT = "clsact";
+    private static final String KERNEL_DATAPATH = "openvswitch";
     /** A hash table can outlive its chain with its filters, which the dump shows only once the chain is back. */
     private static final int PASSES = 2;
 
@@ -49,7 +53,7 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
      *
      * @param addresses the addresses whose frames reach the switch, which for IPv6 requires the solicited-node
      *     group too; none while there is a problem
-     * @param exact false if further filters or multicast groups of ours exist
+     * @param exact false if further filters or multicast groups of ours exist, or cheaper filters are possible
      * @param problem the reason why the filters do not connect the interface with the switch; empty if they do
      */
     public record Redirects(SortedSet<IpAddress> addresses, boolean exact, String problem) {
@@ -69,7 +73,7 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
         if (device.mac().isEmpty()) {
             return Optional.of("%s is not an Ethernet interface; use one that supports ARP".formatted(name));
         }
-        if (device.masterKind().equals("openvswitch")) {
+        if (device.masterKind().equals(KERNEL_DATAPATH)) {
             return Optional.of(
                     "%s is a port of Open vSwitch; share the interface that has the host's address".formatted(name));
         }
@@ -135,7 +139,7 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
      */
     public List<Object> summary() throws LinuxException {
         List<Object> summary = new ArrayList<>();
-        for (String each : List.of(name, hostEnd)) {
+        for (String each : List.of(name, hostEnd, switchEnd)) {
             Optional<NetworkDevice> device = NetworkDevice.find(each);
             summary.add(device);
             summary.add(device.isPresent() ? new TrafficControl(device.get()).count() : 0);
@@ -147,7 +151,8 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
         if (!end.up()) {
             return Redirects.broken("%s is down".formatted(hostEnd));
         }
-        var rules = new RedirectRules(device.requireMac(), device.index(), end);
+        var onPort = new TrafficControl(NetworkDevice.read(switchEnd));
+        RedirectRules rules = rules(device, end, onPort);
         TrafficControl.Filters all = new TrafficControl(device).filters();
         List<U32Filter> found = filters(own(all));
         Set<U32Filter> present = new HashSet<>(found);
@@ -157,7 +162,8 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
                     .orElse("the tc filters between %s and %s are missing or altered".formatted(name, hostEnd)));
         }
         SortedSet<IpAddress> addresses = addresses(found);
-        addresses.removeIf(address -> !present.containsAll(rules.of(address)));
+        addresses.removeIf(address -> !present.containsAll(rules.of(address))
+                && !present.containsAll(rules.throughPair().of(address)));
         Set<IpAddress> joined = MulticastGroups.joined(name);
         addresses.removeIf(address -> address instanceof Ipv6Address ipv6 && !joined.contains(group(ipv6)));
         // An earlier release has left no filters for tagged frames, which must not count as an outage.
@@ -166,6 +172,7 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
         boolean exact = (guarded || !GUARD_SUPPORTED.get())
                 && found.size() == desired.size()
                 && present.containsAll(desired)
+                && Set.copyOf(filters(onPort.filters().own())).equals(Set.copyOf(rules.fromPort()))
                 && !MulticastGroups.hasOtherOwn(name, groups(addresses));
         return new Redirects(addresses, exact, "");
     }
@@ -181,7 +188,8 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
             safe.removeAll(InterfaceAddresses.readAll());
             NetworkDevice device = NetworkDevice.read(name);
             NetworkDevice end = NetworkDevice.read(hostEnd);
-            var rules = new RedirectRules(device.requireMac(), device.index(), end);
+            var onPort = new TrafficControl(NetworkDevice.read(switchEnd));
+            RedirectRules rules = rules(device, end, onPort);
             var onEnd = new TrafficControl(end);
             ensureQdisc(onEnd);
             var _ = converge(onEnd, onEnd.filters().own(), new LinkedHashSet<>(rules.fromSwitch()));
@@ -195,6 +203,10 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
                 }
             }
             MulticastGroups.setOwn(name, groups(safe));
+            if (rules.kernelPort().isPresent()) {
+                ensureQdisc(onPort);
+            }
+            var _ = converge(onPort, onPort.filters().own(), new LinkedHashSet<>(rules.fromPort()));
         } finally {
             CHANGING.unlock();
         }
@@ -210,6 +222,18 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
         }
     }
 
+    /** Open vSwitch adds the 'ingress' qdisc to a port with policing. */
+    private static RedirectRules rules(NetworkDevice device, NetworkDevice end, TrafficControl onPort)
+            throws LinuxException {
+        boolean direct = onPort.device().masterKind().equals(KERNEL_DATAPATH)
+                && onPort.qdisc().orElse(CLSACT).equals(CLSACT);
+        return new RedirectRules(
+                device.requireMac(),
+                device.index(),
+                end,
+                direct ? OptionalInt.of(onPort.device().index()) : OptionalInt.empty());
+    }
+
     private static void ensureQdisc(TrafficControl control) throws LinuxException {
         Optional<String> kind = control.qdisc();
         if (kind.isEmpty()) {
@@ -222,14 +246,30 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
         }
     }
 
-    /** Applies the difference, deletions first. Returns true if it added a jump to a hash table. */
+    /**
+     * Applies the difference, deletions first. An address's filter whose action changes stays until its successor exists,
+     * so no frame is lost. Returns true if it added a jump to a hash table.
+     */
     private static boolean converge(TrafficControl control, List<Installed> installed, Set<U32Filter> desired)
             throws LinuxException {
         Set<U32Filter> missing = new LinkedHashSet<>(desired);
+        List<Installed> obsolete = new ArrayList<>();
         for (Installed found : installed) {
             if (!missing.remove(found.filter())) {
-                control.delete(found.filter().chain(), found.handle());
+                obsolete.add(found);
             }
+        }
+        Map<U32Filter, U32Filter> successors = new HashMap<>();
+        missing.stream()
+                .filter(filter -> filter.table() != 0)
+                .forEach(filter -> successors.put(filter.selector(), filter));
+        for (Installed found : obsolete) {
+            U32Filter successor = successors.remove(found.filter().selector());
+            if (successor != null) {
+                control.add(successor);
+                missing.remove(successor);
+            }
+            control.delete(found.filter().chain(), found.handle());
         }
         boolean jumps = false;
         for (U32Filter filter : missing) {

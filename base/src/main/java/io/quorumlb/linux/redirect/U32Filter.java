@@ -52,6 +52,11 @@ record U32Filter(
      */
     record Mirred(int device, Hook hook, boolean copy) {}
 
+    /** Returns this filter without its action. */
+    U32Filter selector() {
+        return new U32Filter(chain, position, keys, inputDevice, jump, Optional.empty());
+    }
+
     /** Returns the hash table that holds this filter; 0 for the root table. */
     int table() {
         return position >>> TABLE_SHIFT;

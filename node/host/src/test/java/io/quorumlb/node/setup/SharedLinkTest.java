@@ -17,6 +17,7 @@ import io.quorumlb.node.setup.SharedLinkLab.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SharedLinkTest {
     private static final String REDIRECT = "redirect lan0 %s %s".formatted(VIP, VIP6);
     private static final String BOTH = "[%s, %s]".formatted(VIP, VIP6);
+    private static final int PINGS = 20;
     private static final String FIREWALL = """
             nft -f - << END
             table inet host {
@@ -131,6 +133,38 @@ class SharedLinkTest {
         shell(lab.host, "ip link add lan0 type bond mode balance-alb");
         String error = lab.agent.run("setup lan0");
         assertTrue(error.contains("links.lan.shared: lan0 is a bond in mode balance-tlb or balance-alb"), error);
+    }
+
+    /** The 'ingress' qdisc on the port yields the filters of earlier releases. */
+    @EnabledIfSystemProperty(named = "quorumlb.datapath", matches = "system", disabledReason = "runs in the VM")
+    @Test
+    void filtersThatSkipTheVethPairReplaceTheOthersWithoutLoss() throws IOException {
+        lab.connect(Kind.PLAIN);
+        setUpAndServe();
+        shell(lab.host, "tc qdisc del dev qlbs-lan clsact; tc qdisc add dev qlbs-lan ingress");
+        lab.expect("ok", REDIRECT);
+        lab.expect(BOTH, "read lan0");
+        assertTrue(framesAcrossThePair(VIP) >= 2 * PINGS);
+
+        shell(lab.host, "tc qdisc del dev qlbs-lan ingress");
+        lab.expect(BOTH + " inexact", "read lan0");
+        var pings = CompletableFuture.supplyAsync(() -> shell(lab.neighbour, "ping -q -c 1000 -A -W 30 " + VIP));
+        lab.expect("ok", REDIRECT);
+        assertTrue(pings.join().contains(" 1000 received"), pings.join());
+
+        lab.expect(BOTH, "read lan0");
+        shell(lab.neighbour, "ip neigh replace %s lladdr %s dev lan0".formatted(VIP6, MAC));
+        // ARP still crosses the pair.
+        assertTrue(framesAcrossThePair(VIP) < PINGS);
+        assertTrue(framesAcrossThePair(VIP6) < PINGS);
+    }
+
+    private long framesAcrossThePair(String address) {
+        String count = "cd /sys/class/net/qlbh-lan/statistics; echo $(($(cat rx_packets) + $(cat tx_packets)))";
+        long before = Long.parseLong(shell(lab.host, count).strip());
+        String pings = shell(lab.neighbour, "ping -q -c %d -A -W 30 %s".formatted(PINGS, address));
+        assertTrue(pings.contains(" %d received".formatted(PINGS)), pings);
+        return Long.parseLong(shell(lab.host, count).strip()) - before;
     }
 
     @Test
