@@ -93,8 +93,9 @@ bench-maglev: ## measure slot table builds (about 25 minutes)
 bench-install: ## measure flow installs and switch restarts beside ovs-ofctl (as root, three minutes)
 	@$(BENCH)/bench-install
 
-bench-kernel: ## count the kernel datapath's instructions per packet beside IPVS, nftables and OVN-style flows (as root, five minutes)
+bench-kernel: ## count the kernel datapath's instructions per packet beside IPVS, nftables and OVN-style flows, and the cost of source NAT (as root)
 	@$(BENCH)/bench-kernel
+	@$(BENCH)/bench-kernel --measure fill
 
 bench-dataplane: ## measure the userspace datapath beside nginx, HAProxy, nftables and OVN (as root, about 15 minutes)
 	@$(BENCH)/bench-dataplane
@@ -114,8 +115,9 @@ bench-api: ## measure the API of the running lab with 10,000 members
 bench-node: ## measure idle CPU, memory and controller restarts in the running lab (three minutes)
 	@$(BENCH)/bench-node
 
-bench-vip: ## measure VIP failover in the running flat lab, beside keepalived with HAProxy (as root)
+bench-vip: ## measure VIP failover and new connections per second in the running flat lab, beside keepalived with HAProxy (as root)
 	@$(BENCH)/bench-vip
+	@$(BENCH)/bench-vip --rate
 
 bench-kubernetes: build ## measure the time from a new Service to its first response, beside SIZES="1 100 1000" others (as root)
 	@verify/kubernetes/rig bench $(SIZES)

@@ -16,6 +16,8 @@ from kernel.system import BenchError, run
 
 PIPELINES = Path(__file__).parents[1] / "target/kernel-pipelines"
 NETLINK_NETFILTER = 12
+# With the default of 4,096 buckets, lookups would walk chains.
+LOAD_IPVS = "modprobe ip_vs conn_tab_bits=18"
 
 # linux/ip_vs.h
 IP_VS_SO_SET_ADD, IP_VS_SO_SET_ADDDEST = 0x482, 0x487
@@ -59,22 +61,26 @@ def routing(mode: Mode) -> Iterator[None]:
     yield
 
 
-@contextlib.contextmanager
-def ipvs(mode: Mode) -> Iterator[None]:
-    """IPVS with its Maglev scheduler, as by 'ipvsadm -A -s mh -b mh-port'. It uses conntrack only for source NAT."""
-    _configure_router(mode)
-    # With the default of 4,096 buckets, lookups would walk chains.
-    run("modprobe ip_vs conn_tab_bits=18")
-    run(f"ip address add {VIP}/32 dev lo")
-    run(f"sysctl net.ipv4.vs.conntrack={int(mode == Mode.SOURCE_NAT)}")
-    port, method = (VIP_PORT, IP_VS_CONN_F_DROUTE) if mode == Mode.DIRECT else (MEMBER_PORT, IP_VS_CONN_F_MASQ)
-    service = struct.pack("H2x4sHI16sIII", socket.IPPROTO_TCP, socket.inet_aton(VIP), socket.htons(VIP_PORT), 0, b"mh",
+def add_ipvs_service(protocol: int, vip: str, port: int, member_port: int, method: int) -> None:
+    """Adds a service with the Maglev scheduler, as by 'ipvsadm -A -s mh -b mh-port'."""
+    service = struct.pack("H2x4sHI16sIII", protocol, socket.inet_aton(vip), socket.htons(port), 0, b"mh",
                           IP_VS_SVC_F_SCHED_MH_PORT, 0, 0xffffffff)  # struct ip_vs_service_user
     with socket.socket() as control:
         control.setsockopt(socket.IPPROTO_IP, IP_VS_SO_SET_ADD, service)
         for address in MEMBERS:
-            member = struct.pack("4sHIiII", socket.inet_aton(address), socket.htons(port), method, 1, 0, 0)  # struct ip_vs_dest_user
+            member = struct.pack("4sHIiII", socket.inet_aton(address), socket.htons(member_port), method, 1, 0, 0)  # struct ip_vs_dest_user
             control.setsockopt(socket.IPPROTO_IP, IP_VS_SO_SET_ADDDEST, service + member)
+
+
+@contextlib.contextmanager
+def ipvs(mode: Mode) -> Iterator[None]:
+    """IPVS uses conntrack only for source NAT."""
+    _configure_router(mode)
+    run(LOAD_IPVS)
+    run(f"ip address add {VIP}/32 dev lo")
+    run(f"sysctl net.ipv4.vs.conntrack={int(mode == Mode.SOURCE_NAT)}")
+    port, method = (VIP_PORT, IP_VS_CONN_F_DROUTE) if mode == Mode.DIRECT else (MEMBER_PORT, IP_VS_CONN_F_MASQ)
+    add_ipvs_service(socket.IPPROTO_TCP, VIP, VIP_PORT, port, method)
     yield
 
 

@@ -6,13 +6,14 @@ import platform
 import sys
 import time
 
-from kernel import measure
+from kernel import fill, measure, shared_link
 from kernel.forwarders import FORWARDERS, Forwarder, Mode
 from kernel.measure import Row
 from kernel.network import through_forwarder
-from kernel.system import BenchError, check_clock, run
+from kernel.system import BenchError, check_clock, print_table, run
 from kernel.traffic import Traffic
 
+CLUSTER_MEASUREMENTS = ("shared-link", "fill")
 TITLES = {
     "cost": "Instructions",
     "profile": "Instructions per request by kernel function",
@@ -47,14 +48,6 @@ def measure_forwarder(forwarder: Forwarder, selected: list[str], generator: floa
         return rows
 
 
-def print_table(title: str, rows: dict[str, Row], number_format: str = ",.0f") -> None:
-    columns = list(dict.fromkeys(column for row in rows.values() for column in row))
-    if columns:
-        print(f"\n| {title} | {' | '.join(columns)} |\n{'|---' * (1 + len(columns))}|")
-        for name, row in rows.items():
-            print(f"| {name} | {' | '.join(format(row[column], number_format) if column in row else '' for column in columns)} |")
-
-
 def relative_to_ipvs(costs: dict[str, Row]) -> dict[str, Row]:
     return {name: {column: row[column] / ipvs[column] for column in ipvs}
             for name, row in costs.items() if (ipvs := costs.get(f"{FORWARDERS[name].mode}-ipvs")) and ipvs is not row}
@@ -75,8 +68,8 @@ def report(results: dict[str, dict[str, Row]]) -> None:
 def main() -> int:
     parser = argparse.ArgumentParser(prog="bench-kernel", description=__doc__)
     parser.add_argument("--only", action="append", choices=FORWARDERS, metavar="FORWARDER", help="one of %(choices)s; repeatable")
-    parser.add_argument("--measure", action="append", choices=TITLES,
-                        help="repeatable; default: cost, and for nat and packet_mark also megaflows and burst")
+    parser.add_argument("--measure", action="append", choices=[*TITLES, *CLUSTER_MEASUREMENTS],
+                        help="repeatable; default: cost; for nat and packet_mark also megaflows and burst; without --only also shared-link")
     parser.add_argument("--check-arguments", action="store_true", help=argparse.SUPPRESS)
     arguments = parser.parse_args()
     if arguments.check_arguments:
@@ -89,14 +82,22 @@ def main() -> int:
     print(f"Linux {platform.release()}, {run('ovs-vswitchd --version').splitlines()[0]}")
     print(f"The generator's {generator:,.0f} instructions per packet are subtracted.")
     results, status = {}, 0
-    for name in arguments.only or FORWARDERS:
+    selected = [each for each in arguments.measure or [] if each in TITLES]
+    for name in arguments.only or (FORWARDERS if selected or not arguments.measure else []):
         print(f"measuring {name}", file=sys.stderr)
         try:
-            results[name] = measure_forwarder(FORWARDERS[name], arguments.measure or default_measurements(FORWARDERS[name]), generator)
+            results[name] = measure_forwarder(FORWARDERS[name], selected or default_measurements(FORWARDERS[name]), generator)
         except BenchError as error:
             print(f"bench-kernel: {name}: {error}", file=sys.stderr)
             status = 1
     report(results)
+    of_cluster = arguments.measure or ([] if arguments.only else ["shared-link"])
+    if "shared-link" in of_cluster:
+        shared_link.report(generator)
+    if "fill" in of_cluster:
+        # As 'lbnode setup' does.
+        run(f"sysctl net.netfilter.nf_conntrack_max={1 << 20}")
+        fill.report(fill.SIZES)
     return status
 
 

@@ -37,7 +37,7 @@ def _connect(traffic: Traffic, numbers: range) -> dict[frames.Segment, float]:
 
 def warm_up(traffic: Traffic) -> None:
     """Creates the megaflows that connections share."""
-    traffic.send_syns(SLOT_SYNS)
+    traffic.send_first_packets(SLOT_SYNS)
     _connect(traffic, WARM_UP)
 
 
@@ -64,7 +64,7 @@ def megaflows(traffic: Traffic, ttls: int) -> Row:
     for hops in range(ttls):
         # The SYN of a known connection would bypass the slots.
         switch.delete_connections()
-        traffic.send_syns(SLOT_SYNS, frames.TTL - hops)
+        traffic.send_first_packets(SLOT_SYNS, frames.TTL - hops)
         row[f"{hops + 1} TTLs" if hops else "1 TTL"] = switch.megaflows()
     return row
 
@@ -84,7 +84,7 @@ def profile(traffic: Traffic) -> Row:
         for part in in_batches(PROFILED):
             traffic.exchange(part, segment)
     requests = client_batch(PROFILED, frames.REQUEST)
-    with Profiler() as profiler:
+    with Profiler.of_own_system_calls() as profiler:
         if lost := traffic.count_lost([requests] * 40):
             raise BenchError(f"{lost} requests did not arrive")
     # Sampling adds instructions, so the total comes from another batch.

@@ -16,6 +16,7 @@ from kernel.frames import ETH_P_IP
 from kernel.system import LIBC, BenchError, checked, run
 
 VIP, VIP_PORT, MEMBER_PORT = "10.99.0.10", 80, 8080
+SHARED_VIP, DNS_PORT, QUIC_PORT = "10.20.0.100", 53, 443
 SOURCE_ADDRESS = "10.20.0.251"
 UPLINK_MAC, SEGMENT_MAC, ROUTER_MAC = "02:00:00:00:0a:01", "02:00:00:00:14:01", "02:00:00:00:aa:01"
 MEMBERS = {f"10.20.0.{number}": f"02:00:00:00:be:0{number}" for number in range(1, 5)}
@@ -84,14 +85,14 @@ class Network(NamedTuple):
     members: LinkEnd
 
 
-def _enter_new_namespace() -> None:
+def enter_new_namespace() -> None:
     checked(LIBC.unshare(CLONE_NEWNET))
     for name, value in ("ipv6/conf/default/disable_ipv6", 1), ("ipv4/conf/default/rp_filter", 0), ("ipv4/conf/all/rp_filter", 0):
         Path("/proc/sys/net", name).write_text(str(value))
 
 
 def _open_ends(links: str) -> Network:
-    _enter_new_namespace()
+    enter_new_namespace()
     run("ip -batch -", f"{links}\nlink set clients up\nlink set members up\n")
     return Network(LinkEnd("clients"), LinkEnd("members"))
 
@@ -107,7 +108,7 @@ def back_to_back() -> Iterator[Network]:
 @contextlib.contextmanager
 def through_forwarder() -> Iterator[Network]:
     """Moves this process to a new namespace for a forwarder, with the interfaces 'uplink' and 'segment'."""
-    _enter_new_namespace()
+    enter_new_namespace()
     with open("/proc/self/ns/net") as namespace:
         path = f"/proc/{os.getpid()}/fd/{namespace.fileno()}"
         network = _open_ends(f"""link add clients type veth peer name uplink address {UPLINK_MAC} netns {path}

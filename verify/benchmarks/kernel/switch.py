@@ -8,18 +8,19 @@ import signal
 import socket
 import struct
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from kernel.system import BenchError, run
 
 UPLINK_PORT, SEGMENT_PORT = 1, 3
+DEDICATED_PORTS = {"uplink": UPLINK_PORT, "segment": SEGMENT_PORT}
 OFPT_ERROR, OFPT_BARRIER_REPLY = 1, 21
 
 
 class Switch:
     def __init__(self, directory: Path, pid: int) -> None:
-        self.directory = directory
+        self.directory, self.pid = directory, pid
         self.threads = Path(f"/proc/{pid}/task")
 
     @functools.cached_property
@@ -47,13 +48,13 @@ class Switch:
                     raise BenchError(run(f"ovs-ofctl ofp-print {message.hex()}"))
 
     def ofctl(self, verb: str, lines: list[str]) -> None:
-        run(f"ovs-ofctl -O OpenFlow15 {verb} br0 -", "\n".join(lines))
+        self._run(f"ovs-ofctl -O OpenFlow15 {verb} br0 -", "\n".join(lines))
 
     def delete_connections(self) -> None:
         run("conntrack -F")
 
     def delete_megaflows(self) -> None:
-        run("ovs-appctl revalidator/purge")
+        self._run("ovs-appctl revalidator/purge")
 
     def megaflows(self) -> int:
         return self._counter("flows")
@@ -62,12 +63,15 @@ class Switch:
         return self._counter("missed")
 
     def _counter(self, name: str) -> int:
-        return int(re.findall(rf"{name}: ?(\d+)", run("ovs-appctl dpctl/show"))[0])
+        return int(re.findall(rf"{name}: ?(\d+)", self._run("ovs-appctl dpctl/show"))[0])
+
+    def _run(self, command: str, stdin: str = "") -> str:
+        return run(f"env OVS_RUNDIR={self.directory} {command}", stdin)
 
 
 @contextlib.contextmanager
-def running_switch() -> Iterator[Switch]:
-    """Runs a switch without flows on both links, with the settings of 'lbnode setup'."""
+def running_switch(ports: Mapping[str, int] = DEDICATED_PORTS) -> Iterator[Switch]:
+    """Runs a switch without flows on these interfaces, with the settings of 'lbnode setup'."""
     with tempfile.TemporaryDirectory() as directory, contextlib.ExitStack() as daemons:
         os.environ.update(OVS_RUNDIR=directory, OVS_DBDIR=directory)
         run("ovsdb-tool create")
@@ -75,8 +79,8 @@ def running_switch() -> Iterator[Switch]:
             run(f"{daemon} {options} --pidfile --detach -vsyslog:off")
             pid = int(Path(directory, f"{daemon}.pid").read_text())
             daemons.callback(os.kill, pid, signal.SIGKILL)
+        additions = " ".join(f"-- add-port br0 {name} -- set interface {name} ofport_request={number}" for name, number in ports.items())
         run(f"""ovs-vsctl set Open_vSwitch . other_config:n-handler-threads=1 other_config:n-revalidator-threads=1
                 -- add-br br0 -- set bridge br0 datapath_type=system fail_mode=secure other_config:disable-in-band=true
-                -- add-port br0 uplink -- set interface uplink ofport_request={UPLINK_PORT}
-                -- add-port br0 segment -- set interface segment ofport_request={SEGMENT_PORT}""")
+                {additions}""")
         yield Switch(Path(directory), pid)

@@ -1,4 +1,4 @@
-"""Commands, system calls and the instruction clock."""
+"""Commands, system calls, the instruction clock and the output format."""
 
 import ctypes
 import mmap
@@ -29,6 +29,11 @@ def checked(result: int) -> int:
     return result
 
 
+def cpu_nanos(pid: int) -> int:
+    """Returns the CPU time of a process with all its threads, as by clock_getcpuclockid(3)."""
+    return time.clock_gettime_ns(~pid << 3 | 2)
+
+
 def check_clock() -> None:
     """Times a loop of known length, to confirm that a nanosecond of CPU time is one instruction."""
     instructions = 20_000_000
@@ -40,3 +45,11 @@ def check_clock() -> None:
     counted = time.thread_time_ns() - start
     if abs(counted / instructions - 1) > 0.01:
         raise BenchError(f"{instructions:,} instructions took {counted:,} ns; run the benchmark under 'verify/tools/vm --count'")
+
+
+def print_table(title: str, rows: dict[str, dict[str, float]], number_format: str = ",.0f") -> None:
+    columns = list(dict.fromkeys(column for row in rows.values() for column in row))
+    if columns:
+        print(f"\n| {title} | {' | '.join(columns)} |\n{'|---' * (1 + len(columns))}|")
+        for name, row in rows.items():
+            print(f"| {name} | {' | '.join(format(row[column], number_format) if column in row else '' for column in columns)} |")

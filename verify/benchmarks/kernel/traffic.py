@@ -31,15 +31,15 @@ def in_batches(numbers: range) -> list[range]:
 
 
 @functools.cache
-def client_batch(numbers: range, segment: Segment, ttl: int = frames.TTL) -> Batch:
-    return Batch([frames.encode(number, client(number), SERVICE, segment, ttl) for number in numbers])
+def client_batch(numbers: range, segment: Segment, ttl: int = frames.TTL, service: Endpoint = SERVICE) -> Batch:
+    return Batch([frames.encode(number, client(number), service, segment, ttl) for number in numbers])
 
 
 class Traffic:
     """The clients and members of one running forwarder."""
 
-    def __init__(self, mode: Mode, network: Network, switch: Switch | None) -> None:
-        self.mode, self.network, self.switch = mode, network, switch
+    def __init__(self, mode: Mode, network: Network, switch: Switch | None, service: Endpoint = SERVICE) -> None:
+        self.mode, self.network, self.switch, self.service = mode, network, switch, service
         self.segments = [segment for segment in frames.CONNECTION if segment.from_client or self.mode != Mode.DIRECT]
         translated = self.mode in (Mode.NAT, Mode.SOURCE_NAT)
         members = (Endpoint.parse(mac, *((address, MEMBER_PORT) if translated else (VIP, VIP_PORT))) for address, mac in MEMBERS.items())
@@ -51,14 +51,15 @@ class Traffic:
         """Sends one segment of each connection, compares every byte that arrives, and returns the instructions per packet."""
         if segment.from_client:
             sender, receiver = self.network.clients, self.network.members
-            batch = client_batch(numbers, segment)
+            batch = client_batch(numbers, segment, frames.TTL, self.service)
         else:
             sender, receiver = self.network.members, self.network.clients
             batch = Batch([frames.encode(number, self.accepted[number][1], self.accepted[number][0], segment) for number in numbers])
         before = self._upcall_instructions()
         instructions = sender.send(batch)
-        # Lets ovs-vswitchd finish its upcalls without waking this process for each packet.
-        time.sleep(0.02)
+        if self.switch:
+            # Lets ovs-vswitchd finish its upcalls without waking this process for each packet.
+            time.sleep(0.02)
         arrived = {frames.number_of(frame): frame for frame in receiver.receive(len(numbers))}
         instructions += self._upcall_instructions() - before
         for number in numbers:
@@ -71,12 +72,12 @@ class Traffic:
         return self.switch.upcall_instructions() if self.switch else 0
 
     def _check(self, number: int, segment: Segment, frame: bytes) -> None:
-        if segment is frames.FIRST:
+        if segment.opens:
             if frame[:6] not in self.members:
-                raise BenchError(f"the SYN of connection {number} went to {frame[:6].hex(':')}, which is not a member")
+                raise BenchError(f"the {segment.name} of connection {number} went to {frame[:6].hex(':')}, which is not a member")
             source = GATEWAY._replace(port=frames.source_port_of(frame)) if self.mode == Mode.SOURCE_NAT else client(number)
             self.accepted[number] = source._replace(mac=GATEWAY.mac), self.members[frame[:6]]
-        source, destination = self.accepted[number] if segment.from_client else (SERVICE, client(number))
+        source, destination = self.accepted[number] if segment.from_client else (self.service, client(number))
         expected = frames.encode(number, source, destination, segment, frames.TTL - 1)
         if frame != expected:
             raise BenchError(f"the {segment.name} of connection {number} arrived as {frame.hex()}; expected {expected.hex()}")
@@ -88,11 +89,11 @@ class Traffic:
         if self.mode != Mode.ROUTED and min(shares) < len(chosen) / len(shares) / 2:
             raise BenchError(f"the members received {shares} connections; expected equal shares")
 
-    def send_syns(self, numbers: range, ttl: int = frames.TTL) -> None:
-        """Sends SYNs no faster than the forwarder delivers them, and fails if one is lost."""
+    def send_first_packets(self, numbers: range, ttl: int = frames.TTL, first: Segment = frames.FIRST) -> None:
+        """Sends first packets no faster than the forwarder delivers them, and fails if one is lost."""
         for part in in_batches(numbers):
-            if lost := self.count_lost([client_batch(part, frames.FIRST, ttl)]):
-                raise BenchError(f"{lost} SYNs of connections {part[0]} to {part[-1]} did not arrive")
+            if lost := self.count_lost([client_batch(part, first, ttl, self.service)]):
+                raise BenchError(f"{lost} first packets of connections {part[0]} to {part[-1]} did not arrive")
         self.network.members.discard()
 
     def count_lost(self, batches: Iterable[Batch]) -> int:

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * Writes the messages with which a node programs its data plane, for each forwarding mode and slot function. {@code
- * bench-kernel} replays them, because a JVM is slow in the emulated machine and would add to its instruction count.
+ * bench-kernel} replays them, because a whole node is slow in the emulated machine.
  */
 public final class ExportPipelines {
     private ExportPipelines() {}
@@ -47,6 +47,11 @@ public final class ExportPipelines {
                     Files.write(directory.resolve(name + ".nftables"), SlotMarkRequest.encode(marked));
                 }
             }
+        }
+        for (int node = 1; node <= 3; node++) {
+            Files.write(
+                    directory.resolve("shared-n" + node + ".openflow"),
+                    encodeSession(KernelBenchIntent.onSharedLink(node)));
         }
     }
 

@@ -3,6 +3,7 @@ package io.quorumlb.verify.bench;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.PoolDefinition;
+import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.Forwarding;
@@ -18,6 +19,7 @@ import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.pipeline.TestIntents;
 import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
+import io.quorumlb.ovs.pipeline.intent.SegmentVip;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
@@ -25,7 +27,9 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.testbed.TrackingFixture;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -35,6 +39,9 @@ import java.util.stream.Stream;
 
 /** The intent of one of three nodes on the network of {@code kernel/network.py}: one TCP listener and four members. */
 public final class KernelBenchIntent {
+    /** The VIP on the shared link. */
+    public static final IpAddress SHARED_VIP = IpAddress.parse("10.20.0.100");
+
     private static final int POOL = 1;
     private static final int SLOTS = 1024;
     private static final int MEMBERS = 4;
@@ -69,6 +76,46 @@ public final class KernelBenchIntent {
                         DatapathType.SYSTEM)
                 .withSegmentClients(true)
                 .with(new Replication(TrackingFixture.TAG, paths, paths, false));
+    }
+
+    /** Returns the intent of node 1, 2 or 3 of {@code kernel/shared_link.py}, where the first one owns the VIP. */
+    public static SwitchIntent onSharedLink(int node) {
+        SwitchIntent dedicated = of(Forwarding.SOURCE_NAT).withSlotFunction(SlotFunction.PACKET_MARK);
+        var port = new Port(3, OptionalInt.empty(), mac(node), addresses("10.20.0.1" + node));
+        List<Integer> others = Stream.of(1, 2, 3).filter(other -> other != node).toList();
+        SegmentPort segment = Objects.requireNonNull(dedicated.segments().get(SEGMENT))
+                .withPort(port)
+                .withGateways(new TreeSet<>(List.of(source(node))))
+                .withSources(new TreeSet<>(List.of(source(node))))
+                .withPeerSources(new TreeSet<>(
+                        others.stream().map(KernelBenchIntent::source).toList()))
+                .withPeers(new TreeSet<>(
+                        others.stream().map(KernelBenchIntent::mac).toList()))
+                .withRouter(dedicated.nextHops())
+                .withVips(new TreeMap<>(Map.of(SHARED_VIP, new SegmentVip(node == 1, 1))));
+        List<Replication.Peer> paths = others.stream()
+                .map(other -> new Replication.Peer(port.number(), port.mac(), mac(other)))
+                .toList();
+        return dedicated
+                .withUplink(port)
+                .withSegments(new TreeMap<>(Map.of(SEGMENT, segment)))
+                .withListeners(Stream.of(
+                                TestIntents.listener(1, POOL, SHARED_VIP, Traffic.port(Protocol.TCP, VIP_PORT)),
+                                TestIntents.listener(2, POOL, SHARED_VIP, Traffic.port(Protocol.UDP, 53)),
+                                TestIntents.listener(3, POOL, SHARED_VIP, Traffic.port(Protocol.UDP, 443)))
+                        .map(listener -> listener.with(Forwarding.SOURCE_NAT))
+                        .toList())
+                .withRouters(addresses("10.20.0.254"))
+                .with(new Replication(TrackingFixture.TAG, paths, paths, false));
+    }
+
+    /** Returns a node's source address. */
+    public static IpAddress source(int node) {
+        return IpAddress.parse("10.20.0.25" + node);
+    }
+
+    private static MacAddress mac(int node) {
+        return MacAddress.parse("02:00:00:00:14:0" + node);
     }
 
     private static ServedPool pool(Forwarding mode) {
