@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.sourcenat;
 
+import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.NatSwitch;
 import java.time.InstantSource;

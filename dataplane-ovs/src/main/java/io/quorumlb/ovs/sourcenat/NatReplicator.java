@@ -6,6 +6,7 @@ import io.quorumlb.linux.conntrack.ConntrackSockets;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.connection.EntryCounts;
+import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.NatSwitch;

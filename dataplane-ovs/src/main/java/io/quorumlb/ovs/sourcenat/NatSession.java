@@ -3,6 +3,7 @@ package io.quorumlb.ovs.sourcenat;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 
+import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.openflow.IncomingFrame;
 import io.quorumlb.ovs.pipeline.SourceNatRules;

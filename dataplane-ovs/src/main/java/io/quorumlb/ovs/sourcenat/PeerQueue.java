@@ -2,6 +2,7 @@ package io.quorumlb.ovs.sourcenat;
 
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 
+import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.pipeline.SourceNatRules;
 import java.util.ArrayDeque;
@@ -106,7 +107,7 @@ final class PeerQueue implements AutoCloseable {
     NatStatus.Peer status() {
         Queued oldest = sent.isEmpty() ? queue.peek() : sent.getFirst();
         boolean late = behind || (oldest != null && context.now() - oldest.nanos() > LAG_MAX);
-        return new NatStatus.Peer(late ? missing : 0, behind, failure);
+        return new NatStatus.Peer(late ? missing : 0, behind, failure.map(NatPeers.Failed::reason));
     }
 
     /** Sends what is due. Returns true if it has advanced a listing. */

@@ -1,8 +1,8 @@
 package io.quorumlb.simulation;
 
+import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.sourcenat.NatCopy;
-import io.quorumlb.ovs.sourcenat.NatStatus;
 import io.quorumlb.simulated.ovs.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
-import io.quorumlb.ovs.sourcenat.NatStatus;
+import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.simulation.ClientConnection.Fate;
 import java.time.Duration;
 import java.util.ArrayList;

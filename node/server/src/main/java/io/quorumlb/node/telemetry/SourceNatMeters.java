@@ -2,7 +2,7 @@ package io.quorumlb.node.telemetry;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
-import io.quorumlb.ovs.sourcenat.NatStatus;
+import io.quorumlb.ovs.connection.NatStatus;
 import java.util.Optional;
 
 /** Meters for the copies of source NAT connections. A node without a source NAT listener has none. */

@@ -30,8 +30,7 @@ import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.peer.PeerStatistics;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.ovs.connection.EntryCounts;
-import io.quorumlb.ovs.sourcenat.NatPeers;
-import io.quorumlb.ovs.sourcenat.NatStatus;
+import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.proto.v1.GetNodeMaintenanceRequest;
 import io.quorumlb.proto.v1.GetNodeMaintenanceResponse;
 import io.quorumlb.proto.v1.MoveVipRequest;
@@ -185,7 +184,7 @@ class SourceNatProtectionTest {
                 "n1",
                 new NatStatus.Peer(0, false, Optional.empty()),
                 "n3",
-                new NatStatus.Peer(missing, true, Optional.of(new NatPeers.Failed(false, "not connected"))));
+                new NatStatus.Peer(missing, true, Optional.of("not connected")));
         sim.node(N2)
                 .deliver(new NodeEvent.SourceNatObserved(
                         new NatStatus(missing, new TreeMap<>(peers), EntryCounts.NONE, NatStatus.NONE.totals())));

@@ -21,7 +21,7 @@ import io.quorumlb.node.core.report.PoolMembers;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.limits.KernelLimit;
 import io.quorumlb.node.limits.LimitStatus;
-import io.quorumlb.ovs.sourcenat.NatStatus;
+import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.testing.GeneratedFile;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;

@@ -16,7 +16,7 @@ import io.quorumlb.node.core.install.state.TrafficView;
 import io.quorumlb.node.core.report.PoolHealth;
 import io.quorumlb.node.core.report.PoolMembers;
 import io.quorumlb.ovs.connection.EntryCounts;
-import io.quorumlb.ovs.sourcenat.NatStatus;
+import io.quorumlb.ovs.connection.NatStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

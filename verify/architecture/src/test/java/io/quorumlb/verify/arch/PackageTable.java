@@ -211,6 +211,7 @@ final class PackageTable {
         coreLogic(
                 "raft", "proposal", "discovery", "webhook", "gateway", "gossip", "health", "install", "leader", "vip");
         coreLogic("query", "webhook", "forwarding", "leader", "network", "report");
+        coreLogic("sourcenat", "forwarding", "gateway", "query");
         pure("node.core", with(new String[] {"node.core"}, OUTSIDE_CORE));
 
         shell("text");
@@ -277,16 +278,17 @@ final class PackageTable {
                         "net")
                 .with(SLF4J);
         shell(
-                "ovs.sourcenat",
-                "linux",
-                "ovs.connection",
-                "ovs.flow",
-                "ovs.hash",
-                "ovs.install",
-                "ovs.openflow",
-                "ovs.packet",
-                "ovs.pipeline",
-                "net");
+                        "ovs.sourcenat",
+                        "linux",
+                        "ovs.connection",
+                        "ovs.flow",
+                        "ovs.hash",
+                        "ovs.install",
+                        "ovs.openflow",
+                        "ovs.packet",
+                        "ovs.pipeline",
+                        "net")
+                .with(SLF4J);
         shell("simulated.log", "consensus.log", "consensus.machine", "consensus.model", "consensus.wire");
         shell(
                 "simulated.ovs",
@@ -317,6 +319,7 @@ final class PackageTable {
                         "ovs.hash",
                         "ovs.connection",
                         "ovs.pipeline",
+                        "ovs.sourcenat",
                         "maglev",
                         "net",
                         "proto.v1")
@@ -352,6 +355,7 @@ final class PackageTable {
                         "consensus.wire",
                         "ovs.connection",
                         "ovs.install",
+                        "ovs.sourcenat",
                         "net",
                         "proto.v1")
                 .with(PROTOBUF, GRPC, NETTY, SLF4J);

@@ -9,9 +9,8 @@ import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.ovs.pipeline.SourceNatRules;
-import io.quorumlb.ovs.sourcenat.NatPeers;
-import io.quorumlb.ovs.sourcenat.NatStatus;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -101,12 +100,7 @@ public final class SourceNatProtection {
         String peers = status.peers().entrySet().stream()
                 .filter(peer -> peer.getValue().missing() > 0)
                 .map(peer -> "%s (%s)"
-                        .formatted(
-                                peer.getKey(),
-                                peer.getValue()
-                                        .failure()
-                                        .map(NatPeers.Failed::reason)
-                                        .orElse("it is catching up")))
+                        .formatted(peer.getKey(), peer.getValue().failure().orElse("it is catching up")))
                 .collect(Collectors.joining(", "));
         return "%d source NAT connections are unprotected: %s"
                 .formatted(status.unprotected(), peers.isEmpty() ? "no other node is alive" : "not copied to " + peers);

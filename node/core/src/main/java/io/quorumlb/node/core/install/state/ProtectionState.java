@@ -2,7 +2,7 @@ package io.quorumlb.node.core.install.state;
 
 import io.quorumlb.node.core.report.state.SourceNatReport;
 import io.quorumlb.node.core.time.MonotonicTime;
-import io.quorumlb.ovs.sourcenat.NatStatus;
+import io.quorumlb.ovs.connection.NatStatus;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 

@@ -1,13 +1,12 @@
-package io.quorumlb.ovs.sourcenat;
+package io.quorumlb.ovs.connection;
 
-import io.quorumlb.ovs.connection.EntryCounts;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The state of a node's copies.
+ * The state of a node's copies of source NAT connections.
  *
  * @param unprotected the connections that this node has opened more than about a second ago, and that a live peer lacks.
  *     Without a live peer, all of them
@@ -24,9 +23,9 @@ public record NatStatus(long unprotected, SortedMap<String, Peer> peers, EntryCo
      *
      * @param missing the number of this node's connections that it lacks
      * @param behind whether it awaits a listing of all connections
-     * @param failure the result of the last call, if that has failed
+     * @param failure the reason why the last call has failed, if it has
      */
-    public record Peer(long missing, boolean behind, Optional<NatPeers.Failed> failure) {}
+    public record Peer(long missing, boolean behind, Optional<String> failure) {}
 
     /**
      * The counters since the controller's start.
