@@ -4,6 +4,9 @@ usage: flat_host.py NAME
 
 serve PORT                                  serves TCP and UDP on all addresses of both families
 open ADDRESS PORT SECONDS [SOURCE_PORT]     opens a TCP connection; prints its ID and the server's greeting
+from SOURCE ADDRESS PORT SECONDS            the same from a source address
+visit SOURCE COUNT RATE ADDRESS PORT SECONDS  opens and closes a connection from each of COUNT consecutive addresses,
+                                            RATE per second; prints the servers' names
 echo ID BYTES SECONDS                       sends bytes on a connection and reads them back
 speak PORT                                  sends one byte on the served connection from a client port
 abort PORT                                  resets the served connection from a client port
@@ -25,6 +28,7 @@ A greeting is: server name, server address, client address and client port, as t
 A command that fails prints "error" and the name of the exception.
 """
 import contextlib
+import ipaddress
 import os
 import socket
 import struct
@@ -36,6 +40,7 @@ NAME = sys.argv[1]
 DEVICE = "eth0"
 IP_PKTINFO = 8
 IP_MTU = 14
+IP_FREEBIND = 15
 IPV6_MTU = 24
 # How long "resolve" listens for further responses after the expected ones.
 SETTLE_SECONDS = 0.3 * float(os.environ.get("SLOWNESS", "1"))
@@ -92,14 +97,16 @@ def serve(port):
         background(serve_datagrams, sock)
 
 
-def connected(kind, address, port, seconds, source_port):
+def connected(kind, address, port, seconds, source_port, source=""):
     sock = socket.socket(family(address), kind)
     try:
         sock.settimeout(float(seconds))
         sock.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         sock.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
-        if int(source_port):
-            sock.bind(("", int(source_port)))
+        if source:
+            sock.setsockopt(socket.IPPROTO_IP, IP_FREEBIND, 1)
+        if source or int(source_port):
+            sock.bind((source, int(source_port)))
         sock.connect((address, int(port)))
         return sock
     except OSError:
@@ -114,10 +121,23 @@ def receive(sock, size):
     return data
 
 
-def open_connection(address, port, seconds, source_port=0):
-    sock = connected(socket.SOCK_STREAM, address, port, seconds, source_port)
+def open_connection(address, port, seconds, source_port=0, source=""):
+    sock = connected(socket.SOCK_STREAM, address, port, seconds, source_port, source)
     connections.append(sock)
     return f"{len(connections)} {receive(sock, 200).decode().strip()}"
+
+
+def open_from(source, address, port, seconds):
+    return open_connection(address, port, seconds, 0, source)
+
+
+def visit(source, count, rate, address, port, seconds):
+    start, names = time.monotonic(), []
+    for index in range(int(count)):
+        time.sleep(max(0, start + index / int(rate) - time.monotonic()))
+        with connected(socket.SOCK_STREAM, address, port, seconds, 0, str(ipaddress.ip_address(source) + index)) as sock:
+            names.append(receive(sock, 200).decode().split()[0])
+    return " ".join(names)
 
 
 def echo(number, size, seconds):
@@ -270,7 +290,7 @@ def mtu(address):
 
 COMMANDS = {"serve": serve, "open": open_connection, "echo": echo, "close": close, "udp": udp, "ping": ping,
             "finish": finish, "speak": speak, "abort": abort, "hangup": hangup, "hear": hear, "resolve": resolve,
-            "linger": linger, "respond": respond, "shut": shut, "drain": drain, "send": send, "mtu": mtu}
+            "linger": linger, "respond": respond, "shut": shut, "drain": drain, "send": send, "mtu": mtu, "from": open_from, "visit": visit}
 for line in sys.stdin:
     command, *words = line.split()
     try:

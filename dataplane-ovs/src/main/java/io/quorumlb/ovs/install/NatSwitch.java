@@ -24,6 +24,9 @@ public interface NatSwitch {
     /** Executes packet-outs and deletions of conntrack entries in order, and returns when the switch has done so. */
     void execute(List<? extends PacketInResponse> requests) throws DatapathException;
 
+    /** Returns the table of client entries. */
+    ClientTable clients();
+
     /** Lists the TCP and UDP entries of a zone of the userspace datapath, which stops forwarding meanwhile. */
     void list(int zone, Consumer<ConntrackEntry> consumer) throws DatapathException;
 }

@@ -11,9 +11,6 @@ import io.quorumlb.ovs.connection.StoredClient;
 import io.quorumlb.ovs.connection.StoredEntry;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.ConntrackZones;
-import io.quorumlb.ovs.flow.FlowKey;
-import io.quorumlb.ovs.flow.InstalledFlow;
-import io.quorumlb.ovs.openflow.FlowFilter;
 import io.quorumlb.ovs.openflow.OutgoingFrame;
 import io.quorumlb.ovs.openflow.PacketInResponse;
 import io.quorumlb.ovs.packet.TcpHeader;
@@ -24,7 +21,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -53,18 +52,12 @@ final class OvsConnectionTable implements ConnectionTable {
         void execute(List<? extends PacketInResponse> batch) throws DatapathException;
     }
 
-    /** Dumps flows on the datapath's OpenFlow connection. */
-    @FunctionalInterface
-    interface Dumps {
-        List<InstalledFlow> flows(FlowFilter filter) throws DatapathException;
-    }
-
     private final ConntrackReader reader;
     private final ConntrackZones zones;
     private final Requests requests;
-    private final Dumps dumps;
+    private final OvsClientTable clientTable;
 
-    OvsConnectionTable(ConntrackReader reader, ConntrackZones zones, Requests requests, Dumps dumps) {
+    OvsConnectionTable(ConntrackReader reader, ConntrackZones zones, Requests requests, OvsClientTable clientTable) {
         this.reader = reader;
         this.zones = zones;
         // A transfer is interrupted when a newer one replaces it.
@@ -72,7 +65,7 @@ final class OvsConnectionTable implements ConnectionTable {
             requests.execute(batch);
             return batch;
         });
-        this.dumps = filter -> ShieldedCall.run(() -> dumps.flows(filter));
+        this.clientTable = clientTable;
     }
 
     @Override
@@ -98,19 +91,13 @@ final class OvsConnectionTable implements ConnectionTable {
         List<StoredClient> clients = new ArrayList<>();
         for (int shard = 0; shard < ClientEntries.SHARDS; shard++) {
             long start = System.nanoTime();
-            clients.addAll(clients(ClientEntries.cookie(pool, shard), -1));
+            clients.addAll(clientTable.list(pool, shard));
             if (clients.size() <= SMALL_SHARD) {
-                return clients(ClientEntries.cookie(pool, 0), ClientEntries.POOL_MASK);
+                return clientTable.list(pool);
             }
             pause(Duration.ofNanos(System.nanoTime() - start));
         }
         return clients;
-    }
-
-    private List<StoredClient> clients(long cookie, long mask) throws DatapathException {
-        return dumps.flows(new FlowFilter(FlowKey.CLIENT_TABLE, cookie, mask)).stream()
-                .flatMap(flow -> ClientEntries.read(flow).stream())
-                .toList();
     }
 
     @Override
@@ -121,20 +108,25 @@ final class OvsConnectionTable implements ConnectionTable {
                 Duration.ZERO,
                 entry -> Stream.of(new OutgoingFrame(
                         new CopyFrame(tag, kind, entry).bytes(NO_ADDRESS, NO_ADDRESS), THROUGH_TABLES)));
+        if (kind == CopyKind.CLIENT) {
+            clientTable.announce(
+                    entries.stream().map(ConnectionEntry::pool).collect(Collectors.toCollection(TreeSet::new)));
+        }
     }
 
     @Override
     public void send(Replication replication, CopyKind kind, List<ConnectionEntry> entries) throws DatapathException {
         if (!replication.receivers().isEmpty()) {
-            execute(
-                    entries,
-                    BATCH_SIZE,
-                    SEND_INTERVAL,
-                    entry -> replication.receivers().stream()
-                            .map(peer -> new OutgoingFrame(
-                                    new CopyFrame(replication.tag(), kind, entry).bytes(peer.local(), peer.remote()),
-                                    List.of(new Action.Output(peer.port())))));
+            execute(entries, BATCH_SIZE, SEND_INTERVAL, entry -> frames(replication, kind, entry));
         }
+    }
+
+    /** Returns the packet-outs that copy an entry to every receiver. */
+    static Stream<PacketInResponse> frames(Replication replication, CopyKind kind, ConnectionEntry entry) {
+        return replication.receivers().stream()
+                .map(peer -> new OutgoingFrame(
+                        new CopyFrame(replication.tag(), kind, entry).bytes(peer.local(), peer.remote()),
+                        List.of(new Action.Output(peer.port()))));
     }
 
     /** With SYN, the segment passes stateful firewalls although it is outside the window. */

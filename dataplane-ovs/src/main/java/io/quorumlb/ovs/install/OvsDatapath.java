@@ -22,6 +22,7 @@ import io.quorumlb.ovs.openflow.OpenFlowException;
 import io.quorumlb.ovs.openflow.PacketInResponse;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.pipeline.Pipeline;
+import io.quorumlb.ovs.pipeline.affinity.ClientLease;
 import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.unixctl.UnixControl;
@@ -56,6 +57,7 @@ public final class OvsDatapath implements Datapath {
     private final ConntrackZoneControl zoneManager;
     private final ConntrackReader conntrack;
     private final ConnectionTable connections;
+    private final OvsClientTable clients = new OvsClientTable(this::changeClients, this::dump);
     private final OvsNatSwitch sourceNat;
     private final ReentrantLock callLock = new ReentrantLock(true);
     private volatile @Nullable OpenFlowConnection connection;
@@ -103,12 +105,12 @@ public final class OvsDatapath implements Datapath {
             SwitchWatcher watcher,
             Supplier<Optional<SwitchIntent>> intent,
             ConntrackSockets kernel) {
-        this.sourceNat = new OvsNatSwitch(bridge, this::execute, this::meterDrops);
+        this.sourceNat = new OvsNatSwitch(bridge, this::execute, this::meterDrops, clients);
         this.packetInHandler = new PacketInHandler(owner, sourceNat::onPacketIn, intent);
         this.bridge = bridge;
         this.zoneManager = new ConntrackZoneControl(bridge, zones);
         this.conntrack = new ConntrackReader(bridge, kernel);
-        this.connections = new OvsConnectionTable(conntrack, zones, this::execute, this::dump);
+        this.connections = new OvsConnectionTable(conntrack, zones, this::execute, clients);
         this.owner = owner;
         this.watcher = watcher;
         this.client = new OpenFlowClient(
@@ -182,6 +184,7 @@ public final class OvsDatapath implements Datapath {
             return;
         }
         beforeInstall.run();
+        clients.announce(ClientLease.endedBy(delta));
         lock();
         boolean committed = false;
         boolean confirmed = false;
@@ -279,6 +282,17 @@ public final class OvsDatapath implements Datapath {
             connect().execute(requests);
         } catch (OpenFlowException failed) {
             throw failure("update the connection table of", failed);
+        } finally {
+            callLock.unlock();
+        }
+    }
+
+    private void changeClients(OvsClientTable.Change change) throws DatapathException {
+        lock();
+        try {
+            change.apply(connect());
+        } catch (OpenFlowException failed) {
+            throw failure("update the client entries of", failed);
         } finally {
             callLock.unlock();
         }

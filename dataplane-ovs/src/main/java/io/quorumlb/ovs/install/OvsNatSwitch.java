@@ -34,16 +34,18 @@ final class OvsNatSwitch implements NatSwitch {
     private final OvsBridge bridge;
     private final OvsConnectionTable.Requests requests;
     private final Meters meters;
+    private final ClientTable clients;
     private final Queue<IncomingFrame> packets = new ConcurrentLinkedQueue<>();
     private final AtomicLong queuedBytes = new AtomicLong();
     private final AtomicLong overflows = new AtomicLong();
     private final AtomicLong session = new AtomicLong();
     private volatile Runnable onPacket = () -> {};
 
-    OvsNatSwitch(OvsBridge bridge, OvsConnectionTable.Requests requests, Meters meters) {
+    OvsNatSwitch(OvsBridge bridge, OvsConnectionTable.Requests requests, Meters meters, ClientTable clients) {
         this.bridge = bridge;
         this.requests = requests;
         this.meters = meters;
+        this.clients = clients;
     }
 
     void onConnect() {
@@ -100,6 +102,11 @@ final class OvsNatSwitch implements NatSwitch {
                 return batch;
             });
         }
+    }
+
+    @Override
+    public ClientTable clients() {
+        return clients;
     }
 
     @Override

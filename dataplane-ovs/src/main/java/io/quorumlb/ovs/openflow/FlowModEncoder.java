@@ -4,11 +4,13 @@ import io.netty.buffer.ByteBuf;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Instruction;
+import io.quorumlb.ovs.flow.Match;
 import java.util.List;
 
 /** Encodes flow-mods (OpenFlow 1.5.1, 7.3.4.2). */
 final class FlowModEncoder {
     private static final int OFPFC_ADD = 0;
+    private static final int OFPFC_DELETE = 3;
     private static final int OFPFC_DELETE_STRICT = 4;
 
     private FlowModEncoder() {}
@@ -26,6 +28,19 @@ final class FlowModEncoder {
      */
     static void deleteStrict(FlowKey key, long ownerCookie, long ownerMask, int xid, ByteBuf out) {
         encode(OFPFC_DELETE_STRICT, key, ownerCookie, ownerMask, Flow.Lifetime.PERMANENT, List.of(), xid, out);
+    }
+
+    /** Writes a flow-mod that deletes all flows of a table that have a cookie. */
+    static void delete(int table, long cookie, int xid, ByteBuf out) {
+        encode(
+                OFPFC_DELETE,
+                new FlowKey(table, 0, Match.of()),
+                cookie,
+                -1,
+                Flow.Lifetime.PERMANENT,
+                List.of(),
+                xid,
+                out);
     }
 
     private static void encode(

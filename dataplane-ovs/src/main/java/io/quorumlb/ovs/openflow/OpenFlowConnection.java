@@ -322,6 +322,34 @@ public final class OpenFlowConnection implements AutoCloseable {
                 });
     }
 
+    /**
+     * Adds or replaces flows one by one, outside a bundle, and waits for a barrier reply.
+     *
+     * @throws OpenFlowException if the switch rejected a flow or did not respond
+     */
+    public void add(List<Flow> flows) throws OpenFlowException {
+        int firstXid = handler.reserveXids(BarrierExchange.xids(flows.size()));
+        sendWithBarrier(
+                "adding " + flows.size() + " flows", new BarrierExchange(firstXid, flows.size(), "a flow"), writer -> {
+                    for (int index = 0; index < flows.size(); index++) {
+                        FlowModEncoder.add(flows.get(index), firstXid + index, writer.buffer());
+                    }
+                });
+    }
+
+    /**
+     * Deletes all flows of a table that have a cookie, and waits for a barrier reply.
+     *
+     * @throws OpenFlowException if the switch rejected the request or did not respond
+     */
+    public void delete(int table, long cookie) throws OpenFlowException {
+        int xid = handler.reserveXids(BarrierExchange.xids(1));
+        sendWithBarrier(
+                "deleting flows of table " + table,
+                new BarrierExchange(xid, 1, "the deletion"),
+                writer -> FlowModEncoder.delete(table, cookie, xid, writer.buffer()));
+    }
+
     /** Writes requests. */
     @FunctionalInterface
     private interface Requests {

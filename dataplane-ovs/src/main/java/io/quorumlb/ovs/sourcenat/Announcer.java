@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Turns the reports of the flows into copies. A TCP connection gets its first one only if it lasts. */
@@ -53,10 +54,11 @@ final class Announcer {
         this.sink = sink;
     }
 
-    /** Reads the table's reports. Returns false if some were lost. */
-    boolean poll() throws DatapathException {
+    /** Reads the table's reports, and shows each to an observer. Returns false if some were lost. */
+    boolean poll(Consumer<ClientSide> observer) throws DatapathException {
         Long checkAt = context.now() + DELAY;
         boolean complete = context.table().poll(client -> {
+                    observer.accept(client);
                     if (client.is(COPIED) || (client.is(CARRIED) && !client.isTcp())) {
                         checkNow(client.request());
                     } else if (client.is(CARRIED) && hasRoom()) {

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 /** The calls to the controllers of the other nodes, which pass them to {@link NatReplicator#receive}. */
 @FunctionalInterface
 public interface NatPeers {
-    /** The number of copies, and of wanted tuples, that a request has at most. */
+    /** The number of copies, of wanted tuples and of clients that a request has at most. */
     int REQUEST_SIZE_MAX = 1000;
 
     /**
@@ -15,11 +15,18 @@ public interface NatPeers {
      *
      * @param copies the connections to store
      * @param wanted the packets, of either direction, whose connections the caller lacks
+     * @param clients the client entries to store
      */
-    record Request(List<NatCopy> copies, List<Tuple> wanted) {
+    record Request(List<NatCopy> copies, List<Tuple> wanted, List<ClientCopy> clients) {
         public Request {
             copies = List.copyOf(copies);
             wanted = List.copyOf(wanted);
+            clients = List.copyOf(clients);
+        }
+
+        /** Creates a request without client entries. */
+        public Request(List<NatCopy> copies, List<Tuple> wanted) {
+            this(copies, wanted, List.of());
         }
     }
 

@@ -17,9 +17,14 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The controller's part of source NAT: copies lasting connections to the other nodes, stores theirs, and resets the
@@ -29,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * call the other methods.
  */
 public final class NatReplicator implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NatReplicator.class);
+
     /** The delay before the next step while no listener uses source NAT, and after a failure. */
     public static final Duration IDLE_DELAY = Duration.ofSeconds(1);
 
@@ -36,6 +43,9 @@ public final class NatReplicator implements AutoCloseable {
     private static final Duration POLL_DELAY = Duration.ofMillis(100);
 
     private static final Duration WAITING_DELAY = Duration.ofMillis(50);
+    /** The time for which a change of the flows waits for a step to end. A slow step usually waits for the switch too. */
+    private static final Duration CHANGE_WAIT = Duration.ofSeconds(1);
+
     private static final Duration DELAY_MIN = Duration.ofMillis(1);
 
     /** The copies of all lasting connections, for a node with an empty table. For one thread. */
@@ -76,6 +86,7 @@ public final class NatReplicator implements AutoCloseable {
         this.nanoTime = nanoTime;
         context = new NatContext(bridge, peers, nanoTime, wallClock, wakeUp);
         bridge.onPacket(wakeUp);
+        bridge.clients().onChange(pools -> endLeases(pools::contains));
     }
 
     /**
@@ -225,6 +236,33 @@ public final class NatReplicator implements AutoCloseable {
     private static DatapathException notReady() {
         return new DatapathException(
                 DatapathException.Outcome.UNREACHABLE, "the switch is not ready for source NAT connections");
+    }
+
+    /**
+     * Makes the switch learn the clients of the selected pools again, and writes those that it lacks. A failure only delays
+     * that: a lease expires, and matches no other slot table.
+     */
+    public void endLeases(IntPredicate pools) {
+        try {
+            if (!lock.tryLock(CHANGE_WAIT.toNanos(), TimeUnit.NANOSECONDS)) {
+                return;
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return;
+        }
+        try {
+            if (session != null) {
+                session.endLeases(pools);
+            }
+        } catch (DatapathException | RuntimeException failed) {
+            // The change of the flows must go on. The next step starts again, and reports a lasting failure.
+            LOG.atLevel(failed instanceof RuntimeException ? Level.WARN : Level.DEBUG)
+                    .log("event=source-nat-failed new clients with affinity are recorded late: {}", failed.toString());
+            closeSession();
+        } finally {
+            lock.unlock();
+        }
     }
 
     /**

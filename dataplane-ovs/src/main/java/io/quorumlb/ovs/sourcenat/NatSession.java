@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -33,6 +34,8 @@ final class NatSession implements AutoCloseable {
     private final RefreshScan refresh;
     private final EvictionScan evictions;
     private final NeighbourScan neighbours;
+    private final ClientRecorder clients;
+    private final ActivityScan activity;
 
     /** The listings pause for as long as they have worked. */
     private long listAt;
@@ -44,7 +47,9 @@ final class NatSession implements AutoCloseable {
         announcer = new Announcer(context, this::sendToAll);
         resets = new Resets(context, this::sendToAll);
         unknown = new UnknownPackets(context, resets);
-        recovery = new RecoveryScan(context, announcer);
+        clients = new ClientRecorder(context);
+        activity = new ActivityScan(context, clients, announcer);
+        recovery = new RecoveryScan(context, announcer, clients);
         refresh = new RefreshScan(context, announcer, peers);
         evictions = new EvictionScan(context, resets);
         neighbours = new NeighbourScan(context);
@@ -55,6 +60,7 @@ final class NatSession implements AutoCloseable {
     /** Applies new rules, which the context has already. */
     void onChange(NatScope before) {
         evictions.onChange(before);
+        clients.onChange();
         updatePeers();
     }
 
@@ -85,10 +91,7 @@ final class NatSession implements AutoCloseable {
 
     /** Does a bounded amount of work. Returns the pause before more, if there is more. */
     Optional<Duration> step() throws DatapathException {
-        boolean more = readPackets();
-        if (!announcer.poll()) {
-            recovery.onLoss();
-        }
+        boolean more = readReports();
         more |= announcer.step();
         unknown.step();
         long start = context.now();
@@ -97,6 +100,8 @@ final class NatSession implements AutoCloseable {
         for (Scan scan : mayList ? scans() : List.<Scan>of()) {
             listed |= scan.step();
         }
+        listed |= mayList && clients.list();
+        clients.step();
         resets.step();
         for (var peer : peers.entrySet()) {
             listed |= peer.getValue()
@@ -114,7 +119,23 @@ final class NatSession implements AutoCloseable {
     }
 
     private List<Scan> scans() {
-        return List.of(evictions, recovery, neighbours, refresh);
+        return List.of(evictions, recovery, neighbours, refresh, activity);
+    }
+
+    /** Leaves the clients of the selected pools to the switch, and gives it those that it lacks. */
+    void endLeases(IntPredicate pools) throws DatapathException {
+        clients.suspend(pools);
+        var _ = readReports();
+        clients.flush();
+    }
+
+    /** Returns true if more packets are queued. */
+    private boolean readReports() throws DatapathException {
+        boolean more = readPackets();
+        if (!announcer.poll(clients::onReport)) {
+            recovery.onLoss();
+        }
+        return more;
     }
 
     private boolean readPackets() throws DatapathException {
@@ -149,6 +170,7 @@ final class NatSession implements AutoCloseable {
         var _ = readPackets();
         request.copies().forEach(refresh::onCopy);
         context.store(request.copies());
+        clients.receive(request.clients());
         Map<Boolean, List<NatConnection>> byYouth = Stream.concat(
                         table.byRequest(request.wanted()).stream(), table.byReply(request.wanted()).stream())
                 .flatMap(Optional::stream)

@@ -17,13 +17,15 @@ final class RecoveryScan extends Scan {
     private static final long PAUSE_MIN = TimeUnit.SECONDS.toNanos(2);
 
     private final Announcer announcer;
+    private final ClientRecorder clients;
     private boolean needed = true;
     private long startedAt;
     private long nextAt;
 
-    RecoveryScan(NatContext context, Announcer announcer) {
+    RecoveryScan(NatContext context, Announcer announcer, ClientRecorder clients) {
         super(context);
         this.announcer = announcer;
+        this.clients = clients;
         nextAt = context.now();
     }
 
@@ -52,6 +54,7 @@ final class RecoveryScan extends Scan {
     @Override
     void visit(List<ClientSide> batch) {
         for (ClientSide client : batch) {
+            clients.onListed(client);
             if (client.is(COPIED)) {
                 if ((client.mark() & CLOSED) != 0 || (client.is(CARRIED) && !client.is(OPENED_HERE))) {
                     announcer.checkNow(client.request());

@@ -104,6 +104,7 @@ public final class SourceNatThread implements AutoCloseable {
     /** Stops the thread. The entries stay in the switch. */
     @Override
     public void close() {
+        replicator.endLeases(_ -> true);
         thread.interrupt();
     }
 }

@@ -7,6 +7,7 @@ import io.quorumlb.ovs.pipeline.SwitchLifecycleTest;
 import io.quorumlb.ovs.pipeline.admission.ConnectionRatePacketsTest;
 import io.quorumlb.ovs.pipeline.admission.SegmentClientPacketsTest;
 import io.quorumlb.ovs.pipeline.affinity.AffinityPacketsTest;
+import io.quorumlb.ovs.pipeline.affinity.ClientLeasePacketsTest;
 import io.quorumlb.ovs.pipeline.claim.OwnedVipPacketsTest;
 import io.quorumlb.ovs.pipeline.direct.DirectPacketsTest;
 import io.quorumlb.ovs.pipeline.filter.SourceFilterPacketsTest;
@@ -66,7 +67,7 @@ class KernelDatapathTest {
                 SharedPathMtuPacketsTest.class,
                 ClientLimitPacketsTest.class,
                 AnnouncementPacketsTest.class),
-        SHARED_STATE(ReplyEntryPacketsTest.class, AffinityPacketsTest.class);
+        SHARED_STATE(ReplyEntryPacketsTest.class, AffinityPacketsTest.class, ClientLeasePacketsTest.class);
 
         @SuppressWarnings("ImmutableEnumChecker") // an unmodifiable list
         private final List<Class<?>> tests;

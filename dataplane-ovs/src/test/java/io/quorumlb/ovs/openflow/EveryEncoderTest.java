@@ -189,6 +189,7 @@ class EveryEncoderTest {
         requests.put(
                 "FlowModEncoder.deleteStrict",
                 out -> FlowModEncoder.deleteStrict(flow.key(), OURS, 0xffff_0000_0000_0000L, 12, out));
+        requests.put("FlowModEncoder.delete", out -> FlowModEncoder.delete(FlowKey.CLIENT_TABLE, OURS, 12, out));
         requests.put("GroupCodec.put", out -> GroupCodec.put(SampleFlows.group(), 13, out));
         requests.put("GroupCodec.delete", out -> GroupCodec.delete(0x5155_0007, 14, out));
         return requests;

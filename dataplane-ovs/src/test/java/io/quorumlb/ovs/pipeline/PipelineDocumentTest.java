@@ -158,10 +158,18 @@ class PipelineDocumentTest {
         ServedPool before = FlatFixture.pool(7, mode, IpFamily.IPV4, 8080, 1, 2);
         ServedPool after = TrackingFixture.handingOver(1, before, TrackingFixture.reweighted(before, 256, 0, 10));
         var affinity = new ClientAffinity(Duration.ofMinutes(5), new TreeSet<>(List.of(72)));
+        var listener = new ServedListener(
+                1,
+                7,
+                FlatFixture.vip(IpFamily.IPV4),
+                Traffic.port(Protocol.TCP, 80),
+                HashFields.SOURCE_ADDRESS,
+                new EmptyPolicy.Drop(),
+                Optional.empty(),
+                false);
         return FlatFixture.intent(
                         1,
-                        List.of(TestIntents.listener(
-                                1, 7, FlatFixture.vip(IpFamily.IPV4), Traffic.port(Protocol.TCP, 80))),
+                        List.of(listener),
                         List.of(after.with(after.tracking().with(affinity))))
                 .with(TrackingFixture.replication(1));
     }

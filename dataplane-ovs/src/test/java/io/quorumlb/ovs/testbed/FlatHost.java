@@ -69,6 +69,21 @@ public final class FlatHost implements AutoCloseable {
         succeed("serve", port);
     }
 
+    /** Opens a TCP connection from one of this host's addresses, and keeps it open. */
+    public Greeting connectFrom(IpAddress source, IpAddress to, int port) {
+        return greeting(succeed("from", source, to, port, LONG_SECONDS));
+    }
+
+    /**
+     * Opens and closes one TCP connection from each of some consecutive addresses, and returns the servers' names.
+     *
+     * @param rate the connections per second, at most
+     */
+    public List<String> visit(IpAddress firstSource, int count, int rate, IpAddress to, int port) {
+        return List.of(succeed("visit", firstSource, count, rate, to, port, LONG_SECONDS)
+                .split(" ", -1));
+    }
+
     /** Opens a TCP connection, which must succeed, and keeps it open. */
     public Greeting connect(IpAddress to, int port) {
         return connect(to, port, 0);

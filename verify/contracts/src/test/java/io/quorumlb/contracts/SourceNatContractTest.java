@@ -19,6 +19,7 @@ import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.hash.Tuple;
+import io.quorumlb.ovs.install.ClientTable;
 import io.quorumlb.ovs.install.ConntrackLines;
 import io.quorumlb.ovs.install.CookieOwner;
 import io.quorumlb.ovs.install.Datapath;
@@ -276,6 +277,11 @@ class SourceNatContractTest {
 
     /** The product's own listing cannot address the dummy datapath. */
     private record DummyDatapath(PrivateSwitch ovs, NatSwitch bridge) implements NatSwitch {
+        @Override
+        public ClientTable clients() {
+            return bridge.clients();
+        }
+
         @Override
         public void list(int zone, Consumer<ConntrackEntry> consumer) {
             ovs.appctl("dpctl/dump-conntrack", "-s", "zone=" + zone)

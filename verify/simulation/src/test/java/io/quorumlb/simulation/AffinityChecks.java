@@ -74,6 +74,10 @@ final class AffinityChecks {
         }
         if (covered) {
             traffic.count(ConnectionTraffic.AFFINITY);
+            int pool = pool(world.checks.canon.latest()).id();
+            if (world.nodes().stream().anyMatch(node -> node.ovs.hasClientLease(pool))) {
+                traffic.count(ConnectionTraffic.AFFINITY_LEASE);
+            }
         }
         if (host == binding.host) {
             bindings.put(client, new Binding(host, binding.since, world.now()));

@@ -24,6 +24,9 @@ final class ConnectionTraffic {
     /** Counts the connections that had to reach their client's earlier member. */
     static final String AFFINITY = "checked for affinity";
 
+    /** Counts those of them that opened while a controller recorded the clients. */
+    static final String AFFINITY_LEASE = "checked for affinity during a lease";
+
     /** Counts the source NAT connections whose packets reached a second node before their copy. */
     static final String MOVED_WHILE_YOUNG = "moved while young";
 

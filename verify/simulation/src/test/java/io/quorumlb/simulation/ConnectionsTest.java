@@ -53,7 +53,10 @@ class ConnectionsTest {
                 () -> "too few connections depend on the table: " + outcomes);
         assertTrue(outcomes.containsKey(ConnectionTraffic.AFFINITY), () -> "no client has affinity: " + outcomes);
         for (String outcome : List.of(
-                ConnectionTraffic.MOVED_WHILE_YOUNG, ConnectionTraffic.NOT_COPIED, ConnectionTraffic.RESET_BY_PROBE)) {
+                ConnectionTraffic.AFFINITY_LEASE,
+                ConnectionTraffic.MOVED_WHILE_YOUNG,
+                ConnectionTraffic.NOT_COPIED,
+                ConnectionTraffic.RESET_BY_PROBE)) {
             assertTrue(
                     outcomes.containsKey(outcome),
                     () -> "no source NAT connection is %s: %s".formatted(outcome, outcomes));

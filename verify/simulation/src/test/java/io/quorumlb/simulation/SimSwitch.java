@@ -172,6 +172,10 @@ final class SimSwitch {
         return model.sourceNat();
     }
 
+    boolean hasClientLease(int pool) {
+        return model.hasClientLease(pool);
+    }
+
     /** Sets the timeouts of source NAT's zones, as the host setup does. */
     void setTimeouts(ConntrackTimeouts timeouts) {
         model.conntrack().setTimeouts(ZONES.clientSide(), timeouts);

@@ -23,7 +23,9 @@ import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.pipeline.affinity.Priorities.ClientCopyPriority;
+import io.quorumlb.ovs.pipeline.affinity.Priorities.ClientLeasePriority;
 import io.quorumlb.ovs.pipeline.affinity.Priorities.ClientRecordPriority;
+import io.quorumlb.ovs.pipeline.affinity.Priorities.ClientRefreshPriority;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
@@ -43,16 +45,20 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Tables 105 to 108: client affinity. Once a packet's slot is known, they replace the slot's owner with the client's
+ * Tables 105 to 110: client affinity. Once a packet's slot is known, they replace the slot's owner with the client's
  * recorded member where the pool allows it, record the result as a {@linkplain ClientEntries client entry}, and copy a
- * new or changed entry to the peers. All of them are subroutines.
+ * new or changed entry to the peers. A {@link ClientLease} lets packets skip all that. All of them are
+ * subroutines.
  */
 public final class AffinityFlows {
     /** Leaves most of the copy meter's rate to connections, even in a flood of new sources. */
     public static final Meter METER = new Meter(0x5162, 10_000, 2_000);
 
-    /** The packet has passed these tables. */
-    private static final long DONE = 1 << 21;
+    /** The packet has passed these tables, or a lease lets it skip them. */
+    static final long DONE = 1 << 21;
+
+    /** The packet has looked for a lease. */
+    private static final long CHECKED = 1 << 15;
 
     /** The entry holds the chosen member. */
     private static final long STORED = 1 << 22;
@@ -63,11 +69,8 @@ public final class AffinityFlows {
     /** The client's shard, after the lookup. */
     private static final Field SHARD = ClientEntries.POOL;
 
-    /** Differs from all pool IDs, so that the shard does not follow from the slot. */
-    private static final int SHARD_BASIS = 0;
-
     private static final Action[] RECORD = {
-        new Action.Multipath(Action.PacketFields.NW_SRC, SHARD_BASIS, ClientEntries.SHARDS - 1, SHARD),
+        new Action.Multipath(Action.PacketFields.NW_SRC, ClientEntries.SHARD_BASIS, ClientEntries.SHARDS - 1, SHARD),
         call(PipelineTable.CLIENT_RECORD)
     };
 
@@ -90,6 +93,7 @@ public final class AffinityFlows {
     public static void addPool(SwitchIntent intent, ServedPool pool, List<ServedListener> listeners, FlowList flows) {
         pool.affinity().ifPresent(affinity -> {
             var table = new AffinityFlows(flows, pool.id());
+            ClientLease.of(intent, pool, listeners).ifPresent(table::addLease);
             table.addLookup(pool);
             table.addChoice(pool, affinity);
             table.addLearning(intent, pool, affinity);
@@ -109,15 +113,24 @@ public final class AffinityFlows {
         if (intent.pool(poolId).flatMap(ServedPool::affinity).isEmpty()) {
             return List.of();
         }
-        return List.of(new Action.Clone(
-                List.of(join(lookUp(poolId), new Action[] {new Action.Move(RECORDED, MEMBER)}, RECORD))));
+        return List.of(new Action.Clone(List.of(
+                call(PipelineTable.CLIENT_LEASE),
+                new Action.SetField(ClientEntries.POOL, poolId),
+                call(PipelineTable.CLIENT_REFRESH))));
     }
 
     private void addShared(Replication replication) {
         flows.addTables(Feature.AFFINITY);
         add(ClientChoicePriority.OTHER, Match.of(), new Action.SetField(RECORDED, 0));
         add(ClientRecordPriority.NO_MEMBER, Match.of().with(MEMBER, 0));
+        add(ClientRecordPriority.LEASED, FLAGS.on(ClientLease.LEASED).match().with(RECORDED, 0));
         add(ClientRecordPriority.OTHER, Match.of());
+        add(ClientLeasePriority.OTHER, Match.of());
+        add(ClientRefreshPriority.LEASED, FLAGS.on(ClientLease.LEASED).match());
+        Action[] find = {
+            new Action.SetField(RECORDED, 0), call(PipelineTable.CLIENTS), new Action.Move(RECORDED, MEMBER)
+        };
+        add(ClientRefreshPriority.OTHER, Match.of(), join(find, RECORD));
 
         // An older UDP flow is on the recorded member, so the previous owner would only split a new client's flows.
         Action notLearning = FLAGS.off(LEARNING).set();
@@ -147,6 +160,18 @@ public final class AffinityFlows {
                 new Action.Move(Field.REG0, 0, LABEL, ConnectionEntry.POOL_OFFSET, Short.SIZE),
                 ConnectionState.is(CopyKind.CLIENT).set(),
                 call(PipelineTable.SEND_COPY)));
+    }
+
+    /** A lease covers the pool's own slot set, and not its fail-open table. */
+    private void addLease(ClientLease lease) {
+        Match slots = Match.of().with(Field.REG0, lease.pool());
+        add(ClientLeasePriority.POOL, slots, lease.findLease());
+        add(
+                RoutePriority.AFFINITY_LEASE,
+                FLAGS.on(INTERCEPT).off(CHECKED).in(slots),
+                join(new Action[] {call(PipelineTable.CLIENT_LEASE)}, lease.findLookup(), new Action[] {
+                    FLAGS.on(CHECKED).set(), call(PipelineTable.ROUTE)
+                }));
     }
 
     private void addLookup(ServedPool pool) {

@@ -2,7 +2,9 @@ package io.quorumlb.ovs.pipeline.affinity;
 
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.CLIENTS;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.CLIENT_COPY;
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.CLIENT_LEASE;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.CLIENT_RECORD;
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.CLIENT_REFRESH;
 
 import io.quorumlb.ovs.pipeline.layout.Priority;
 
@@ -12,7 +14,7 @@ final class Priorities {
 
     /** Table 106. */
     static final class ClientsPriority {
-        /** Plus the entry's lifetime in seconds. */
+        /** Plus the flow's lifetime in seconds. */
         static final Priority LIFETIME = Priority.range(CLIENTS, 0, 0x10000);
 
         private ClientsPriority() {}
@@ -21,6 +23,10 @@ final class Priorities {
     /** Table 107. */
     static final class ClientRecordPriority {
         static final Priority NO_MEMBER = Priority.of(CLIENT_RECORD, 200);
+
+        /** The controller records a new or changed client. */
+        static final Priority LEASED = Priority.of(CLIENT_RECORD, 150);
+
         static final Priority LEARN = Priority.of(CLIENT_RECORD, 100);
         static final Priority OTHER = Priority.of(CLIENT_RECORD, 10);
 
@@ -39,5 +45,21 @@ final class Priorities {
         static final Priority OTHER = Priority.of(CLIENT_COPY, 10);
 
         private ClientCopyPriority() {}
+    }
+
+    /** Table 109. */
+    static final class ClientLeasePriority {
+        static final Priority POOL = Priority.of(CLIENT_LEASE, 100);
+        static final Priority OTHER = Priority.of(CLIENT_LEASE, 10);
+
+        private ClientLeasePriority() {}
+    }
+
+    /** Table 110. */
+    static final class ClientRefreshPriority {
+        static final Priority LEASED = Priority.of(CLIENT_REFRESH, 100);
+        static final Priority OTHER = Priority.of(CLIENT_REFRESH, 10);
+
+        private ClientRefreshPriority() {}
     }
 }

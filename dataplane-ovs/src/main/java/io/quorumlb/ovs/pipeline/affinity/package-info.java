@@ -1,4 +1,4 @@
-/** Tables 105 to 108: client affinity. */
+/** Tables 105 to 110: client affinity. */
 @NullMarked
 package io.quorumlb.ovs.pipeline.affinity;
 

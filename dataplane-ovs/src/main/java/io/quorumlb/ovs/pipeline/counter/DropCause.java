@@ -184,6 +184,8 @@ public enum DropCause {
                             CLIENTS,
                             CLIENT_RECORD,
                             CLIENT_COPY,
+                            CLIENT_LEASE,
+                            CLIENT_REFRESH,
                             SOURCE_FILTER,
                             PREFIXES,
                             FRAGMENT_DROP,

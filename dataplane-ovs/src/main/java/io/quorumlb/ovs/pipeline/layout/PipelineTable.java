@@ -119,12 +119,16 @@ public enum PipelineTable {
     ADOPTION(104, Feature.SHARED_PORT),
     /** Subroutine: chooses between a client's recorded member and the slot's owner. */
     CLIENT_CHOICE(105, Feature.AFFINITY),
-    /** Subroutine: loads a client's recorded member. The switch learns all of its flows. */
+    /** Subroutine: loads a client's recorded member. All of its flows expire, and none is part of the intent. */
     CLIENTS(FlowKey.CLIENT_TABLE, Feature.AFFINITY),
     /** Subroutine: records a client's member. */
     CLIENT_RECORD(107, Feature.AFFINITY),
     /** Subroutine: copies a client entry to the peers. */
     CLIENT_COPY(108, Feature.AFFINITY),
+    /** Subroutine: finds out whether the controller records a pool's clients. */
+    CLIENT_LEASE(109, Feature.AFFINITY),
+    /** Subroutine: restarts the timeout of a client entry. */
+    CLIENT_REFRESH(110, Feature.AFFINITY),
     /** Passes or drops a packet by the results of its listener's allow and deny lists. */
     SOURCE_FILTER(120, Feature.FILTER),
     /** Subroutine: looks the source address up in a prefix list. */

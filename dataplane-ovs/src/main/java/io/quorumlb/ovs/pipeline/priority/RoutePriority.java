@@ -16,6 +16,9 @@ public final class RoutePriority {
     /** Ends the previous mapping with the slot's previous owner. */
     public static final Priority PREVIOUS_WAY_TRACKED = Priority.of(ROUTE, 200);
 
+    /** Affinity: finds out whether the controller's lease makes the lookup unnecessary. */
+    public static final Priority AFFINITY_LEASE = Priority.of(ROUTE, 110);
+
     /** Affinity: looks up the client's member first. */
     public static final Priority AFFINITY = Priority.of(ROUTE, 100);
 

@@ -82,6 +82,11 @@ public final class SourceNatFlows {
                         && listener.whenEmpty() instanceof EmptyPolicy.FailOpen);
     }
 
+    /** Returns true if the controller learns of each of a listener's connections, even of the shortest. */
+    public static boolean reportsEveryConnection(ServedListener listener) {
+        return !SourceNatState.isSingleExchange(listener);
+    }
+
     /** Returns the table at which an ICMPv6 error continues after its repair. */
     public static int tableAfterRepair(long cookie) {
         return Cookie.object(cookie);

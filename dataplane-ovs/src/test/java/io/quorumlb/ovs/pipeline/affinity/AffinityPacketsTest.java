@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.maglev.HashFields;
-import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
@@ -20,8 +19,6 @@ import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.connection.StoredClient;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
-import io.quorumlb.ovs.hash.SlotFormula;
-import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.ClientSweeper;
 import io.quorumlb.ovs.install.ConnectionTable;
 import io.quorumlb.ovs.install.DatapathException;
@@ -217,7 +214,8 @@ public class AffinityPacketsTest {
                         TrackingFixture.TAG,
                         IntStream.iterate(0x0b00_0000, bits -> bits + 1)
                                 .mapToObj(Ipv4Address::new)
-                                .filter(source -> shard(source) == shard(FlatFixture.farClient(family)))
+                                .filter(source -> ClientEntries.shard(source)
+                                        == ClientEntries.shard(FlatFixture.farClient(family)))
                                 .limit(ClientEntries.SHARD_LIMIT + 10)
                                 .map(source -> ConnectionEntry.ofClient(pool, source, member(1)))
                                 .toList());
@@ -229,11 +227,6 @@ public class AffinityPacketsTest {
                 List.of(flows, 0),
                 List.of(snapshot.own().size(), snapshot.foreign().size()));
         assertEquals(changes, node.datapath().foreignChanges());
-    }
-
-    private int shard(IpAddress source) {
-        var packet = new Tuple(source, vip(), Tuple.TCP, 1, 1);
-        return SlotFormula.slot(SlotFunction.MULTIPATH, HashFields.SOURCE_ADDRESS, packet, 0, ClientEntries.SHARDS);
     }
 
     /** Each test has its own VIP, because a late packet of an earlier test would make an entry. */

@@ -132,7 +132,7 @@ final class FlowTables implements Classifier.Observer {
         Set<Long> orphaned = learnedCookies(flows.values());
         Set<Long> learning = learnedCookies(after.values());
         orphaned.removeAll(learning);
-        clients.retain(learning);
+        clients.delete(orphaned);
         flows.clear();
         flows.putAll(after);
         flows.values().removeIf(entry -> orphaned.contains(entry.flow.cookie()));
@@ -219,7 +219,7 @@ final class FlowTables implements Classifier.Observer {
 
     void clear() {
         flows.clear();
-        clients.retain(Set.of());
+        clients.clear();
         groups.clear();
         meters.clear();
     }

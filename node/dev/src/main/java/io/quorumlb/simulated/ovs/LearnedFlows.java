@@ -76,11 +76,15 @@ final class LearnedFlows {
                 learn.cookie(),
                 List.of(new Instruction.ApplyActions(loads)),
                 learn.learned().lifetime());
+        add(flow);
+    }
+
+    /** Adds a flow, or replaces its actions and restarts its timeout. */
+    void add(Flow flow) {
+        int seconds = flow.lifetime().hardSeconds();
         Entry entry = entries.computeIfAbsent(flow.key(), _ -> new Entry(flow));
         entry.compiled = new Classifier.CompiledFlow(flow);
-        entry.expiresAt = learn.hardSeconds() == 0
-                ? Long.MAX_VALUE
-                : nanos.getAsLong() + TimeUnit.SECONDS.toNanos(learn.hardSeconds());
+        entry.expiresAt = seconds == 0 ? Long.MAX_VALUE : nanos.getAsLong() + TimeUnit.SECONDS.toNanos(seconds);
     }
 
     List<InstalledFlow> withCookie(long cookie, long mask) {
@@ -91,9 +95,13 @@ final class LearnedFlows {
                 .toList();
     }
 
-    /** Deletes the flows with other cookies, whose learn actions are gone. */
-    void retain(Set<Long> cookies) {
-        entries.values().removeIf(entry -> !cookies.contains(entry.compiled.flow.cookie()));
+    /** Deletes the flows with these cookies. */
+    void delete(Set<Long> cookies) {
+        entries.values().removeIf(entry -> cookies.contains(entry.compiled.flow.cookie()));
+    }
+
+    void clear() {
+        entries.clear();
     }
 
     private void expire() {

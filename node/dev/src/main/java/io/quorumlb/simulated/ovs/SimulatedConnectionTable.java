@@ -14,6 +14,8 @@ import io.quorumlb.ovs.install.ConnectionTable;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.pipeline.affinity.ClientEntries;
 import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** The connection table of a simulated switch, in the default zones. Copies pass the installed flows. */
 final class SimulatedConnectionTable implements ConnectionTable {
@@ -60,6 +62,10 @@ final class SimulatedConnectionTable implements ConnectionTable {
         for (ConnectionEntry entry : entries) {
             var _ = model.forward(
                     Packet.copy(Ports.controller(), NO_ADDRESS, NO_ADDRESS, new CopyFrame(tag, kind, entry)));
+        }
+        if (kind == CopyKind.CLIENT) {
+            model.announceClients(
+                    entries.stream().map(ConnectionEntry::pool).collect(Collectors.toCollection(TreeSet::new)));
         }
     }
 

@@ -25,6 +25,7 @@ final class SimulatedNatSwitch implements NatSwitch {
 
     private final SimulatedSwitch model;
     private final SimulatedConnectionTable.Access access;
+    private final SimulatedClientTable clients;
     private final Queue<IncomingFrame> packets = new ArrayDeque<>();
     private Runnable onPacket = () -> {};
     private long session;
@@ -33,6 +34,7 @@ final class SimulatedNatSwitch implements NatSwitch {
     SimulatedNatSwitch(SimulatedSwitch model, SimulatedConnectionTable.Access access) {
         this.model = model;
         this.access = access;
+        clients = new SimulatedClientTable(model, access);
     }
 
     /** Returns true if the packet-ins of a flow with this cookie are for source NAT. */
@@ -110,6 +112,11 @@ final class SimulatedNatSwitch implements NatSwitch {
 
     private void execute(int port, OutgoingFrame frame) {
         model.execute(Packet.parse(port, frame.bytes()), frame.actions());
+    }
+
+    @Override
+    public SimulatedClientTable clients() {
+        return clients;
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.quorumlb.ovs.install.Datapath;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.DatapathException.Outcome;
 import io.quorumlb.ovs.install.NatSwitch;
+import io.quorumlb.ovs.pipeline.affinity.ClientLease;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -131,6 +132,7 @@ public final class SimulatedSwitch implements Datapath {
             if (delta.isEmpty()) {
                 return;
             }
+            announceClients(ClientLease.endedBy(delta));
             connect("change");
             Optional<Failure> failure = Optional.ofNullable(failures.poll());
             if (failure.equals(Optional.of(Failure.UNREACHABLE))) {
@@ -411,6 +413,20 @@ public final class SimulatedSwitch implements Datapath {
     /** Returns the learned flows of clients whose cookies match in the masked bits. */
     List<InstalledFlow> clientFlows(long cookie, long mask) {
         return tables.clients.withCookie(cookie, mask);
+    }
+
+    /** Returns true if the controller has a lease for the clients of a pool, or has had one lately. */
+    public boolean hasClientLease(int pool) {
+        return !clientFlows(ClientLease.cookie(pool), -1).isEmpty();
+    }
+
+    LearnedFlows learnedFlows() {
+        return tables.clients;
+    }
+
+    /** Notifies the controller that the slots or the client entries of these pools change. */
+    void announceClients(SortedSet<Integer> pools) {
+        sourceNat.clients().announce(pools);
     }
 
     void transmit(Verdict.Departure frame) {

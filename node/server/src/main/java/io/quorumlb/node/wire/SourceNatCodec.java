@@ -6,8 +6,10 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.report.state.SourceNatReport;
 import io.quorumlb.ovs.hash.Tuple;
+import io.quorumlb.ovs.sourcenat.ClientCopy;
 import io.quorumlb.ovs.sourcenat.NatCopy;
 import io.quorumlb.ovs.sourcenat.NatPeers;
+import io.quorumlb.proto.v1.AffinityClient;
 import io.quorumlb.proto.v1.Caller;
 import io.quorumlb.proto.v1.CopyConnectionsRequest;
 import io.quorumlb.proto.v1.SourceNatConnection;
@@ -36,17 +38,34 @@ public final class SourceNatCodec {
                 .addAllConnections(toWire(request.copies()))
                 .addAllWanted(
                         request.wanted().stream().map(SourceNatCodec::toWire).toList())
+                .addAllClients(
+                        request.clients().stream().map(SourceNatCodec::toWire).toList())
                 .build();
     }
 
     public static NatPeers.Request fromWire(CopyConnectionsRequest message) {
         int _ = WireField.number("number of connections", message.getConnectionsCount(), 0, NatPeers.REQUEST_SIZE_MAX);
         int _ = WireField.number("number of wanted", message.getWantedCount(), 0, NatPeers.REQUEST_SIZE_MAX);
+        int _ = WireField.number("number of clients", message.getClientsCount(), 0, NatPeers.REQUEST_SIZE_MAX);
         return new NatPeers.Request(
                 fromWire(message.getConnectionsList()),
                 message.getWantedList().stream()
                         .map(bytes -> tuple("wanted", bytes))
-                        .toList());
+                        .toList(),
+                message.getClientsList().stream().map(SourceNatCodec::fromWire).toList());
+    }
+
+    private static AffinityClient toWire(ClientCopy copy) {
+        return AffinityClient.newBuilder()
+                .setPoolId(copy.pool())
+                .setAddress(ByteString.copyFrom(copy.client().bytes()))
+                .setMemberId(copy.member())
+                .build();
+    }
+
+    private static ClientCopy fromWire(AffinityClient message) {
+        return new ClientCopy(
+                message.getPoolId(), IpAddress.ofBytes(message.getAddress().toByteArray()), message.getMemberId());
     }
 
     public static List<SourceNatConnection> toWire(List<NatCopy> copies) {

@@ -16,9 +16,11 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.wire.GossipMessages;
 import io.quorumlb.node.wire.SourceNatCodec;
+import io.quorumlb.ovs.sourcenat.ClientCopy;
 import io.quorumlb.ovs.sourcenat.NatCopy;
 import io.quorumlb.ovs.sourcenat.NatPeers;
 import io.quorumlb.proto.v1.CopyConnectionsRequest;
@@ -82,6 +84,17 @@ class CopyConnectionsTest {
                         COPIES.get(1).reply(),
                         COPIES.get(2).reply().reversed()));
         assertEquals(new NatPeers.Done(COPIES.subList(0, 2)), await(send(query)));
+    }
+
+    @Test
+    void clientsArriveUnchanged() {
+        List<ClientCopy> clients = List.of(
+                new ClientCopy(1, IpAddress.parse("198.51.100.7"), 1),
+                new ClientCopy(65_535, IpAddress.parse("2001:db8::7"), 16_777_215));
+
+        assertEquals(DONE, await(send(new NatPeers.Request(List.of(), List.of(), clients))));
+
+        assertEquals(clients, peer.sourceNat.clients);
     }
 
     @Test

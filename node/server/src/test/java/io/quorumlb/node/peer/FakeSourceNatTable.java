@@ -4,6 +4,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.sourcenat.ClientCopy;
 import io.quorumlb.ovs.sourcenat.NatCopy;
 import io.quorumlb.ovs.sourcenat.NatPeers;
 import io.quorumlb.ovs.sourcenat.NatReplicator;
@@ -18,6 +19,7 @@ final class FakeSourceNatTable implements SourceNatTable {
 
     private static final int BATCH = 256;
 
+    final List<ClientCopy> clients = new CopyOnWriteArrayList<>();
     final List<NatCopy> stored = new CopyOnWriteArrayList<>();
 
     /** The number of requests that fail before the table is ready. */
@@ -73,6 +75,7 @@ final class FakeSourceNatTable implements SourceNatTable {
             throw notReady();
         }
         stored.addAll(request.copies());
+        clients.addAll(request.clients());
         return stored.stream()
                 .filter(copy -> request.wanted().contains(copy.request())
                         || request.wanted().contains(copy.reply()))

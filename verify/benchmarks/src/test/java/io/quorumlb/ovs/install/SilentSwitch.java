@@ -15,6 +15,11 @@ import java.util.function.Consumer;
 /** A switch that reports no packet and has an empty connection table, as the kernel datapath with only source NAT. */
 public final class SilentSwitch implements NatSwitch, ConnectionTable {
     @Override
+    public ClientTable clients() {
+        return new OvsClientTable(_ -> {}, _ -> List.of());
+    }
+
+    @Override
     public void onPacket(Runnable action) {
         // No packet arrives.
     }
