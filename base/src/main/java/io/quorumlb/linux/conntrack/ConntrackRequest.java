@@ -1,5 +1,6 @@
 package io.quorumlb.linux.conntrack;
 
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /** A request about one conntrack entry. A tuple selects the entry that has it in either direction. */
@@ -17,7 +18,7 @@ public sealed interface ConntrackRequest {
      * Changes an entry. Fails with ENOENT if there is none.
      *
      * @param seconds the new timeout
-     * @param close whether a TCP entry becomes closed, so that a SYN replaces it
+     * @param tcp the new state of a TCP entry: established, or closed, so that a SYN replaces it
      */
     record Update(
             int zone,
@@ -26,7 +27,7 @@ public sealed interface ConntrackRequest {
             Bits labelHigh,
             Bits labelLow,
             OptionalInt seconds,
-            boolean close)
+            Optional<ConntrackEntry.TcpState> tcp)
             implements ConntrackRequest {}
 
     /** Deletes an entry. Fails with ENOENT if there is none. */

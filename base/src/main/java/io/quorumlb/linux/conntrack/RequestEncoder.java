@@ -80,9 +80,7 @@ final class RequestEncoder {
                     update.labelHigh().mask(),
                     update.labelLow().mask());
         }
-        if (update.close()) {
-            tcpState(true);
-        }
+        update.tcp().ifPresent(state -> tcpState(state == TcpState.CLOSED));
     }
 
     private void mark(Bits mark) {

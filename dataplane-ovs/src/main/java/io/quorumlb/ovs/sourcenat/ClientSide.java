@@ -50,7 +50,8 @@ public record ClientSide(
             case UNKNOWN, HANDSHAKE, ESTABLISHED -> 0;
             case ORIGINAL_CLOSED -> marked ? 0 : CLIENT_FIN;
             case REPLY_CLOSED -> marked ? 0 : MEMBER_FIN;
-            case CLOSED -> CLOSED;
+            // Linux takes a retransmitted FIN for the second one.
+            case CLOSED -> marked && (entry.mark() & CLOSED) != 0 ? 0 : CLOSED;
         };
         return Optional.of(of(
                 Tuples.of(entry.original()),

@@ -12,14 +12,14 @@ import java.util.List;
  *
  * @param port the OpenFlow port
  */
-public record Hop(int port, MacAddress local, MacAddress remote) {
+record Hop(int port, MacAddress local, MacAddress remote) {
     /**
      * Returns a segment to which an established connection responds with an ACK (RFC 9293, 3.10.7.4). That ACK has the
      * only sequence number with which the end accepts a reset (RFC 5961).
      *
      * @param flags with SYN, the segment passes stateful firewalls although it is outside the window
      */
-    public OutgoingFrame probe(Tuple tuple, int flags) {
+    OutgoingFrame probe(Tuple tuple, int flags) {
         return send(tuple, new TcpHeader(0, 0, flags));
     }
 

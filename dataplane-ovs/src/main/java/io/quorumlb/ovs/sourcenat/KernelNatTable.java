@@ -23,29 +23,34 @@ import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.openflow.IncomingFrame;
 import io.quorumlb.ovs.sourcenat.NatTable.Change;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The connections of the kernel datapath, reached by netlink. It keeps nothing per connection. */
-public final class KernelNatTable implements NatTable {
+final class KernelNatTable implements NatTable {
     /** The number of ports that are tried between the two entries. Each listener that reaches the member can take one. */
     private static final int INNER_PORTS_MAX = 64;
 
     private static final int PORTS = 1 << 16;
 
     private final ConntrackSockets sockets;
+    private final Supplier<Duration> halfClosedTimeout;
     private final int clientSide;
     private final int memberSide;
     private final ConntrackEvents events;
     private final ConntrackClient client;
 
     /** Subscribes to the events of the client side. */
-    public KernelNatTable(ConntrackSockets sockets, ConntrackZones zones) throws DatapathException {
+    KernelNatTable(ConntrackSockets sockets, ConntrackZones zones, Supplier<Duration> halfClosedTimeout)
+            throws DatapathException {
+        this.halfClosedTimeout = halfClosedTimeout;
         this.sockets = sockets;
         clientSide = zones.clientSide();
         memberSide = zones.memberSide();
@@ -179,7 +184,10 @@ public final class KernelNatTable implements NatTable {
             OptionalInt seconds = before.secondsLeft() == after.secondsLeft()
                     ? OptionalInt.empty()
                     : OptionalInt.of(after.secondsLeft());
-            boolean close = seconds.isPresent() && after.is(CLOSED);
+            // Linux takes a retransmitted FIN for the second one, so a half-closed entry gets its state again too.
+            Optional<TcpState> state = seconds.isPresent() && (after.mark() & CLOSED) != 0
+                    ? Optional.of(after.is(CLOSED) ? TcpState.CLOSED : TcpState.ESTABLISHED)
+                    : Optional.empty();
             updates.add(new Update(
                     clientSide,
                     Tuples.toConntrack(after.request()),
@@ -187,7 +195,7 @@ public final class KernelNatTable implements NatTable {
                     new Bits(after.labelHigh(), before.labelHigh() == after.labelHigh() ? 0 : -1),
                     new Bits(after.labelLow(), before.labelLow() == after.labelLow() ? 0 : -1),
                     seconds,
-                    close));
+                    state));
             if (seconds.isPresent()) {
                 updates.add(new Update(
                         memberSide,
@@ -196,7 +204,7 @@ public final class KernelNatTable implements NatTable {
                         Bits.NONE,
                         Bits.NONE,
                         seconds,
-                        close));
+                        state));
             }
         }
         var _ = execute(updates);
@@ -213,13 +221,25 @@ public final class KernelNatTable implements NatTable {
     @Override
     public Listing list(int value, int mask) throws DatapathException {
         try {
-            return new KernelListing(new ConntrackDump(sockets, clientSide, new Bits(value | KNOWN, mask | KNOWN)));
+            return new KernelListing(
+                    this, new ConntrackDump(sockets, clientSide, new Bits(value | KNOWN, mask | KNOWN)));
         } catch (LinuxException failed) {
             throw failure(failed);
         }
     }
 
-    private record KernelListing(ConntrackDump dump) implements Listing {
+    /** Restores the entries that a retransmitted FIN has closed. The next packet gives them their real timeout. */
+    private void reopenHalfClosed(List<ConntrackEntry> entries) throws DatapathException {
+        update(entries.stream()
+                .filter(entry -> entry.tcp() == TcpState.CLOSED)
+                .flatMap(entry -> ClientSide.of(entry).stream())
+                .filter(side -> !side.is(CLOSED))
+                .map(side -> new Change(
+                        side, side.expiringIn((int) halfClosedTimeout.get().toSeconds())))
+                .toList());
+    }
+
+    private record KernelListing(KernelNatTable table, ConntrackDump dump) implements Listing {
         @Override
         public boolean isDone() {
             return dump.isDone();
@@ -228,7 +248,9 @@ public final class KernelNatTable implements NatTable {
         @Override
         public List<ClientSide> next() throws DatapathException {
             try {
-                return dump.next().stream()
+                List<ConntrackEntry> entries = dump.next();
+                table.reopenHalfClosed(entries);
+                return entries.stream()
                         .map(ClientSide::of)
                         .flatMap(Optional::stream)
                         .toList();

@@ -153,7 +153,10 @@ public final class NatReplicator implements AutoCloseable {
 
     private NatTable openTable(SwitchIntent intent) throws DatapathException {
         return intent.datapath() == DatapathType.SYSTEM
-                ? new KernelNatTable(sockets, intent.zones())
+                ? new KernelNatTable(
+                        sockets,
+                        intent.zones(),
+                        () -> context.scope().rules().timeouts().tcp())
                 : new UserspaceNatTable(
                         context.bridge(),
                         intent.zones(),

@@ -6,7 +6,14 @@ import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.conntrack.ConntrackClient;
+import io.quorumlb.linux.conntrack.ConntrackEntry;
+import io.quorumlb.linux.conntrack.ConntrackEntry.TcpState;
+import io.quorumlb.linux.conntrack.ConntrackRequest;
+import io.quorumlb.linux.conntrack.ConntrackRequest.Bits;
 import io.quorumlb.linux.conntrack.ConntrackSockets;
+import io.quorumlb.linux.conntrack.ConntrackTuple;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.hash.Tuple;
@@ -20,6 +27,7 @@ import io.quorumlb.testing.OvsTools;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -33,6 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @EnumSource(IpFamily.class)
 class CopyStoreTest {
     private static final int MEMBER = 71;
+    private static final ConntrackZones ZONES = new ConntrackZones.Unconfigured();
 
     private final IpFamily family;
     private final Namespace namespace = new Namespace("copies");
@@ -49,7 +58,7 @@ class CopyStoreTest {
                 add rule inet test out udp dport 9 ct label set 1 redirect
                 """);
         table = new KernelNatTable(
-                () -> namespace.call(ConntrackSockets.LOCAL::open), new ConntrackZones.Unconfigured());
+                () -> namespace.call(ConntrackSockets.LOCAL::open), ZONES, FlatNatController.TIMEOUTS::tcp);
         scope = new NatScope(new SourceNatRules(
                 TrackingFixture.intent(1, List.of(), List.of()), FlatNatController.TIMEOUTS, new TreeMap<>(), true));
     }
@@ -110,6 +119,32 @@ class CopyStoreTest {
 
         assertEquals(List.of("4711>2000 5 closed"), connections());
         assertTrue(clientSide(open).secondsLeft() <= NatTable.CLOSED_SECONDS);
+    }
+
+    @Test
+    void listingReopensAHalfClosedConnectionThatARetransmittedFinHasClosed() throws DatapathException, LinuxException {
+        NatCopy halfClosed = withFins(open(4711, 80, 2000, 5), true, false);
+        store(halfClosed);
+        ConntrackTuple request = Tuples.toConntrack(halfClosed.request());
+        try (var kernel = new ConntrackClient(() -> namespace.call(ConntrackSockets.LOCAL::open))) {
+            kernel.execute(List.of(new ConntrackRequest.Update(
+                    ZONES.clientSide(),
+                    request,
+                    Bits.NONE,
+                    Bits.NONE,
+                    Bits.NONE,
+                    OptionalInt.of(30),
+                    Optional.of(TcpState.CLOSED))));
+
+            assertEquals(List.of("4711>2000 5"), connections());
+
+            ConntrackEntry entry = kernel.execute(List.of(new ConntrackRequest.Get(ZONES.clientSide(), request)))
+                    .getFirst()
+                    .entry()
+                    .orElseThrow();
+            assertEquals(TcpState.ESTABLISHED, entry.tcp());
+            assertTrue(entry.secondsLeft() > NatTable.CLOSED_SECONDS);
+        }
     }
 
     @Test
