@@ -56,6 +56,11 @@ public record Ownership(
         return Optional.ofNullable(vips.get(vip));
     }
 
+    /** Returns true if the VIP has had no new owner or revision since this one, which a switch may still hold. */
+    public boolean isCurrent(IpAddress vip, long revision) {
+        return owner(vip).filter(owner -> owner.revision() == revision).isPresent();
+    }
+
     /** Returns a node's links by segment name. */
     public SortedMap<String, NodeLink> linksOf(NodeId node) {
         return links.getOrDefault(node, Collections.emptySortedMap());

@@ -113,6 +113,24 @@ class VipYieldTest {
     }
 
     @Test
+    void formerOwnerStopsClaimingBeforeItsSwitchHasChanged() {
+        sim.node(N3).frozen = true;
+        // While an audit is in flight, the flows of the old ownership stay verified.
+        sim.node(N1).muted.add(NodeEffect.ReadSwitch.class);
+        sim.forget();
+        sim.until(() -> !sim.node(N1).wanted(NodeEffect.ReadSwitch.class).isEmpty(), LIMIT);
+        sim.until(() -> !claims(OF_N1).isEmpty(), LIMIT);
+
+        cluster.move(OF_N1, N2);
+        sim.forget();
+        sim.run(SECOND);
+
+        assertEquals(
+                List.of(cluster.mac(N2)),
+                claims(OF_N1).stream().map(VipClaim::source).distinct().toList());
+    }
+
+    @Test
     @Tag("long")
     void manyClaimsAreLimitedToFiveHundredPerSecond() {
         List<IpAddress> vips = IntStream.range(60, 240)

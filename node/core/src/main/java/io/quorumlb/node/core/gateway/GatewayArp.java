@@ -131,14 +131,7 @@ public final class GatewayArp {
     private void advertiseVips(SegmentPort port, boolean confirmed) {
         List<MonotonicTime> restarts = confirmed ? vipRestarts() : List.of();
         port.vips().forEach((vip, installed) -> {
-            boolean current = port.answers(vip)
-                    && step.log()
-                            .cluster()
-                            .ownership()
-                            .owner(vip)
-                            .filter(owner -> owner.revision() == installed.revision())
-                            .isPresent();
-            if (!current) {
+            if (!port.answers(vip) || !step.log().cluster().ownership().isCurrent(vip, installed.revision())) {
                 return;
             }
             GatewayArpState sequence = sequence(vip, installed.revision(), port.port(), restarts);

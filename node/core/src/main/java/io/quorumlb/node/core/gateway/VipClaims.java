@@ -77,7 +77,9 @@ public final class VipClaims {
             }
             long verified = verifiedRevision(step, node);
             segment.vips().forEach((vip, ownership) -> {
-                if (verified < ownership.revision() && segment.answers(vip)) {
+                if (verified < ownership.revision()
+                        && segment.answers(vip)
+                        && step.log().cluster().ownership().isCurrent(vip, ownership.revision())) {
                     claims.add(new VipClaim(link.mac(), segment.port().mac(), vip, ownership.revision()));
                 }
             });
