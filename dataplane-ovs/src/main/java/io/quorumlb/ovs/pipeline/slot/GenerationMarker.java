@@ -3,6 +3,9 @@ package io.quorumlb.ovs.pipeline.slot;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
+import io.quorumlb.ovs.flow.FlowKey;
+import io.quorumlb.ovs.flow.FlowSet;
+import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
@@ -24,11 +27,28 @@ public final class GenerationMarker {
     public static Flow flow(ServedPool pool) {
         long digest = pool.digest().prefix();
         return new Flow(
-                MarkerPriority.POOL.key(Match.of().with(Field.REG0, pool.id())),
+                key(pool.id()),
                 Cookie.of(Cookie.Kind.MARKER, pool.id(), 0),
                 List.of(Instruction.ApplyActions.of(
                         new Action.SetField(Field.REG1, digest >>> 32),
                         new Action.SetField(Field.REG2, digest & LOW_32),
-                        new Action.SetField(Field.REG3, pool.generation() & LOW_32))));
+                        loadNumber(pool.generation()))));
+    }
+
+    /** Returns true if the flows have the marker of a pool's generation. */
+    public static boolean isInstalled(FlowSet flows, int poolId, long generation) {
+        InstalledFlow marker = flows.pool(poolId).others().get(key(poolId));
+        return marker != null
+                && marker.flow().instructions().stream()
+                        .anyMatch(instruction -> instruction instanceof Instruction.ApplyActions(var actions)
+                                && actions.contains(loadNumber(generation)));
+    }
+
+    private static FlowKey key(int poolId) {
+        return MarkerPriority.POOL.key(Match.of().with(Field.REG0, poolId));
+    }
+
+    private static Action loadNumber(long generation) {
+        return new Action.SetField(Field.REG3, generation & LOW_32);
     }
 }

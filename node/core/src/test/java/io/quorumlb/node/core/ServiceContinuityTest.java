@@ -5,15 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.HashAlgoVersion;
+import io.quorumlb.node.core.report.PoolReports;
 import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.report.ServiceHealth.State;
 import io.quorumlb.node.core.report.ServiceHealthEvaluator;
+import io.quorumlb.node.core.report.state.InstallState;
+import io.quorumlb.node.core.report.state.PoolReport;
 import io.quorumlb.node.core.state.NodeEffect;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A node that forwards with an earlier generation still counts as serving. */
 @Tag("slow")
@@ -57,6 +64,26 @@ class ServiceContinuityTest {
         cluster.nodes().forEach(node -> node.muted.add(NodeEffect.ChangeSwitch.class));
         cluster.log.operator(Command.setMemberWeight("web", "be1", 3));
         assertServingThroughout();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"V1, 4096", "V1, 256", "V2, 1024"})
+    void switchThatRejectsAPoolUpgradeStillServes(HashAlgoVersion algorithm, int slots) {
+        NodeDriver n3 = cluster.node(ClusterFixture.N3);
+        Optional<Digest> earlier = report(n3).installed();
+        long before = cluster.generation();
+        n3.ovs.refuses = true;
+        cluster.log.operator(new Command.PreparePoolUpgrade("web", algorithm, slots));
+        cluster.until(() -> cluster.generation() > before, Duration.ofSeconds(5));
+        cluster.run(Duration.ofSeconds(3));
+
+        assertEquals(InstallState.INSTALLING, report(n3).state());
+        assertEquals(earlier, report(n3).installed());
+        assertEquals(3, web(ClusterFixture.N1).nodes());
+    }
+
+    private PoolReport report(NodeDriver node) {
+        return List.copyOf(PoolReports.of(node.state(), cluster.now()).values()).getFirst();
     }
 
     @Test
