@@ -17,16 +17,22 @@ final class DnsChecks {
 
     private final World world;
     private final Duration hold;
+    private final Duration drain;
+
+    /** By member ID, the time of the last check before its drain was seen. */
+    private final SortedMap<Integer, Long> drainedAfter = new TreeMap<>();
 
     /** The time of each address's last removal. Earlier responses cannot justify another one. */
     private final SortedMap<MemberKey, Long> removedAt = new TreeMap<>();
 
     private ClusterState before;
     private long index;
+    private long checkedAt;
 
-    DnsChecks(World world, Duration hold) {
+    DnsChecks(World world, Duration hold, Duration drain) {
         this.world = world;
         this.hold = hold;
+        this.drain = drain;
         this.before = world.checks.canon.latest();
         this.index = world.checks.canon.lastIndex();
     }
@@ -39,6 +45,7 @@ final class DnsChecks {
                 before = after;
             }
         }
+        checkedAt = world.now();
         world.scheduler.after(Duration.ofMillis(100), this::watch);
     }
 
@@ -65,6 +72,7 @@ final class DnsChecks {
                                 .anyMatch(Member::acceptsTraffic),
                         member,
                         "was drained although no other member serves");
+                drainedAfter.put(id, checkedAt);
                 removedAt.put(
                         member.key(),
                         world.dns.responses.stream()
@@ -74,6 +82,12 @@ final class DnsChecks {
                                 .max()
                                 .orElse(0));
             }
+        } else if (now.isEmpty()) {
+            require(
+                    world.now() - drainedAfter.getOrDefault(id, 0L)
+                            >= drain.minus(TOLERANCE).toNanos(),
+                    old.get(),
+                    "was deleted before the drain time");
         }
     }
 

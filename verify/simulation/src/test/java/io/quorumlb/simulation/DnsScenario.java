@@ -18,6 +18,7 @@ import java.util.TreeMap;
 /** Moves the pool to SRV records, and then changes them and the DNS server's behaviour at random. */
 final class DnsScenario {
     private static final Duration HOLD = Duration.ofSeconds(4);
+    private static final Duration DRAIN = Duration.ofSeconds(15);
     private static final Duration WAIT_MAX = Duration.ofMinutes(3);
 
     private final World world;
@@ -42,13 +43,13 @@ final class DnsScenario {
     }
 
     private Runnable start(Duration hold) {
-        new DnsChecks(world, HOLD).watch();
+        new DnsChecks(world, HOLD, DRAIN).watch();
         replaceRecords();
         DnsSource source = DnsSource.withDefaults("_web._tcp.test", 0)
                 .withTtlMin(Duration.ofSeconds(1))
                 .withSegment(Optional.of(world.topology.segments().getFirst()))
                 .withHold(hold)
-                .withDrain(Duration.ofSeconds(15));
+                .withDrain(DRAIN);
         List<Command.Edit> edits = new ArrayList<>(
                 List.of(new Command.UpdatePool(SimTopology.POOL, PoolFields.DNS.to(Optional.of(source)))));
         members().forEach(member -> edits.add(new Command.DeleteMember(SimTopology.POOL, member.name())));

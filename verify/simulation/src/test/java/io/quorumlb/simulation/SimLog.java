@@ -6,6 +6,7 @@ import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.simulated.log.LogSettings;
 import io.quorumlb.simulated.log.SimulatedLog;
+import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -27,6 +28,7 @@ final class SimLog {
                 .snapshotEntries(SNAPSHOT_ENTRIES)
                 .keptEntries(KEPT_ENTRIES)
                 .syncMax(world.settings.syncMax())
+                .wallMillis(() -> Duration.ofNanos(world.now()).toMillis())
                 .applier((state, command) -> world.checks.apply(state, command))
                 .build();
         this.model = new SimulatedLog(
