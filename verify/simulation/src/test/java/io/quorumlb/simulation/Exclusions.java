@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,6 +37,9 @@ final class Exclusions {
 
     /** The time in which the other nodes take over the addresses of a stopped switch. */
     private static final Duration FAILOVER = Duration.ofSeconds(4);
+
+    /** The time in which the switches follow a new MAC address. */
+    private static final Duration MAC_UPDATE = Duration.ofSeconds(2);
 
     private static final Duration PERIOD = Duration.ofMillis(100);
     private static final long NEVER = Long.MIN_VALUE / 2;
@@ -76,6 +80,8 @@ final class Exclusions {
         /** The host itself is silent, whatever the node's switch does. */
         record Silent(NodeId node, int host) implements Condition {}
 
+        record MacChanged(int host) implements Condition {}
+
         record Unhealthy(int host) implements Condition {}
 
         /** The host is unhealthy in a way that ends its TCP connections. */
@@ -104,6 +110,8 @@ final class Exclusions {
     private final Map<Condition, Long> lastSeen = new HashMap<>();
     /** For each node that is or lately was without the log, when that began. */
     private final Map<NodeId, Long> withoutLogSince = new HashMap<>();
+
+    private final Map<Integer, MacAddress> macs = new HashMap<>();
 
     private ClusterState committed;
 
@@ -225,11 +233,12 @@ final class Exclusions {
         int failing = 0;
         int silent = 0;
         List<SimNode> voters = world.voters();
+        boolean misdirected = sampleMac(host);
         for (SimNode node : world.nodes()) {
             boolean blocked = !node.ovs.carriesOwnTraffic(world.topology.segmentOf(host)) || !node.ovs.forwards();
             var fails = new Condition.ProbeFails(node.id, host);
             var noResponse = new Condition.NoResponse(node.id, host);
-            note(fails, blocked || !world.hosts.sound(List.of(node.id), host, world.settings.monitor()));
+            note(fails, blocked || misdirected || !world.hosts.sound(List.of(node.id), host, world.settings.monitor()));
             boolean responds = world.hosts.responds(node.id, host, world.settings.monitor());
             note(new Condition.Silent(node.id, host), !responds);
             note(noResponse, blocked || !responds);
@@ -246,6 +255,19 @@ final class Exclusions {
         note(
                 new Condition.Lost(host),
                 heldDown || silent >= world.majority() || (resets && within(new Condition.Unhealthy(host), damping())));
+    }
+
+    /** Returns true if the probes of the host's VIPs, which pass the switch, may go to its previous MAC address. */
+    private boolean sampleMac(int host) {
+        MacAddress mac = world.hosts.mac(host);
+        MacAddress before = macs.put(host, mac);
+        var changed = new Condition.MacChanged(host);
+        note(changed, before != null && !before.equals(mac));
+        Model model = committed.model();
+        return within(changed, MAC_UPDATE)
+                && !world.topology.isRouted(host)
+                && members(model, host)
+                        .anyMatch(member -> model.forwardingOf(member.poolId()).returnsDirectly());
     }
 
     /** Returns how long a member that has recovered may still count as failed. */
