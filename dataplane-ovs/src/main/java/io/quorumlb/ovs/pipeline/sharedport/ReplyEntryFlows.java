@@ -5,6 +5,7 @@ import static io.quorumlb.ovs.pipeline.layout.ConnectionState.CLOSE;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.CLOSED;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.ESTABLISH;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.ESTABLISHED;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.FINISHED;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.FLAGS;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.HELD;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.MARK;
@@ -48,6 +49,7 @@ import io.quorumlb.ovs.pipeline.sharedport.Priorities.SupersedePriority;
 import io.quorumlb.ovs.pipeline.tracking.ConnectionDecisionFlows;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Tables 88, 101, 102 and 14: derive the reply entries of shared member ports from the connection table. A reply entry
@@ -248,14 +250,16 @@ public final class ReplyEntryFlows {
                 cookie,
                 new Instruction.ApplyActions(
                         others.stream().map(ReplyEntryFlows::lookUpAt).toList()));
+        // A TCP entry that is only closed would pass for a half-closed connection, which is held and transferred.
+        long ended = listener.traffic().transport().equals(Optional.of(Protocol.TCP)) ? CLOSED | FINISHED : CLOSED;
         flows.add(
                 SupersedePriority.CLOSE,
                 ofMember.with(Field.CT_STATE, TRACKED, TRACKED)
-                        .with(Field.CT_MARK, memberId | ESTABLISHED, ConntrackMark.MEMBER | ESTABLISHED | CLOSED),
+                        .with(Field.CT_MARK, memberId | ESTABLISHED, ConntrackMark.MEMBER | ESTABLISHED),
                 cookie,
                 Instruction.ApplyActions.of(commit(
                         Action.Conntrack.ZONE_IN_REGISTER,
-                        new Action.SetField(Field.CT_MARK, CLOSED, CLOSED | CARRIED))));
+                        new Action.SetField(Field.CT_MARK, ended, ended | CARRIED | HELD))));
     }
 
     /**

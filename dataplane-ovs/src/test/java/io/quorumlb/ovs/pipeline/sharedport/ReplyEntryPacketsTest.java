@@ -299,6 +299,40 @@ public class ReplyEntryPacketsTest {
         assertEquals(COUNT, lastingReplyEntries(2));
     }
 
+    /** A node that fills its table would otherwise derive the reply entry from whichever closed entry comes first. */
+    @ParameterizedTest
+    @EnumSource(names = {"RESTORE", "RESTORE_CLOSED"})
+    void earlierConnectionWhoseEndWasMissedIsNotHalfClosed(CopyKind lastSeen) throws Exception {
+        serve(listeners(1, 2), idle(reweighted(pool(), SLOTS, 0, 10)));
+        int ports = freshPorts();
+        open("tcp", 1, ports);
+        List<ConnectionEntry> earlier = entries(1);
+        run("close %s rst", 1);
+        await(() -> lastingReplyEntries(1) + lastingReplyEntries(2) == 0);
+        for (int node : TwoNodes.BOTH) {
+            lab.ovs(node).appctl("dpctl/flush-conntrack");
+            table(node).receive(TrackingFixture.TAG, lastSeen, earlier);
+        }
+
+        open("tcp", 2, ports);
+
+        for (int node : TwoNodes.BOTH) {
+            await(() -> lastingReplyEntries(node) == COUNT
+                    && entries(node).stream()
+                                    .filter(entry -> entry.listener() == 2)
+                                    .count()
+                            >= COUNT);
+        }
+        talk(2);
+        for (int node : TwoNodes.BOTH) {
+            assertEquals(
+                    List.of(),
+                    entries(node).stream()
+                            .filter(entry -> entry.listener() == 1 && !entry.hasEnded())
+                            .toList());
+        }
+    }
+
     @Test
     void statelessConnectionsBelongToTheListenerThatCameFirst() throws Exception {
         serve(listeners(2), idle(pool()));
