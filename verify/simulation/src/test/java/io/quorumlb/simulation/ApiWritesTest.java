@@ -4,11 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.net.Traffic;
 import io.quorumlb.proto.v1.CreateListenerRequest;
 import io.quorumlb.proto.v1.CreatePoolRequest;
 import io.quorumlb.proto.v1.DeleteListenerRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -59,6 +64,26 @@ class ApiWritesTest {
     @Tag("long")
     void everyInvariantHoldsInManyMoreWorlds() {
         requireInvariants(worlds(100, WORLDS_LONG), ApiClients.random(_ -> {}));
+    }
+
+    /** Random clients seldom leave fragments on for the VIP that the convergence check uses. */
+    @Test
+    void fragmentsOfAnEnabledVipAreMetered() {
+        World world =
+                Simulation.converged(worlds(1, 1).findFirst().orElseThrow().on(NetworkPlan.DEDICATED_NAT));
+        SimNode node = world.nodes().getFirst();
+        Listener udp = world.topology
+                .listener("dns", world.topology.vip())
+                .withTraffic(Traffic.port(Protocol.UDP, 53))
+                .withFragments(true);
+        for (SimNode proposer : world.nodes()) {
+            // Only the leader accepts it.
+            var _ = proposer.log().propose(new Command.CreateListener(SimTopology.POOL, udp));
+        }
+        world.run(Duration.ofSeconds(2));
+
+        assertTrue(world.checks.canon.latest().model().listener("dns").isPresent());
+        assertEquals(Optional.empty(), FragmentChecks.mismatch(world, node));
     }
 
     @Test
