@@ -56,8 +56,8 @@ enum PlantedBug {
     NEVER_RELAYS,
     /** A controller resets an unknown source NAT connection although a peer has it. */
     RESETS_WITHOUT_QUERY,
-    /** A peer that has missed copies of source NAT connections gets no listing of them. */
-    NEVER_RESYNCHRONISES,
+    /** A controller does not repeat the source NAT copies of a failed call. */
+    FORGETS_FAILED_COPIES,
     /** An ended source NAT connection is reset only when one of its ends sends a packet. */
     NEVER_ENDS_IDLE_CONNECTIONS,
     /** Every failed health check counts as a host that does not respond. */

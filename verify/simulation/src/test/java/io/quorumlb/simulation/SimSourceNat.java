@@ -142,7 +142,7 @@ final class SimSourceNat {
         private void finish(NatPeers.Result result) {
             if (!finished && isAlive()) {
                 finished = true;
-                consumer.accept(result);
+                consumer.accept(world.mischief.sourceNat.result(request, result));
             }
         }
     }

@@ -200,13 +200,15 @@ final class Simulation {
         configureAndConverge(scenario.restoreListener());
         traffic.finish();
         if (world.settings.network().startsWith(Forwarding.SOURCE_NAT)) {
-            // Some of them lose their listener.
+            // Some of these connections lose their listener.
             traffic.openIdleConnections();
             world.run(LAST_WRITES);
+            configureAndConverge(scenario.quiesce());
+            world.run(SourceNatConnection.RESET_MAX);
+            traffic.finish();
+        } else {
+            configureAndConverge(scenario.quiesce());
         }
-        configureAndConverge(scenario.quiesce());
-        world.run(SourceNatConnection.RESET_MAX);
-        traffic.finish();
         scenario.requireHandoversEnd();
         if (world.settings.seed() % 3 == 0) {
             // The next handover must ignore the entries that the first one has left for the same ports.

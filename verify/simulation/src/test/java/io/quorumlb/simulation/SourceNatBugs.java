@@ -1,7 +1,6 @@
 package io.quorumlb.simulation;
 
 import io.quorumlb.ovs.pipeline.SourceNatRules;
-import io.quorumlb.ovs.sourcenat.NatCopy;
 import io.quorumlb.ovs.sourcenat.NatPeers;
 import java.util.List;
 
@@ -16,13 +15,14 @@ record SourceNatBugs(PlantedBug planted) {
 
     /** Returns a request as its receiver gets it. */
     NatPeers.Request request(NatPeers.Request request) {
-        return switch (planted) {
-            case RESETS_WITHOUT_QUERY -> new NatPeers.Request(request.copies(), List.of());
-            case NEVER_RESYNCHRONISES ->
-                new NatPeers.Request(
-                        request.copies().stream().filter(NatCopy::fresh).toList(), request.wanted());
-            default -> request;
-        };
+        return planted == PlantedBug.RESETS_WITHOUT_QUERY ? new NatPeers.Request(request.copies(), List.of()) : request;
+    }
+
+    /** Returns the result of a call as its caller gets it. */
+    NatPeers.Result result(NatPeers.Request request, NatPeers.Result result) {
+        return planted == PlantedBug.FORGETS_FAILED_COPIES && request.wanted().isEmpty()
+                ? new NatPeers.Done(List.of())
+                : result;
     }
 
     /** Returns true if a switch receives the packets that another has relayed. */
