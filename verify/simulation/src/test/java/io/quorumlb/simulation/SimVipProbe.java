@@ -87,8 +87,9 @@ final class SimVipProbe {
                 request.port(), member, target.key().ipv4().orElseThrow(), (Ipv4Address) sent.source());
         for (SimNode holder :
                 Stream.concat(Stream.of(node), world.nodes().stream()).toList()) {
-            Optional<MacAddress> mac =
-                    send(holder, arp).map(response -> response.packet().sourceMac());
+            Optional<MacAddress> mac = send(holder, arp)
+                    .filter(response -> response.port() == request.port())
+                    .map(response -> response.packet().sourceMac());
             if (mac.isPresent()) {
                 Optional<Verdict.Departure> first = send(
                         holder,

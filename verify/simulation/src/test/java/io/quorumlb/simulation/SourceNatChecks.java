@@ -1,7 +1,7 @@
 package io.quorumlb.simulation;
 
-import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.sourcenat.NatCopy;
 import io.quorumlb.simulated.ovs.Verdict;
@@ -38,7 +38,8 @@ final class SourceNatChecks {
     }
 
     private void check(SimNode node, NatStatus status) {
-        if (status.peers().keySet().stream().anyMatch(peer -> world.find(new NodeId(peer)).isEmpty())) {
+        if (status.peers().keySet().stream()
+                .anyMatch(peer -> world.find(new NodeId(peer)).isEmpty())) {
             // API clients add a node that never starts.
             return;
         }
