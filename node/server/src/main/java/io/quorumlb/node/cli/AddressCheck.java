@@ -22,6 +22,7 @@ final class AddressCheck {
      * Runs the check.
      *
      * @param peers addresses that must answer
+     * @param standIns nodes that may answer for the unused addresses, as they do for a node that has not joined yet
      * @throws IOException with one line for each problem
      */
     static void require(
@@ -29,7 +30,8 @@ final class AddressCheck {
             FlatLink link,
             Segment segment,
             Collection<IpAddress> unused,
-            List<? extends IpAddress> peers)
+            List<? extends IpAddress> peers,
+            List<? extends IpAddress> standIns)
             throws IOException {
         List<IpAddress> routers = segment.networks().stream()
                 .flatMap(network -> network.router().stream())
@@ -37,7 +39,7 @@ final class AddressCheck {
         SortedMap<IpAddress, IpAddress> senders = new TreeMap<>();
         for (Segment.Network network : segment.networks()) {
             IpPrefix prefix = network.prefix();
-            Stream.of(unused, peers, routers)
+            Stream.of(unused, peers, standIns, routers)
                     .<IpAddress>flatMap(Collection::stream)
                     .filter(target -> target.family() == prefix.family())
                     .forEach(
@@ -50,7 +52,7 @@ final class AddressCheck {
             MacAddress mac = answers.get(address);
             if (local.contains(address)) {
                 problems.add("--unused: %s is an address of this host; choose another".formatted(address));
-            } else if (mac != null) {
+            } else if (mac != null && standIns.stream().map(answers::get).noneMatch(mac::equals)) {
                 boolean proxied = routers.stream().anyMatch(router -> mac.equals(answers.get(router)));
                 problems.add("--unused: %s is in use by %s on %s; choose another%s"
                         .formatted(

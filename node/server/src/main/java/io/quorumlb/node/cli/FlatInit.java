@@ -121,7 +121,7 @@ final class FlatInit {
                 cluster.toBuilder().setNode(plan.self().value()).build(),
                 plan.link());
         access.requireWritable();
-        AddressCheck.require(environment, plan.link(), plan.segment(), unused, plan.peers());
+        AddressCheck.require(environment, plan.link(), plan.segment(), unused, plan.peers(), List.of());
         for (Ipv4Address peer : plan.peers()) {
             if (environment
                             .control()

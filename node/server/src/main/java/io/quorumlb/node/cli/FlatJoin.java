@@ -40,7 +40,11 @@ record FlatJoin(Environment environment, JoinClient inviter, List<IpAddress> unu
         requireValidNow(offer);
         ConfigurationWizard.PendingFile pending = FlatNode.prepare(environment, file, access.directory(), offer, link);
         if (offer.getBootstrap()) {
-            AddressCheck.require(environment, link, segment, segment.gateways(self), List.of());
+            List<Ipv4Address> others = offer.getNodesList().stream()
+                    .map(node -> Ipv4Address.parse(node.getAddress()))
+                    .filter(other -> !other.equals(address))
+                    .toList();
+            AddressCheck.require(environment, link, segment, segment.gateways(self), List.of(), others);
         }
         if (segment.gateways(self).isEmpty()) {
             requireUnused(link, segment);
@@ -118,7 +122,7 @@ record FlatJoin(Environment environment, JoinClient inviter, List<IpAddress> unu
             IpPrefix prefix = segment.network(address.family()).orElseThrow().prefix();
             ClusterPlan.requireHostAddress(InitFlag.UNUSED, address, prefix, link);
         }
-        AddressCheck.require(environment, link, segment, unused, List.of());
+        AddressCheck.require(environment, link, segment, unused, List.of(), List.of());
     }
 
     private ExitCode start(FlatNode node) throws IOException, InterruptedException {

@@ -230,6 +230,19 @@ class FlatStartTest {
     }
 
     @Test
+    void lastNodeJoinsWhileAnotherNodeAnswersForItsAddress() {
+        String join = init(INIT);
+        FlatHost printer = host("192.0.2.14/24");
+        expect(third, join, 1, "192.0.2.14 is in use by");
+
+        printer.close();
+        second.close();
+        network.removeAll(List.of(printer, second));
+        var _ = host("192.0.2.12/24", "192.0.2.14/24");
+        expect(third, init("init"), 0, "Node n3 is running");
+    }
+
+    @Test
     void closedFirewallIsNamedAndTheJoinContinuesLater() {
         third.blocked.add(7402);
         expect(first, INIT, 0, "warning: 192.0.2.13 does not respond on port 7402");
