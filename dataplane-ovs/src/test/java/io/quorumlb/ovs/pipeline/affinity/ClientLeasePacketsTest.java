@@ -233,7 +233,9 @@ public class ClientLeasePacketsTest {
         var _ = unlearnedCrowd(SECOND);
         network.node(1)
                 .install(AffinityFixture.intent(1, vip(), PORT, onSecond().with(PoolTracking.IDLE)));
-        assertEquals(List.of(), flows(1, "table=" + PipelineTable.CLIENTS.id()));
+        assertEquals(
+                List.of(),
+                flows(1, "cookie=0x%x/0x%x".formatted(ClientEntries.cookie(pool, 0), ClientEntries.POOL_MASK)));
     }
 
     /** The switch translates flows alike for both datapaths, so a trace shows what the kernel's megaflows match. */
@@ -252,6 +254,8 @@ public class ClientLeasePacketsTest {
         table.add(List.of(new Flow(granted.key(), granted.cookie(), granted.instructions())));
         assertFalse(matchesAddress(5));
         assertTrue(matchesAddress(6));
+        table.delete(ClientLease.cookie(pool));
+        assertTrue(matchesAddress(5));
     }
 
     /** Returns true if a megaflow for a new client's SYN in this slot matches the client's whole address. */

@@ -54,6 +54,7 @@ class ArchitectureTest {
     private static final SortedSet<String> PORTS = new TreeSet<>(List.of(
             "io.quorumlb.consensus.log.ReplicatedLog",
             "io.quorumlb.ovs.connection.SweepRules",
+            "io.quorumlb.ovs.install.ClientTable",
             "io.quorumlb.ovs.install.ConnectionTable",
             "io.quorumlb.ovs.install.Datapath",
             "io.quorumlb.ovs.install.SlotMarks",

@@ -287,6 +287,7 @@ final class PackageTable {
                         "ovs.openflow",
                         "ovs.packet",
                         "ovs.pipeline",
+                        "maglev",
                         "net")
                 .with(SLF4J);
         shell("simulated.log", "consensus.log", "consensus.machine", "consensus.model", "consensus.wire");

@@ -139,10 +139,10 @@ public final class AffinityCostBench {
     private static void sweep(ConnectionTable table, SwitchIntent intent) {
         var sweeper = new ClientSweeper(table, System::nanoTime);
         try {
-            while (true) {
-                Thread.sleep(sweeper.step(intent));
+            while (!Thread.currentThread().isInterrupted()) {
+                LockSupport.parkNanos(sweeper.step(intent).toNanos());
             }
-        } catch (InterruptedException | DatapathException _) {
+        } catch (DatapathException _) {
             // The run has ended.
         }
     }
