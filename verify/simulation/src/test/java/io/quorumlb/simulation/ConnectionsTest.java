@@ -17,16 +17,16 @@ import org.junit.jupiter.api.Timeout;
 @Tag("simulation")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class ConnectionsTest {
-    /** The seeds cover the three forwarding modes, client affinity and a shared member port. */
+    /** The seeds cover the three forwarding modes, owned and routed VIPs, client affinity and a shared member port. */
     @Test
     void establishedConnectionsSurvive() {
-        requireGuarantee(3, LongStream.of(1, 2, 3, 4, 5, 9));
+        requireGuarantee(3, LongStream.of(1, 2, 3, 5, 9, 14));
     }
 
     @Test
     @Tag("long")
     void establishedConnectionsSurviveInManyMoreWorlds() {
-        requireGuarantee(3, LongStream.concat(LongStream.rangeClosed(6, 60), LongStream.of(105)));
+        requireGuarantee(3, LongStream.concat(LongStream.rangeClosed(6, 60), LongStream.of(4, 105)));
     }
 
     private static void requireGuarantee(int nodes, LongStream drawn) {

@@ -56,9 +56,9 @@ final class SimSourceNat {
         }
     }
 
-    /** Returns true if the switch has flows for source NAT. */
+    /** Returns true if a listener uses source NAT. */
     boolean isActive() {
-        return rules.filter(it -> it.intent().hasSourceNatPool()).isPresent();
+        return rules.filter(SourceNatRules::isInUse).isPresent();
     }
 
     private boolean isAlive() {
