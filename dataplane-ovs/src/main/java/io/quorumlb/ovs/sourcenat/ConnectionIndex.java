@@ -89,15 +89,17 @@ final class ConnectionIndex {
         known.expiresAt = seconds.getAsLong() + client.secondsLeft();
     }
 
-    /** Records the tuple that the switch has chosen between a connection's two entries. */
-    void setTranslated(Known known, Tuple translated) {
+    /** Records the tuple that the switch has chosen between a connection's two entries. Returns true if it is new. */
+    boolean setTranslated(Known known, Tuple translated) {
         ClientSide client = known.connection.client();
-        if (!client.translated().equals(translated)
-                && client.translated().destination().equals(translated.destination())) {
-            byTranslated.remove(client.translated(), known);
-            byTranslated.put(translated, known);
-            known.connection = known.connection.with(client.translatedTo(translated));
+        if (client.translated().equals(translated)
+                || !client.translated().destination().equals(translated.destination())) {
+            return false;
         }
+        byTranslated.remove(client.translated(), known);
+        byTranslated.put(translated, known);
+        known.connection = known.connection.with(client.translatedTo(translated));
+        return true;
     }
 
     void remove(@Nullable Known known) {

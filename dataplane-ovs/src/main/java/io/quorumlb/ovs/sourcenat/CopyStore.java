@@ -25,31 +25,40 @@ final class CopyStore {
     /** A listed copy rewrites the timeout only if it adds more than this. */
     private static final int EXTENSION_MIN_SECONDS = 5;
 
+    /** One minute, which is longer than a copy waits in a queue. */
+    private static final int RECENT_STAMPS = 60 * 8;
+
     private final NatTable table;
     private final NatScope scope;
+    private final int now;
     private final List<ClientSide> deletions = new ArrayList<>();
     private final List<NatConnection> creations = new ArrayList<>();
     private final List<Change> changes = new ArrayList<>();
 
-    private CopyStore(NatTable table, NatScope scope) {
+    private CopyStore(NatTable table, NatScope scope, int now) {
+        this.now = now;
         this.table = table;
         this.scope = scope;
     }
 
-    /** Stores copies in their order. */
-    static void store(NatTable table, NatScope scope, List<NatCopy> copies) throws DatapathException {
+    /**
+     * Stores copies in their order.
+     *
+     * @param now the time on the clock of the stamps
+     */
+    static void store(NatTable table, NatScope scope, int now, List<NatCopy> copies) throws DatapathException {
         Set<Tuple> tuples = new HashSet<>();
         int first = 0;
         for (int index = 0; index < copies.size(); index++) {
             NatCopy copy = copies.get(index);
             if (tuples.contains(copy.request()) || tuples.contains(copy.reply())) {
-                new CopyStore(table, scope).storeIndependent(copies.subList(first, index));
+                new CopyStore(table, scope, now).storeIndependent(copies.subList(first, index));
                 first = index;
                 tuples.clear();
             }
             tuples.addAll(List.of(copy.request(), copy.reply()));
         }
-        new CopyStore(table, scope).storeIndependent(copies.subList(first, copies.size()));
+        new CopyStore(table, scope, now).storeIndependent(copies.subList(first, copies.size()));
     }
 
     private void storeIndependent(List<NatCopy> copies) throws DatapathException {
@@ -112,10 +121,12 @@ final class CopyStore {
     }
 
     /** An open connection without a stamp is newer than any copy, but a handshake may have completed elsewhere. */
-    private static boolean yields(ClientSide rival, NatCopy copy) {
+    private boolean yields(ClientSide rival, NatCopy copy) {
         if (!rival.is(COPIED)) {
             return rival.is(CLOSED) || !rival.is(CARRIED);
         }
-        return copy.fresh() || copy.stamp() - rival.stamp() > 0;
+        // A fresh copy wins even if its sender's clock is behind, unless it may have waited while the rival was opened.
+        boolean recent = !rival.is(CLOSED) && Math.abs((long) (now - rival.stamp())) < RECENT_STAMPS;
+        return copy.stamp() - rival.stamp() > 0 || (copy.fresh() && (!recent || copy.stamp() == rival.stamp()));
     }
 }

@@ -102,7 +102,7 @@ final class NatContext {
 
     void store(List<NatCopy> copies) throws DatapathException {
         copies.forEach(copy -> stamps.observe(copy.stamp()));
-        CopyStore.store(table(), scope(), copies);
+        CopyStore.store(table(), scope(), stamp(), copies);
         received += copies.size();
     }
 

@@ -16,7 +16,7 @@ import io.quorumlb.ovs.pipeline.match.ConntrackMark;
  * @param sender the MAC address from which the requests arrive
  * @param link the name of the segment on which they arrive; empty for the uplink
  * @param seconds the time for which the receiver keeps the connection without a packet
- * @param fresh true if a packet has just caused the copy; it then overrules what the receiver has. Otherwise it comes from
+ * @param fresh true if a packet has just caused the copy; it then overrules all but a recent connection. Otherwise it comes from
  *     a listing, and only replaces older connections
  */
 public record NatCopy(

@@ -63,6 +63,7 @@ public final class UserspaceNatTable implements NatTable {
     private final LongSupplier seconds;
     private final EntryPackets packets;
     private final ConnectionIndex index;
+    private final List<PacketInResponse> repairs = new ArrayList<>();
     private final List<ClientSide> changed = new ArrayList<>();
 
     /** The reports that await the one of the other side, by their translated tuple. */
@@ -139,7 +140,7 @@ public final class UserspaceNatTable implements NatTable {
             }
             Optional<Known> known = index.byRequest(packet.original());
             if (EntryPackets.isOwn(packet)) {
-                known.ifPresent(found -> index.setTranslated(found, packet.tuple()));
+                known.ifPresent(found -> onStored(found, packet.tuple()));
                 return;
             }
             known.ifPresent(found -> onPacket(found, packet));
@@ -148,6 +149,14 @@ public final class UserspaceNatTable implements NatTable {
                 pair(packet.tuple(), packet);
             }
         });
+    }
+
+    /** If the switch has chosen another inner port, a member side that has lost its client side may have had that one. */
+    private void onStored(Known known, Tuple translated) {
+        if (index.setTranslated(known, translated)) {
+            repairs.addAll(packets.deleteMemberSide(translated));
+            repairs.addAll(packets.create(index.read(known)));
+        }
     }
 
     /** Returns true for the first report of a connection. One with a FIN may have crossed the stamp. */
@@ -207,6 +216,8 @@ public final class UserspaceNatTable implements NatTable {
 
     @Override
     public boolean poll(Consumer<ClientSide> consumer) throws DatapathException {
+        execute(List.copyOf(repairs));
+        repairs.clear();
         changed.forEach(consumer);
         changed.clear();
         if (bridge.session() == session && !hasLostReports()) {

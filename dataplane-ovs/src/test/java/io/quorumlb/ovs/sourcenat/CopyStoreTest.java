@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @EnumSource(IpFamily.class)
 class CopyStoreTest {
     private static final int MEMBER = 71;
+    private static final int NOW = 10_000;
     private static final ConntrackZones ZONES = new ConntrackZones.Unconfigured();
 
     private final IpFamily family;
@@ -96,6 +97,15 @@ class CopyStoreTest {
         store(open(4711, 80, 2001, 5));
 
         assertEquals(List.of("4711>2001 5"), connections());
+    }
+
+    @Test
+    void freshCopyThatHasWaitedLeavesAConnectionThatWasOpenedMeanwhile() throws DatapathException {
+        store(open(4711, 80, 2001, NOW - 8));
+
+        store(open(4711, 80, 2000, NOW - 100));
+
+        assertEquals(List.of("4711>2001 " + (NOW - 8)), connections());
     }
 
     @Test
@@ -192,7 +202,7 @@ class CopyStoreTest {
     }
 
     private void store(NatCopy... copies) throws DatapathException {
-        CopyStore.store(table, scope, List.of(copies));
+        CopyStore.store(table, scope, NOW, List.of(copies));
     }
 
     private ClientSide clientSide(NatCopy copy) throws DatapathException {

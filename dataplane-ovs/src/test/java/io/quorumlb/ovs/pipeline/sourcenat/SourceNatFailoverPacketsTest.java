@@ -187,6 +187,15 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
         family = tested;
         serve(pool(1));
         int port = nextPort++;
+        // Member sides without a client side have the ports that node 2 will choose between the two entries.
+        net.node(2).stopController();
+        steer(2, 1);
+        for (int left = 0; left < 3; left++) {
+            net.client().reset(connect(net.client(), 80).greeting());
+        }
+        net.node(2).ovs().appctl("dpctl/flush-conntrack", "zone=" + new ConntrackZones.Unconfigured().clientSide());
+        var _ = net.node(2).datapath();
+        steer(1, 1);
         List<Connection> both = List.of(connect(net.client(), 80, port), connect(net.client(), PORT, port));
         Conditions.await(() -> net.node(2).nat().copies().stream()
                         .filter(copy -> copy.request().sourcePort() == port)
