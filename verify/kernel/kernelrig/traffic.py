@@ -112,6 +112,10 @@ class Connection:
     def fileno(self) -> int:
         return self.socket.fileno()
 
+    def is_readable(self) -> bool:
+        """The member closes a half-closed connection after its only response."""
+        return not self.failure and (self.kind != Kind.HALF_CLOSED or self.sent_at is not None)
+
     def send(self) -> None:
         """UDP repeats a request that has no response yet; TCP leaves that to the kernel."""
         try:
@@ -140,7 +144,7 @@ def exchange(connections: list[Connection]) -> None:
         if not connection.failure:
             connection.send()
     while (left := deadline - time.monotonic()) > 0:
-        for connection in select.select([each for each in connections if not each.failure], [], [], left)[0]:
+        for connection in select.select([each for each in connections if each.is_readable()], [], [], left)[0]:
             connection.receive()
 
 
