@@ -44,8 +44,9 @@ class Scenario(unittest.TestCase):
         self.addCleanup(host.remove)
         return host
 
-    def service(self, name: str, port: int, members: Iterable[Host], member_port: int, protocol: str = "TCP", **pool: object) -> list[Target]:
-        """Creates NAME4 and NAME6 on the two VIPs, by default with source NAT and a TCP check, and waits until they serve."""
+    def service(self, name: str, port: int, members: Iterable[Host], member_port: int, protocol: str = "TCP",
+                state: str = "SERVING", **pool: object) -> list[Target]:
+        """Creates NAME4 and NAME6 on the two VIPs, by default with source NAT and a TCP check, and waits until they have a state."""
         manifest: dict[str, list[Json]] = {"pools": [], "members": [], "listeners": []}
         for each, vip in (f"{name}4", cluster.VIP4), (f"{name}6", cluster.VIP6):
             manifest["pools"].append({**POOL, "name": each, **pool})
@@ -54,7 +55,7 @@ class Scenario(unittest.TestCase):
                 address = f"[{member.v6}]" if ":" in vip else member.v4
                 manifest["members"].append({"name": member.name, "pool": each, "segment": "lan", "address": f"{address}:{member_port}"})
         N1.call("Apply", {"site": manifest})
-        self.await_serving(f"{name}4", f"{name}6")
+        self.await_serving(f"{name}4", f"{name}6", state=state)
         return [(vip, port) for vip in cluster.VIPS]
 
     @staticmethod
@@ -75,10 +76,10 @@ class Scenario(unittest.TestCase):
         return responses
 
     @staticmethod
-    def await_serving(*listeners: str) -> None:
+    def await_serving(*listeners: str, state: str = "SERVING") -> None:
         def serving() -> bool:
             states = {each["listener"]["name"]: each["state"] for each in N1.call("ListServices")["services"]}
-            return all(states[name] == "SERVICE_STATE_SERVING" for name in listeners)
+            return all(states[name] == f"SERVICE_STATE_{state}" for name in listeners)
 
         until(f"{listeners} to serve", serving, interval=0.5)
 

@@ -32,7 +32,9 @@ class Servers(Scenario):
         self.enterContext(servers.redis(self.first))
         self.enterContext(servers.redis(self.second, primary=self.first))
         monitor = {"type": "MONITOR_TYPE_TCP", "steps": [r"send INFO replication\r\n", "expect role:master"]}
-        targets = self.service("redis", REDIS, self.hosts, REDIS, monitor=monitor, onFailure="ON_FAILURE_RESET")
+        # The replica fails the check.
+        targets = self.service("redis", REDIS, self.hosts, REDIS, state="DEGRADED", monitor=monitor, onFailure="ON_FAILURE_RESET")
+        until("the primary", lambda: all(servers.redis_command(FAR, target, "PING") for target in targets))
         waiting = [self.enterContext(traffic.connect(client, target, TCP, PATIENCE)) for client in CLIENTS for target in targets * 5]
         for connection in waiting:
             connection.send(b"BLPOP jobs 0\r\n")
