@@ -40,7 +40,8 @@ def postgresql(host: Host) -> AbstractContextManager[None]:
     return _running(host, POSTGRESQL, """
         cp -a /var/lib/postgresql/*/main/. .
         echo 'host all all all trust' > pg_hba.conf
-        touch pg_ident.conf postgresql.conf
+        echo 'dynamic_shared_memory_type = mmap' > postgresql.conf
+        touch pg_ident.conf
         exec setpriv --reuid postgres --regid postgres --clear-groups /usr/lib/postgresql/*/bin/postgres -D . -h '*' -k '' -F -B 8MB""")
 
 
