@@ -66,7 +66,7 @@ class Node(Host):
         connection = http.client.HTTPConnection("localhost")
         connection.sock = self.socket(self.v4, socket.SOCK_STREAM)
         with closing(connection):
-            connection.sock.connect((self.v4, HEALTH_PORT))
+            connection.sock.connect(("127.0.0.1", HEALTH_PORT))
             connection.request("GET", "/metrics")
             values = re.findall(rf"(?m)^{name}(?:{{.*}})? (\S+)$", connection.getresponse().read().decode())
         if not values:
