@@ -1,6 +1,7 @@
 package io.quorumlb.ovs.sourcenat;
 
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
@@ -70,7 +71,8 @@ final class NeighbourScan extends Scan {
             MacAddress mac = router == null || context.scope().isInSegment(address)
                     ? clients.get(address)
                     : clients.getOrDefault(address, router);
-            if (mac != null && !mac.equals(client.sender()) && !client.is(CLOSED)) {
+            // The member may still be retransmitting its last response and its FIN to the former address.
+            if (mac != null && !mac.equals(client.sender()) && (client.is(COPIED) || !client.is(CLOSED))) {
                 changes.add(new Change(client, client.sentBy(mac, client.port())));
             }
         }

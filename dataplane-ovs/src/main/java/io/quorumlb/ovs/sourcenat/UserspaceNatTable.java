@@ -313,6 +313,9 @@ public final class UserspaceNatTable implements NatTable {
         ClientSide after = change.after();
         NatConnection connection = index.read(known).with(after);
         if (after.is(CLOSED)) {
+            if (!known.reused && !after.sender().equals(change.before().sender())) {
+                requests.add(packets.write(connection, after.mark(), KNOWN));
+            }
             if (known.ownFins != CLOSED) {
                 known.ownFins = CLOSED;
                 requests.add(packets.close(after));

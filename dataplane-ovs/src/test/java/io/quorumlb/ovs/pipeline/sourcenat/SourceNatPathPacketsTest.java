@@ -13,6 +13,7 @@ import io.quorumlb.ovs.packet.NeighbourRequest;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.sourcenat.NatCopy;
 import io.quorumlb.ovs.testbed.Conditions;
 import io.quorumlb.ovs.testbed.FlatFixture;
 import io.quorumlb.ovs.testbed.FlatHost;
@@ -20,9 +21,11 @@ import io.quorumlb.ovs.testbed.FlatNetwork;
 import io.quorumlb.ovs.testbed.FlatNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -87,6 +90,24 @@ public class SourceNatPathPacketsTest extends ThreeNodeFixture {
         net.nodes().forEach(node -> listen(node, FlatFixture.client(family)));
         move(net.client(), FlatFixture.clientMac());
         assertMemberReaches(near, far, FlatFixture.mac(1));
+    }
+
+    @Test
+    void lastResponseReachesAClientWhoseNewMacAddressIsLearnedAfterBothFins() throws DatapathException {
+        family = IpFamily.IPV4;
+        serve(pool(1));
+        Connection near = connect(net.client(), 80);
+        awaitCopied(near);
+        assertEquals(FlatHost.OK, near.server().result("linger", near.greeting().clientPort()));
+        assertEquals(FlatHost.OK, net.client().result("shut", near.greeting().id()));
+        net.node(2).nat().await(near.port(), NatCopy::clientFin);
+        move(net.client(), FlatFixture.clientMac());
+        near.server().speak(near.greeting());
+        near.server().hangUp(near.greeting());
+        net.node(2).nat().await(near.port(), NatCopy::isClosed);
+
+        net.node(1).nat().replicator().onNeighbourMoved(FlatFixture.client(family), MOVED, Optional.empty());
+        assertEquals(FlatHost.OK, net.client().hear(near.greeting()));
     }
 
     @ParameterizedTest
