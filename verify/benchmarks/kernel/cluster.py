@@ -10,7 +10,7 @@ from pathlib import Path
 
 from kernel.forwarders import NETLINK_NETFILTER, PIPELINES
 from kernel.network import CLONE_NEWNET, LinkEnd, Network, enter_new_namespace
-from kernel.system import LIBC, BenchError, checked, run
+from kernel.system import LIBC, BenchError, checked, cpu_nanos, run
 
 NODES = (1, 2, 3)
 IPCTNL_MSG_CT_DELETE, NLM_F_REQUEST = 0x102, 1
@@ -63,6 +63,13 @@ def three_hosts() -> Iterator[tuple[list[Host], Network]]:
         yield hosts, Network(end, end)
 
 
+def _is_compiler(thread: Path) -> bool:
+    try:
+        return "Compiler" in (thread / "comm").read_text()
+    except OSError:  # the thread has ended
+        return False
+
+
 class Controller:
     """The program SourceNatBenchNode in the current namespace."""
 
@@ -77,6 +84,14 @@ class Controller:
     def __exit__(self, *_: object) -> None:
         self.process.kill()
         self.process.communicate()
+
+    def compilers(self) -> list[Path]:
+        return [thread for thread in Path(f"/proc/{self.process.pid}/task").iterdir() if _is_compiler(thread)]
+
+    def instructions(self) -> int:
+        """Returns the instructions so far, without the JIT compiler's, whose work ends on a real node."""
+        compiling = sum(int((thread / "schedstat").read_text().split()[0]) for thread in self.compilers())
+        return cpu_nanos(self.process.pid) - compiling
 
     def call(self, command: str) -> int:
         assert self.process.stdin and self.process.stdout

@@ -1,6 +1,5 @@
 """Fills the empty conntrack table of a returning node from a peer. Needs no switch, so it also runs outside the emulated machine."""
 
-import sys
 import time
 from collections.abc import Sequence
 
@@ -9,6 +8,8 @@ from kernel.measure import Row
 from kernel.system import BenchError, cpu_nanos, print_table, run
 
 SIZES = (20_000, 200_000)
+# Two entries per connection must fit the host's nf_conntrack_max, which is 262,144 by default.
+SIZES_ON_HOST = (12_000, 120_000)
 WARM_UP = 10_000
 # The controllers' own connections.
 OWN_ENTRIES_MAX = 100
@@ -54,9 +55,9 @@ def report(sizes: Sequence[int]) -> None:
         hosts[0].enter()
         with Controller(1, "FAILED", "NETDEV") as userspace:
             empty = userspace.call("heap")
-            userspace.call(f"open {sizes[0]}")
-            print(f"\nOn the userspace datapath a connection takes {(userspace.call('heap') - empty) / sizes[0]:.0f} bytes of heap.")
+            userspace.call(f"open {SIZES[-1]}")
+            print(f"\nOn the userspace datapath a connection takes {(userspace.call('heap') - empty) / SIZES[-1]:.0f} bytes of heap.")
 
 
 if __name__ == "__main__":
-    report([int(argument) for argument in sys.argv[1:]])
+    report(SIZES_ON_HOST)

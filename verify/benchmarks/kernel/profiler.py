@@ -47,17 +47,17 @@ class Profiler:
         """Returns the number of samples in each kernel function."""
         symbols = sorted(Path("/proc/kallsyms").read_text().splitlines())
         return collections.Counter(
-            " ".join(symbols[bisect.bisect(symbols, f"{address + 1:016x}") - 1].split()[2:]) for address, _ in self._samples())
+            " ".join(symbols[bisect.bisect(symbols, f"{address + 1:016x}") - 1].split()[2:]) for address, _, _ in self._samples())
 
-    def kernel_share(self, pids: Collection[int]) -> float:
+    def kernel_share(self, pids: Collection[int], ignored_threads: Collection[int]) -> float:
         """Returns the part of these processes' instructions that ran in the kernel."""
-        in_kernel = [address >= KERNEL_ADDRESSES for address, pid in self._samples() if pid in pids]
+        in_kernel = [address >= KERNEL_ADDRESSES for address, pid, thread in self._samples() if pid in pids and thread not in ignored_threads]
         return sum(in_kernel) / max(1, len(in_kernel))
 
-    def _samples(self) -> Iterator[tuple[int, int]]:
+    def _samples(self) -> Iterator[tuple[int, int, int]]:
         offset = 0
         while offset < len(self.records):
-            kind, size, address, pid = struct.unpack_from("I2xHQI", self.records, offset)
+            kind, size, address, pid, thread = struct.unpack_from("I2xHQII", self.records, offset)
             if kind == PERF_RECORD_SAMPLE:
-                yield address, pid
+                yield address, pid, thread
             offset += size

@@ -28,7 +28,7 @@ WARM_UP, MEASURED = 1000, 2000
 COMPILING = range(52_000, 52_400)
 # Enough to reach all of 1,024 slots.
 SLOT_PACKETS = range(53_000, 65_000)
-IDLE_SECONDS = 2
+IDLE_SECONDS = 4
 IP_VS_SO_SET_STARTDAEMON, IP_VS_STATE_MASTER, IP_VS_STATE_BACKUP = 0x48b, 1, 2
 
 
@@ -60,13 +60,17 @@ class Cluster(NamedTuple):
 
     def background(self) -> list[int]:
         """Returns the instructions so far of the switches with their revalidators, and of the programs that copy connections."""
-        return [sum(cpu_nanos(switch.pid) for switch in self.switches), sum(map(cpu_nanos, self.copiers()))]
+        return [sum(cpu_nanos(switch.pid) for switch in self.switches),
+                sum(map(cpu_nanos, self.sync_daemons)) + sum(controller.instructions() for controller in self.controllers)]
 
     def idle(self) -> list[float]:
-        """Returns the background of one second without traffic."""
-        before = self.background()
-        time.sleep(IDLE_SECONDS)
-        return [(now - then) / IDLE_SECONDS for now, then in zip(self.background(), before)]
+        """Returns the background per second without traffic. The quietest second counts, so that no rare task is subtracted."""
+        times, samples = [], []
+        for _ in range(IDLE_SECONDS + 1):
+            times.append(time.monotonic())
+            samples.append(self.background())
+            time.sleep(1)
+        return [min((counts[at + 1] - counts[at]) / (times[at + 1] - times[at]) for at in range(IDLE_SECONDS)) for counts in zip(*samples)]
 
     def settle(self) -> None:
         """Waits for the copies. A controller makes them after half a second, and IPVS collects them for two."""
@@ -170,6 +174,9 @@ def measure(cluster: Cluster, workload: Workload, generator: float) -> tuple[Row
     first = WORKLOADS.index(workload) * (WARM_UP + MEASURED)
     traffic = _traffic(cluster, workload)
     cluster.hosts[0].enter()
+    for controller in cluster.controllers:
+        # A collection now keeps the periodic one of an idle JVM out of the measurement.
+        controller.call("heap")
     time.sleep(2)
     _reach_all_slots(cluster, traffic, workload)
     # Sampling adds instructions, so it runs during the warm-up.
@@ -186,7 +193,8 @@ def measure(cluster: Cluster, workload: Workload, generator: float) -> tuple[Row
     traffic.check_balance()
     forwarding = sending - generator * len(workload.opening + workload.closing)
     switches, copying = (max(0, end - begin - rate * seconds) / MEASURED for begin, end, rate in zip(before, after, idle))
-    in_kernel = copying * profiler.kernel_share(cluster.copiers())
+    compilers = {int(thread.name) for controller in cluster.controllers for thread in controller.compilers()}
+    in_kernel = copying * profiler.kernel_share(cluster.copiers(), compilers)
     cost = {"Forwarding": forwarding, "Switches": switches, "Copying, kernel": in_kernel, "Copying, user space": copying - in_kernel,
             "Kernel work": forwarding + switches + in_kernel, "Total": forwarding + switches + copying}
     other: Row = {"Copies on each peer": min(now - then for now, then in zip(cluster.copies(), copies))}
