@@ -54,6 +54,8 @@ class Copies(Scenario):
         with self.keeping_connections():
             N2.shell("systemctl start quorumlb-node")
             cluster.await_healthy()
+            # The controller checks a connection half a second after it has found it, and only then counts it.
+            time.sleep(PROTECTED_AFTER_SECONDS)
             until("n2 to protect its connections", lambda: unprotected(N2) == 0)
             self.assertEqual([N2, N2], [cluster.owner(vip) for vip in VIPS])
             N2.power_off()
