@@ -61,9 +61,13 @@ final class Announcer {
                     observer.accept(client);
                     if (client.is(COPIED) || (client.is(CARRIED) && !client.isTcp())) {
                         checkNow(client.request());
+                    } else if (client.is(CLOSED)) {
+                        young.remove(client.request());
                     } else if (client.is(CARRIED) && hasRoom()) {
-                        // A client that reuses its port starts the time again.
-                        young.putLast(client.request(), checkAt);
+                        // A client that reuses its port starts the time again, but a FIN does not.
+                        if ((client.mark() & CLOSED) == 0 || !young.containsKey(client.request())) {
+                            young.putLast(client.request(), checkAt);
+                        }
                     }
                 })
                 && !overflowed;
@@ -134,7 +138,7 @@ final class Announcer {
                 .toList();
         table.update(stamps);
         Set<Tuple> first = stamps.stream().map(stamp -> stamp.after().request()).collect(Collectors.toSet());
-        // The flows report a FIN only after the stamp, so the state must be read again.
+        // The report of a FIN before the stamp causes no copy, so the state must be read again.
         List<NatConnection> connections = table
                 .byRequest(clients.stream().map(ClientSide::request).toList())
                 .stream()

@@ -5,6 +5,7 @@ import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.KNOWN;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.MEMBER_FIN;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.REPORTING;
 
 import io.quorumlb.linux.conntrack.ConntrackEntry;
 import io.quorumlb.linux.conntrack.ConntrackEntry.TcpState;
@@ -44,14 +45,13 @@ public record ClientSide(
         if ((entry.mark() & KNOWN) == 0) {
             return Optional.empty();
         }
-        // The flows mark the FINs only of a copied connection.
-        boolean marked = (entry.mark() & COPIED) != 0;
+        // The marks overrule the state, in which Linux takes a retransmitted FIN for the second one.
+        boolean marksFins = (entry.mark() & REPORTING) != 0;
         int fins = switch (entry.tcp()) {
             case UNKNOWN, HANDSHAKE, ESTABLISHED -> 0;
-            case ORIGINAL_CLOSED -> marked ? 0 : CLIENT_FIN;
-            case REPLY_CLOSED -> marked ? 0 : MEMBER_FIN;
-            // Linux takes a retransmitted FIN for the second one.
-            case CLOSED -> marked && (entry.mark() & CLOSED) != 0 ? 0 : CLOSED;
+            case ORIGINAL_CLOSED -> marksFins ? 0 : CLIENT_FIN;
+            case REPLY_CLOSED -> marksFins ? 0 : MEMBER_FIN;
+            case CLOSED -> (entry.mark() & CLOSED) != 0 && (marksFins || (entry.mark() & COPIED) != 0) ? 0 : CLOSED;
         };
         return Optional.of(of(
                 Tuples.of(entry.original()),

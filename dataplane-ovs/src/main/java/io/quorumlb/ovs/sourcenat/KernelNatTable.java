@@ -84,9 +84,12 @@ final class KernelNatTable implements NatTable {
     @Override
     public List<Optional<ClientSide>> clientSides(List<Tuple> requests) throws DatapathException {
         List<Optional<ClientSide>> found = new ArrayList<>(requests.size());
+        List<ConntrackEntry> entries = new ArrayList<>();
         for (Optional<ConntrackEntry> entry : get(clientSide, requests)) {
+            entry.ifPresent(entries::add);
             found.add(entry.flatMap(ClientSide::of));
         }
+        reopenHalfClosed(entries);
         return found;
     }
 

@@ -134,7 +134,8 @@ class CopyStoreTest {
     @Test
     void listingReopensAHalfClosedConnectionThatARetransmittedFinHasClosed() throws DatapathException, LinuxException {
         NatCopy halfClosed = withFins(open(4711, 80, 2000, 5), true, false);
-        store(halfClosed);
+        NatConnection young = scope.connection(halfClosed);
+        table.create(List.of(young.with(young.client().marked(CARRIED, COPIED))));
         ConntrackTuple request = Tuples.toConntrack(halfClosed.request());
         try (var kernel = new ConntrackClient(() -> namespace.call(ConntrackSockets.LOCAL::open))) {
             kernel.execute(List.of(new ConntrackRequest.Update(

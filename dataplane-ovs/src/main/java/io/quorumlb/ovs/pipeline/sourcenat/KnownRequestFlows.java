@@ -181,13 +181,12 @@ final class KnownRequestFlows {
     }
 
     private void addReports(IpFamily family) {
-        int copied = SourceNatState.reportsEnd(intent);
         for (int missing : List.of(CLIENT_FIN, MEMBER_FIN)) {
-            upkeep(UpkeepPriority.RESET, marked(TcpFlags.rst(family), copied, missing), report(CLOSED));
+            upkeep(UpkeepPriority.RESET, marked(TcpFlags.rst(family), 0, missing), report(CLOSED));
         }
         Match fin = TcpFlags.fin(family);
-        firstReport(UpkeepPriority.FIRST_FIN, marked(fin, copied, CLIENT_FIN | CARRIED), CLIENT_FIN);
-        upkeep(UpkeepPriority.FIN, marked(fin, copied, CLIENT_FIN), report(CLIENT_FIN));
+        firstReport(UpkeepPriority.FIRST_FIN, marked(fin, 0, CLIENT_FIN | CARRIED), CLIENT_FIN);
+        upkeep(UpkeepPriority.FIN, marked(fin, 0, CLIENT_FIN), report(CLIENT_FIN));
         Match udp = marked(Headers.transport(family, Protocol.UDP), 0, CARRIED);
         Match tcp = marked(TcpFlags.withoutSyn(family), 0, CARRIED);
         for (Match packets : List.of(

@@ -159,11 +159,10 @@ public final class SourceNatReplyFlows {
 
     /** A TCP client acknowledges what it receives, so only a UDP reply needs to mark its connection as carried. */
     private static void addUpkeep(SwitchIntent intent, IpFamily family, FlowList flows) {
-        int copied = SourceNatState.reportsEnd(intent);
         for (int missing : List.of(CLIENT_FIN, MEMBER_FIN)) {
-            report(intent, ReplyUpkeepPriority.RESET, marked(TcpFlags.rst(family), copied, missing), CLOSED, flows);
+            report(intent, ReplyUpkeepPriority.RESET, marked(TcpFlags.rst(family), 0, missing), CLOSED, flows);
         }
-        report(intent, ReplyUpkeepPriority.FIN, marked(TcpFlags.fin(family), copied, MEMBER_FIN), MEMBER_FIN, flows);
+        report(intent, ReplyUpkeepPriority.FIN, marked(TcpFlags.fin(family), 0, MEMBER_FIN), MEMBER_FIN, flows);
         Match udp = Headers.transport(family, Protocol.UDP);
         report(intent, ReplyUpkeepPriority.CARRIED, marked(udp, COPIED, CARRIED), CARRIED, flows);
     }

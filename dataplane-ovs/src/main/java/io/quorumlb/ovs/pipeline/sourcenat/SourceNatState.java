@@ -134,11 +134,6 @@ final class SourceNatState {
                         .cloned();
     }
 
-    /** Returns the mark bits with which a FIN or RST is reported. On Linux a lookup shows the end of other connections. */
-    static int reportsEnd(SwitchIntent intent) {
-        return intent.datapath() == DatapathType.SYSTEM ? ClientSideLayout.COPIED : 0;
-    }
-
     /** Returns the actions that store the sender's MAC address and the ingress port. */
     static List<Action> saveSender() {
         return List.of(save(Field.ETH_SRC, LABEL_MAC), save(Field.IN_PORT, LABEL_PORT));
