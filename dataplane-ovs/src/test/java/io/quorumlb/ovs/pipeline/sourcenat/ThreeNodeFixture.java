@@ -38,6 +38,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -91,6 +92,12 @@ abstract class ThreeNodeFixture {
     static void start(@TempDir Path directory) throws IOException {
         net = new FlatNetwork(directory, 3);
         net.members().forEach(member -> member.serve(PORT));
+    }
+
+    /** Open vSwitch 3.1.0 can update the wrong one of two overlapping megaflows, such as one of the previous test. */
+    @BeforeEach
+    void purgeMegaflows() {
+        net.nodes().forEach(node -> node.ovs().appctl("revalidator/purge"));
     }
 
     @AfterAll
