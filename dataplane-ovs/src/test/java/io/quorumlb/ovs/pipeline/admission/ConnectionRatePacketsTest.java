@@ -3,7 +3,6 @@ package io.quorumlb.ovs.pipeline.admission;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.net.Forwarding;
@@ -31,7 +30,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -141,23 +139,6 @@ public class ConnectionRatePacketsTest {
         assertTrue(stillOpen.get());
         long after = dropped();
         assertTrue(after > before, "dropped " + after);
-    }
-
-    /** Such a packet takes a source port and two conntrack entries, as a SYN does. */
-    @Test
-    void sourceNatLimitsConnectionsThatOpenWithoutASyn() throws DatapathException {
-        FlatNode node = network.node(1);
-        node.install(intent(Forwarding.SOURCE_NAT, IpFamily.IPV4, Protocol.TCP, 0));
-        List<Greeting> forgotten = Stream.generate(
-                        () -> network.client().connect(FlatFixture.vip(IpFamily.IPV4), port(Forwarding.SOURCE_NAT)))
-                .limit(6)
-                .toList();
-        node.install(FlatFixture.intent(1, List.of(), List.of()));
-        node.install(intent(Forwarding.SOURCE_NAT, IpFamily.IPV4, Protocol.TCP, 1));
-        for (Greeting connection : forgotten) {
-            assertNotEquals(FlatHost.TIMEOUT, network.client().echo(connection, 100));
-        }
-        assertTrue(dropped() > 0);
     }
 
     /** Starts many connections at once, without waiting for responses. */

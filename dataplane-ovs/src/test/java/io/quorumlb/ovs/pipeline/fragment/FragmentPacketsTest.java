@@ -218,7 +218,9 @@ public class FragmentPacketsTest {
         int port = CLIENT_PORTS.incrementAndGet();
         String greeting = exchange(family, LARGE, port);
         assertTrue(greeting.contains("member1"), greeting);
-        Conditions.await(() -> network.node(2).counted(copies) > before);
+        Conditions.await(() -> mode == Forwarding.DIRECT
+                ? network.node(2).counted(copies) > before
+                : network.node(2).nat().copy(port).isPresent());
 
         for (FlatNode each : network.nodes()) {
             each.install(intent(each.number(), drained));
