@@ -22,7 +22,8 @@ final class StateOwners {
         owners("NodeCore").write("shortenQueueDelay", "markInputReceived", "setCertificates");
         owners("StepScheduler").write("setSchedule");
         owners("Containment").write("setDefects");
-        owners("Containment", "FlowReconciler", "QuarantineInstaller").write("rollBack");
+        owners("Containment", "FlowReconciler", "NodeSourceNatRules", "QuarantineInstaller")
+                .write("rollBack");
         owners("Proposals").write("setProposals");
 
         // The Raft log. A new term and a pause reset the tasks' state, as its records define.
@@ -68,6 +69,7 @@ final class StateOwners {
         owners("VipFailover").write("setVipFailover");
 
         // The switch.
+        owners("NodeSourceNatRules", "SourceNatProtection").write("setSourceNat");
         owners("FlowReconciler", "FlowRepair", "QuarantineInstaller").write("setDatapath");
         owners("SwitchIntents").write("setTables", "setIntentParts", "setUnbuilt");
         owners("SwitchOutages").write("setSwitchOutage");

@@ -53,6 +53,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import javax.management.NotificationEmitter;
@@ -66,6 +67,7 @@ public final class SourceNatBenchNode {
     private static final List<NodeId> NODES = List.of(LoopbackPeer.N1, LoopbackPeer.N2, LoopbackPeer.N3);
     private static final int PEER_PORT = 7402;
     private static final int MEMBERS = 4;
+    private static final Duration POLL = Duration.ofMillis(50);
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
     private static final ConntrackTimeouts TIMEOUTS = new ConntrackTimeouts(
             PoolTimeout.TCP_IDLE_DEFAULT.plus(Sweep.TCP_REFRESH),
@@ -264,13 +266,13 @@ public final class SourceNatBenchNode {
         }
     }
 
-    private static void await(String description, BooleanSupplier condition) throws InterruptedException {
+    private static void await(String description, BooleanSupplier condition) {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - start > READY_TIMEOUT.toNanos()) {
                 throw new IllegalStateException("timed out waiting until " + description);
             }
-            Thread.sleep(50);
+            LockSupport.parkNanos(POLL.toNanos());
         }
     }
 }
