@@ -19,7 +19,7 @@ public record NatStatus(long unprotected, SortedMap<String, Peer> peers, EntryCo
     public static final NatStatus NONE = new NatStatus(0, new TreeMap<>(), EntryCounts.NONE, new Totals(0, 0, 0, 0));
 
     /**
-     * What another node has received.
+     * The replication state of one peer.
      *
      * @param missing the number of this node's connections that it lacks
      * @param behind whether it awaits a listing of all connections

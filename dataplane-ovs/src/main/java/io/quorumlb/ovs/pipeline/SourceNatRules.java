@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What the controller of source NAT needs to know about its node. It ends the connections that the intent does not
+ * The node state that the controller of source NAT reads. It ends the connections that the intent does not
  * allow.
  *
  * @param intent the last intent that the switch has verified

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** What the tasks of a {@link NatReplicator} share: the clocks, the switch, the peers and the counters. */
+/** The clocks, switch, peers and counters that the tasks of a {@link NatReplicator} share. */
 final class NatContext {
     private final NatSwitch bridge;
     private final BlockingQueue<NeighbourScan.Move> moves = new LinkedBlockingQueue<>(NeighbourScan.PENDING_MAX);

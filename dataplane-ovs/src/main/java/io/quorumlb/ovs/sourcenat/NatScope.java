@@ -28,7 +28,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What the rules of a node mean for its connections. The indexes are built on first use. */
+/** Applies a node's source NAT rules to its connections. The indexes are built on first use. */
 final class NatScope {
     private record Placed(ServedPool pool, ServedMember member) {}
 

@@ -47,7 +47,7 @@ final class PoolClients {
     private static final int SHARDS_PER_STEP = 4;
     private static final int REPORTS_MAX = ClientEntries.SHARDS * ClientEntries.SHARD_LIMIT;
 
-    /** What shows that a client is active. A later constant overrules an earlier one. */
+    /** The source of a report that a client is active, in ascending order of precedence. */
     enum Evidence {
         /** A packet of an older connection, whose member may no longer be the client's. It only renews an entry. */
         PACKET,

@@ -42,7 +42,7 @@ final class Resets {
     private static final int ENDINGS_MAX = 1 << 15;
     private static final int FORMER_MEMBERS_MAX = 1 << 14;
 
-    /** What an ending does when it is due. */
+    /** The next step in resetting a connection. */
     private enum Next {
         /** Deletes the entries, which have so far sent the client's ACK to the controller, and probes both ends. */
         DELETE,
@@ -111,7 +111,7 @@ final class Resets {
             var ending = new Ending(connection.get());
             if (context.scope().listener(client.request()).isPresent()
                     && !context.scope().keeps(client)) {
-                // The flow for such an entry has a meter that no stranger can exhaust.
+                // The client's ACK then passes the release meter, which unknown clients' packets do not use.
                 probeClient(ending, TcpHeader.SYN | TcpHeader.ACK);
             } else {
                 deletions.add(client);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class HoldingTimePacketsTest extends ThreeNodeFixture {
     private static final ConntrackZones ZONES = new ConntrackZones.Unconfigured();
 
-    /** What a pool with the default idle timeouts requires. */
+    /** The conntrack timeouts of a pool with the default idle timeouts. */
     private static final ConntrackTimeouts TIMEOUTS =
             new ConntrackTimeouts(Duration.ofHours(2), Duration.ofSeconds(90), ConntrackTimeouts.MEMBER_TIME_WAIT);
 

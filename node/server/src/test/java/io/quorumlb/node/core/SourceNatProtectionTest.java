@@ -50,7 +50,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What operators see of n2's source NAT connections, and the guards that depend on them. */
+/** Tests the status of n2's source NAT connections, and the guards that depend on it. */
 @Tag("slow")
 class SourceNatProtectionTest {
     private static final Duration SETTLE = Duration.ofSeconds(2);
