@@ -23,6 +23,7 @@ import io.quorumlb.node.core.proposal.Proposals;
 import io.quorumlb.node.core.raft.CommittedStateCheck;
 import io.quorumlb.node.core.raft.RaftLogFollower;
 import io.quorumlb.node.core.report.state.CertificateState;
+import io.quorumlb.node.core.sourcenat.SourceNatCounts;
 import io.quorumlb.node.core.sourcenat.SourceNatProtection;
 import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.NodeEvent;
@@ -146,6 +147,7 @@ public final class NodeCore {
             case NodeEvent.StatusObserved(var changes) -> StatusEvents.onObserved(step, changes);
             case NodeEvent.TableTransferred result -> TableTransfers.onTransferred(step, result);
             case NodeEvent.SourceNatObserved(var status) -> SourceNatProtection.onObserved(step, status);
+            case NodeEvent.ConnectionsCounted(var open) -> SourceNatCounts.onCounted(step, open);
             case NodeEvent.TableTransferFailed(long number, String reason) ->
                 TableTransfers.onFailed(step, number, reason);
             case NodeEvent.StateDigestComputed(var digest) -> CommittedStateCheck.onDigestComputed(step, digest);

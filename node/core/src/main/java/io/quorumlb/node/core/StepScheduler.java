@@ -72,6 +72,7 @@ final class StepScheduler {
                     NodeEvent.NameResolved _,
                     NodeEvent.StatusObserved _,
                     NodeEvent.SourceNatObserved _,
+                    NodeEvent.ConnectionsCounted _,
                     NodeEvent.AnnouncementRead _,
                     NodeEvent.CertificatesChecked _ -> Urgency.ROUTINE;
             // The safe choice for a new kind of event.

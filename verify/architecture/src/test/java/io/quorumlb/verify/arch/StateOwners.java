@@ -69,7 +69,7 @@ final class StateOwners {
         owners("VipFailover").write("setVipFailover");
 
         // The switch.
-        owners("NodeSourceNatRules", "SourceNatProtection").write("setSourceNat");
+        owners("NodeSourceNatRules", "SourceNatCounts", "SourceNatProtection").write("setSourceNat");
         owners("FlowReconciler", "FlowRepair", "QuarantineInstaller").write("setDatapath");
         owners("SwitchIntents").write("setTables", "setIntentParts", "setUnbuilt");
         owners("SwitchOutages").write("setSwitchOutage");

@@ -16,6 +16,7 @@ import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.report.state.CertificateReport;
 import io.quorumlb.node.core.report.state.CommittedDigest;
 import io.quorumlb.ovs.connection.NatStatus;
+import io.quorumlb.ovs.connection.OpenConnections;
 import io.quorumlb.ovs.flow.SwitchDatabase;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -139,6 +141,9 @@ public sealed interface NodeEvent {
 
     /** The status of the source NAT controller has changed. */
     record SourceNatObserved(NatStatus status) implements NodeEvent {}
+
+    /** The number of open source NAT connections has changed. It is empty while it is unknown. */
+    record ConnectionsCounted(Optional<OpenConnections> open) implements NodeEvent {}
 
     /**
      * A delivery attempt has ended.
