@@ -73,6 +73,7 @@ public final class NodesCodec {
                 .setRole(WireEnums.VOTING_ROLE.toWire(node.role()))
                 .setDisk(node.disk())
                 .setEnrollment(node.enrollment().value())
+                .setWitness(node.witness())
                 .build();
     }
 
@@ -87,7 +88,8 @@ public final class NodesCodec {
                 WireField.parse(field + ".address", message.getAddress(), IpAddress::parse),
                 WireEnums.VOTING_ROLE.fromWire(field + ".role", message.getRole()),
                 message.getDisk(),
-                WireField.parse(field + ".enrollment", message.getEnrollment(), Enrollment::new));
+                WireField.parse(field + ".enrollment", message.getEnrollment(), Enrollment::new),
+                message.getWitness());
     }
 
     /** Returns a node's maintenance as a message. */

@@ -278,7 +278,8 @@ public final class RandomCommands {
                 IpAddress.parse("10.40.0." + (number - labelling.nextInt(8) / 7)),
                 RandomObjects.pick(labelling, VotingRole.values()),
                 labelling.nextBoolean() ? "" : "disk " + labelling.nextInt(3),
-                number > 3 ? Enrollment.of(number) : Enrollment.NONE);
+                number > 3 ? Enrollment.of(number) : Enrollment.NONE,
+                number == 5);
     }
 
     private Command upgrade() {

@@ -66,10 +66,7 @@ public final class HandoverUpdate {
         }
         updateListenerOrders();
         completeGroups();
-        if (!after.nodes()
-                .members()
-                .keySet()
-                .containsAll(before.nodes().members().keySet())) {
+        if (!after.nodes().members().keySet().containsAll(before.nodes().forwarders())) {
             // The removed node no longer reports the connections that it saw last.
             handovers.pools().keySet().forEach(pool -> handovers = handovers.changed(pool, millis));
         }

@@ -16,6 +16,7 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.model.VotingRole;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -63,6 +64,10 @@ public final class MembershipCommands {
                             : "node %s already exists, at %s"
                                     .formatted(node.id(), present.get().address()));
         }
+        Optional<Outcome.Rejected> witnessError = checkWitness(present, node);
+        if (witnessError.isPresent()) {
+            return new ApplyResult(state, witnessError.get());
+        }
         Optional<ClusterNode> sameAddress = members.values().stream()
                 .filter(other ->
                         !other.id().equals(node.id()) && other.address().equals(node.address()))
@@ -103,6 +108,23 @@ public final class MembershipCommands {
                 : rejectLastVoter(state, node.id());
     }
 
+    private static Optional<Outcome.Rejected> checkWitness(Optional<ClusterNode> before, ClusterNode node) {
+        if (before.filter(old -> old.witness() != node.witness()).isPresent()) {
+            return Optional.of(new Outcome.Rejected(
+                    Cause.INVALID,
+                    "node.witness",
+                    "node %1$s is %2$s and cannot change its kind: run 'lbctl node remove %1$s', then add it again"
+                            .formatted(node.id(), node.witness() ? "a forwarder" : "a witness")));
+        }
+        if (node.witness() && node.role() == VotingRole.NON_VOTER) {
+            return Optional.of(new Outcome.Rejected(
+                    Cause.INVALID,
+                    "node.role",
+                    "node %s is a witness, which exists to vote: keep it a voter, or remove it".formatted(node.id())));
+        }
+        return Optional.empty();
+    }
+
     public static ApplyResult remove(ClusterState state, Command.RemoveNode remove) {
         SortedMap<NodeId, ClusterNode> members = new TreeMap<>(state.nodes().members());
         if (members.remove(remove.node()) == null) {
@@ -111,6 +133,13 @@ public final class MembershipCommands {
                     Cause.NOT_FOUND,
                     "node",
                     "there is no node %s: the cluster has %s".formatted(remove.node(), members.keySet()));
+        }
+        if (!members.isEmpty() && state.nodes().forwarders().equals(Set.of(remove.node()))) {
+            return ApplyResults.rejected(
+                    state,
+                    Cause.LIMIT,
+                    "node",
+                    "node %s is the last node that forwards traffic: add another one first".formatted(remove.node()));
         }
         return members.values().stream().anyMatch(other -> other.role() == VotingRole.VOTER)
                 ? withMembership(state, members)
@@ -128,10 +157,11 @@ public final class MembershipCommands {
     private static ApplyResult withMembership(ClusterState state, SortedMap<NodeId, ClusterNode> members) {
         ClusterNodes nodes = state.nodes();
         SortedSet<NodeId> ids = new TreeSet<>(members.keySet());
-        ClusterState next = inheritGateways(state, ids)
+        SortedSet<NodeId> forwarders = nodes.withMembers(members).forwarders();
+        ClusterState next = inheritGateways(state, forwarders)
                 .withNodes(
                         new ClusterNodes(members, retain(ids, nodes.outOfService()), retain(ids, nodes.maintenance())))
-                .withOwnership(state.ownership().retainNodes(ids));
+                .withOwnership(state.ownership().retainNodes(forwarders));
         return new ApplyResult(next, new Outcome.Done(0, next.revision()));
     }
 

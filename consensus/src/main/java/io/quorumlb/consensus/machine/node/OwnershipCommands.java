@@ -66,6 +66,8 @@ public final class OwnershipCommands {
         String problem;
         if (!isMember(state, node)) {
             problem = "is not in the cluster";
+        } else if (state.nodes().isWitness(node)) {
+            problem = "is a witness";
         } else if (!state.nodes().isForwarding(node)) {
             problem = state.inService(node) ? "is in maintenance" : "is out of service";
         } else if (state.ownership().mac(node, segment.name()).isEmpty()) {

@@ -7,7 +7,9 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The committed state of the nodes.
@@ -34,9 +36,22 @@ public record ClusterNodes(
         return new ClusterNodes(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
     }
 
-    /** Returns true if a node may receive traffic: it is in service and not in maintenance. */
+    /** Returns true if a node may receive traffic: it is no witness, is in service and is not in maintenance. */
     public boolean isForwarding(NodeId node) {
-        return !outOfService.containsKey(node) && !maintenance.containsKey(node);
+        return !isWitness(node) && !outOfService.containsKey(node) && !maintenance.containsKey(node);
+    }
+
+    /** Returns true if the node is committed as a witness. */
+    public boolean isWitness(NodeId node) {
+        ClusterNode member = members.get(node);
+        return member != null && member.witness();
+    }
+
+    /** Returns the committed nodes that have a switch, whether or not they are in service: all but the witnesses. */
+    public SortedSet<NodeId> forwarders() {
+        SortedSet<NodeId> forwarders = new TreeSet<>(members.keySet());
+        forwarders.removeIf(this::isWitness);
+        return Collections.unmodifiableSortedSet(forwarders);
     }
 
     /** Returns a node's maintenance, or empty if it is not in maintenance. */

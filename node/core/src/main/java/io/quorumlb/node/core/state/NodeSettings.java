@@ -130,6 +130,16 @@ public record NodeSettings(
         return membership.nodes();
     }
 
+    /** Returns the nodes that have a switch, whether or not they are in service: all but the witnesses. */
+    public SortedSet<NodeId> forwarders() {
+        return membership.forwarders();
+    }
+
+    /** Returns true if this node is a witness. */
+    public boolean isWitness() {
+        return membership.isWitness(self);
+    }
+
     /** Returns the quorum size: more than half of the voters. */
     public int majority() {
         return voters().size() / 2 + 1;
