@@ -83,7 +83,8 @@ class ServiceCreateTest {
                 "192.0.2.50:http 192.0.2.21 | VIP port: 'http' is not a port",
                 "192.0.2.50:0 192.0.2.21 | VIP: the port must be 1..65535",
                 "192.0.2.50:99999 192.0.2.21 | VIP: the port must be 1..65535",
-                "192.0.2.50:80 server1:80 | MEMBER: 'server1' is a name; give an IP address",
+                "192.0.2.50:80 unknown.test:80 | MEMBER: this host cannot resolve 'unknown.test'",
+                "192.0.2.50:80 several.test | which the nodes cannot reach",
                 "192.0.2.50:80 http://192.0.2.21:80 | is a URL",
                 "192.0.2.50:80 192.0.2.21:80,192.0.2.22:80 | give one address per argument",
                 "192.0.2.50:80 192.0.2.21:0 | the port must be 1..65535",
@@ -125,6 +126,18 @@ class ServiceCreateTest {
                     .endsWith(ExitCode.SUCCESS);
             assertEquals(
                     expected, applied(node).getLast().getSite().getMembers(0).getAddress());
+        }
+    }
+
+    @Test
+    void hostNameIsResolvedAndNamesItsMember() {
+        try (var node = node(2, segment("lan", "192.0.2.0/24", ""))) {
+            node.answers("Apply", created(4));
+            CommandResult.at(node, CREATE + SeveralAddresses.MEMBER).endsWith(ExitCode.SUCCESS);
+            var member = applied(node).getLast().getSite().getMembers(0);
+            assertEquals(
+                    List.of("member.test", "192.0.2.21:80", "lan"),
+                    List.of(member.getName(), member.getAddress(), member.getSegment()));
         }
     }
 

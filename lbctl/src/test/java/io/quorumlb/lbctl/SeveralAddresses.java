@@ -7,9 +7,12 @@ import java.net.spi.InetAddressResolver.LookupPolicy;
 import java.net.spi.InetAddressResolverProvider;
 import java.util.stream.Stream;
 
-/** Resolves one name to two addresses, of which the first has no listener. Registered in META-INF/services. */
+/** Resolves test names; of the addresses of {@link #NAME}, the first has no listener. Registered in META-INF/services. */
 public final class SeveralAddresses extends InetAddressResolverProvider {
     static final String NAME = "several.test";
+
+    /** Has one address of each family. */
+    static final String MEMBER = "member.test";
 
     @Override
     public InetAddressResolver get(Configuration configuration) {
@@ -17,9 +20,13 @@ public final class SeveralAddresses extends InetAddressResolverProvider {
         return new InetAddressResolver() {
             @Override
             public Stream<InetAddress> lookupByName(String host, LookupPolicy policy) throws UnknownHostException {
-                return host.equals(NAME)
-                        ? Stream.of(InetAddress.ofLiteral("127.0.0.9"), InetAddress.ofLiteral("127.0.0.1"))
-                        : others.lookupByName(host, policy);
+                return switch (host) {
+                    case NAME -> Stream.of(InetAddress.ofLiteral("127.0.0.9"), InetAddress.ofLiteral("127.0.0.1"));
+                    case MEMBER ->
+                        Stream.of(InetAddress.ofLiteral("2001:db8::21"), InetAddress.ofLiteral("192.0.2.21"));
+                    case "unknown.test" -> throw new UnknownHostException(host);
+                    default -> others.lookupByName(host, policy);
+                };
             }
 
             @Override

@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl.object;
 
+import io.quorumlb.net.HostAndPort;
 import io.quorumlb.net.IpAddress;
 
 /** Names a member after its address. */
@@ -8,6 +9,6 @@ public final class AddressName {
 
     /** Returns for example {@code 192.0.2.21} or {@code 2001-db8--21}: a name cannot contain a colon. */
     public static String of(IpAddress address) {
-        return address.toString().replace(':', '-');
+        return new HostAndPort(address.toString(), 0).objectName();
     }
 }

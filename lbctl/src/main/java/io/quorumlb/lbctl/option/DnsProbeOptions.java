@@ -25,11 +25,6 @@ final class DnsProbeOptions {
                     + " Default: empty, which accepts any answer.")
     private Optional<String> expect = Optional.empty();
 
-    /** Returns true if the user has given a name to query. */
-    boolean hasQuery() {
-        return name.isPresent();
-    }
-
     /**
      * Applies the specified options and leaves the other fields unchanged.
      *

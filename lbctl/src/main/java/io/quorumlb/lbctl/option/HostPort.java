@@ -2,6 +2,7 @@ package io.quorumlb.lbctl.option;
 
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.net.HostAndPort;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 
@@ -12,7 +13,7 @@ import io.quorumlb.net.IpFamily;
  */
 public record HostPort(IpAddress address, int port) {
     /** The highest TCP or UDP port. */
-    public static final int PORT_MAX = 65_535;
+    public static final int PORT_MAX = HostAndPort.PORT_MAX;
 
     /**
      * Parses ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT.
@@ -21,21 +22,16 @@ public record HostPort(IpAddress address, int port) {
      * @throws CommandFailure if the address or the port is invalid
      */
     public static HostPort parse(String label, String text) {
-        rejectOtherNotations(label, text);
-        int close = text.indexOf(']');
-        if (text.startsWith("[") && close > 0) {
-            String rest = text.substring(close + 1);
-            if (!rest.isEmpty() && !rest.startsWith(":")) {
-                throw usageError("%s: '%s' must be ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT".formatted(label, text));
-            }
+        try {
+            HostAndPort parsed = HostAndPort.parse(text);
             return new HostPort(
-                    parseAddress(label, text.substring(1, close)), rest.isEmpty() ? 0 : port(label, rest.substring(1)));
+                    parsed.address()
+                            .orElseThrow(() -> usageError(
+                                    "%s: '%s' is a name; give an IP address".formatted(label, parsed.host()))),
+                    parsed.port());
+        } catch (IllegalArgumentException e) {
+            throw usageError("%s: %s".formatted(label, e.getMessage()));
         }
-        int colon = text.indexOf(':');
-        boolean hasPort = colon >= 0 && colon == text.lastIndexOf(':');
-        return hasPort
-                ? new HostPort(parseAddress(label, text.substring(0, colon)), port(label, text.substring(colon + 1)))
-                : new HostPort(parseAddress(label, text), 0);
     }
 
     /**
@@ -51,36 +47,12 @@ public record HostPort(IpAddress address, int port) {
         return parsed.address;
     }
 
-    /** The address parser would report these as malformed IPv4 or IPv6, which does not point to the mistake. */
-    private static void rejectOtherNotations(String label, String text) {
-        if (text.contains("://")) {
-            throw usageError("%s: '%s' is a URL; give only the IP address and any port".formatted(label, text));
-        }
-        if (text.contains(",")) {
-            throw usageError("%s: '%s' contains a comma; give one address per argument".formatted(label, text));
-        }
-        if (text.matches(".+/[0-9]{1,3}(:[0-9]+)?")) {
-            throw usageError("%s: '%s' has a prefix length; give the address without it".formatted(label, text));
-        }
-    }
-
-    private static IpAddress parseAddress(String label, String text) {
-        if (text.matches("[A-Za-z][A-Za-z0-9._-]*")) {
-            throw usageError("%s: '%s' is a name; give an IP address".formatted(label, text));
-        }
+    static int port(String label, String text) {
         try {
-            return IpAddress.parse(text);
+            return HostAndPort.parsePort(text);
         } catch (IllegalArgumentException e) {
             throw usageError("%s: %s".formatted(label, e.getMessage()));
         }
-    }
-
-    static int port(String label, String text) {
-        int port = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
-        if (port < 1 || port > PORT_MAX) {
-            throw usageError("%s: the port must be 1..%d, got '%s'".formatted(label, PORT_MAX, text));
-        }
-        return port;
     }
 
     private static CommandFailure usageError(String message) {

@@ -8,7 +8,6 @@ import io.quorumlb.proto.v1.HttpMethod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The options for the request and expected response of an HTTP or HTTPS probe. */
@@ -52,12 +51,6 @@ final class HttpCheckOptions {
             description = "Response header in which a member reports its weight, 0..1000 (HTTP and HTTPS)."
                     + " 0 drains the member. Default: empty, which reads no weight.")
     private Optional<String> weightHeader = Optional.empty();
-
-    /** Returns true if the user has given any of these options. */
-    boolean isSpecified() {
-        return !headers.isEmpty()
-                || Stream.of(path, method, status, body, weightHeader).anyMatch(Optional::isPresent);
-    }
 
     /**
      * Applies the specified options and leaves the other fields unchanged.

@@ -1,13 +1,11 @@
 package io.quorumlb.lbctl.option;
 
+import io.quorumlb.client.manifest.MonitorDefaults;
 import io.quorumlb.lbctl.output.EnumNames;
-import io.quorumlb.lbctl.run.CommandFailure;
-import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.proto.v1.ProbeAddress;
 import io.quorumlb.proto.v1.ProbeTls;
-import io.quorumlb.proto.v1.Protocol;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,15 +15,6 @@ import picocli.CommandLine.Option;
 
 /** The health monitor options. Omitted options leave their fields unchanged. */
 public final class MonitorOptions {
-    private static final HealthMonitor DEFAULTS = HealthMonitor.newBuilder()
-            .setType(MonitorType.MONITOR_TYPE_HTTP)
-            .setPath("/")
-            .setIntervalMillis(1000)
-            .setTimeoutMillis(500)
-            .setRise(2)
-            .setFall(3)
-            .build();
-
     @Option(
             names = "--monitor",
             paramLabel = "http|https|tcp|tls|grpc|udp|dns|icmp|none",
@@ -115,45 +104,13 @@ public final class MonitorOptions {
 
     /** Returns the monitor for a new pool. */
     public HealthMonitor newMonitor() {
-        return newMonitor(DEFAULTS);
-    }
-
-    /**
-     * Returns the monitor for a new service: a TCP check, unless the options imply another type.
-     *
-     * @throws CommandFailure if the service is UDP and no option selects a check
-     */
-    public HealthMonitor newServiceMonitor(Protocol protocol) {
-        HealthMonitor.Builder defaults = DEFAULTS.toBuilder();
-        if (bytes.hasPayload()) {
-            changeType(defaults, MonitorType.MONITOR_TYPE_UDP);
-        } else if (dns.hasQuery()) {
-            changeType(defaults, MonitorType.MONITOR_TYPE_DNS);
-        } else if (!http.isSpecified()) {
-            if (protocol == Protocol.PROTOCOL_UDP && type.isEmpty() && port.isEmpty()) {
-                throw new CommandFailure(
-                        ExitCode.USAGE,
-                        "a UDP service has no default health check: send a request with --payload TEXT, or check a"
-                                + " TCP port of the members with --monitor tcp or --probe-port PORT");
-            }
-            changeType(defaults, MonitorType.MONITOR_TYPE_TCP);
-        }
-        return newMonitor(defaults.build());
-    }
-
-    private HealthMonitor newMonitor(HealthMonitor defaults) {
-        HealthMonitor monitor = applyTo(defaults);
-        return timeout.isPresent()
-                ? monitor
-                : monitor.toBuilder()
-                        .setTimeoutMillis(Math.min(monitor.getTimeoutMillis(), monitor.getIntervalMillis()))
-                        .build();
+        return MonitorDefaults.fill(applyTo(HealthMonitor.getDefaultInstance()));
     }
 
     /**
      * Returns the updated monitor.
      *
-     * @throws CommandFailure if the type is unknown or a payload is malformed
+     * @throws io.quorumlb.lbctl.run.CommandFailure if the type is unknown or a payload is malformed
      */
     public HealthMonitor applyTo(HealthMonitor before) {
         HealthMonitor.Builder monitor = before.toBuilder();

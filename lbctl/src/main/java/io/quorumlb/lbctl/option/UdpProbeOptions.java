@@ -32,11 +32,6 @@ final class UdpProbeOptions {
                     + " This does not show that the member is serving, so its observations are marked 'weak'.")
     private boolean silenceUp;
 
-    /** Returns true if the user has given a payload. */
-    boolean hasPayload() {
-        return payload.isPresent() || payloadHex.isPresent();
-    }
-
     /**
      * Applies the specified options and leaves the other fields unchanged.
      *

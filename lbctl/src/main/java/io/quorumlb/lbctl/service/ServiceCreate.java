@@ -1,5 +1,8 @@
 package io.quorumlb.lbctl.service;
 
+import io.quorumlb.client.manifest.HostNames;
+import io.quorumlb.client.manifest.ServiceDefinition;
+import io.quorumlb.client.manifest.ServiceException;
 import io.quorumlb.lbctl.object.SegmentFinder;
 import io.quorumlb.lbctl.option.HostPort;
 import io.quorumlb.lbctl.option.InstallWaitOption;
@@ -27,11 +30,10 @@ import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Listener;
-import io.quorumlb.proto.v1.ListenerOrBuilder;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.MonitorType;
+import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.proto.v1.Pool;
-import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.Site;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,15 +78,15 @@ public final class ServiceCreate implements SessionCommand {
             index = "2..*",
             arity = "1..*",
             paramLabel = "MEMBER",
-            description = "A server, as [NAME=]ADDRESS[:PORT]. The name defaults to the address, and the port to"
-                    + " --member-port or the VIP's.")
+            description = "A server, as [NAME=]HOST[:PORT]. A host name is resolved once, by lbctl. The name defaults"
+                    + " to the host, and the port to --member-port or the VIP's.")
     private List<String> members = new ArrayList<>();
 
     @Option(
             names = "--forwarding",
             paramLabel = ForwardingText.VALUES,
             description = ForwardingText.HELP + " Default: source-nat.")
-    private String forwarding = "source-nat";
+    private Optional<String> forwarding = Optional.empty();
 
     @Option(
             names = "--on-failure",
@@ -151,34 +153,43 @@ public final class ServiceCreate implements SessionCommand {
     /** Validates all arguments before it sends a request. */
     private Site manifest(Session session) {
         Listener listener = listener();
-        IpAddress address = HostPort.address("VIP", listener.getVip());
-        HealthMonitor check = monitor.newServiceMonitor(listener.getProtocol());
-        List<MemberArgument> parsed = MemberArgument.parseAll(
-                members,
-                Optional.of(address).filter(_ -> ForwardingText.parse(forwarding) != Forwarding.FORWARDING_TUNNEL),
-                defaultMemberPort(listener, check));
-        Site.Builder service = Site.newBuilder()
-                .addListeners(listener)
-                .addPools(Pool.newBuilder()
-                        .setName(name)
-                        .setForwarding(ForwardingText.parse(forwarding))
-                        .setOnFailure(OnFailureText.parse(
-                                onFailure.orElse(listener.getProtocol() == Protocol.PROTOCOL_TCP ? "drain" : "reset")))
-                        .setMonitor(check)
-                        .putAllLabels(labels.labels()));
-        timeouts.applyTo(service.getPoolsBuilder(0));
-        tunnel.applyTo(service.getPoolsBuilder(0));
+        Pool.Builder pool = Pool.newBuilder().setMonitor(monitor.applyTo(HealthMonitor.getDefaultInstance()));
+        forwarding.ifPresent(text -> pool.setForwarding(EnumNames.parse(Forwarding.values(), text, "--forwarding")));
+        onFailure.ifPresent(text -> pool.setOnFailure(EnumNames.parse(OnFailure.values(), text, "--on-failure")));
+        timeouts.applyTo(pool);
+        tunnel.applyTo(pool);
+        Site.Builder service = expand(new ServiceDefinition(
+                        listener,
+                        List.of(listener.getProtocol()),
+                        pool.build(),
+                        members.stream().map(ServiceDefinition::member).toList()))
+                .toBuilder();
+        // Nodes of earlier releases do not infer the segment.
         SegmentFinder segments = SegmentFinder.read(session);
-        for (MemberArgument member : parsed) {
-            service.addMembers(Member.newBuilder()
-                    .setName(member.name())
-                    .setPool(name)
-                    .setAddress(member.endpoint().toString())
-                    .setSegment(segment.orElseGet(
-                            () -> segments.find(member.endpoint().address(), Optional.of(address))))
-                    .putAllLabels(labels.labels()));
+        Optional<IpAddress> address = Optional.of(HostPort.address("VIP", listener.getVip()));
+        for (Member.Builder member : service.getMembersBuilderList()) {
+            member.setSegment(segment.orElseGet(() ->
+                    segments.find(HostPort.parse("MEMBER", member.getAddress()).address(), address)));
         }
         return service.build();
+    }
+
+    private static Site expand(ServiceDefinition service) {
+        try {
+            return new HostNames(HostNames::lookUp).resolve(service.expand(), (_, reason) -> {
+                throw usageError("MEMBER: " + reason);
+            });
+        } catch (ServiceException e) {
+            throw usageError(
+                    switch (e.part()) {
+                        case VIP -> "VIP: " + e.getMessage();
+                        case PROTOCOL -> "--protocol: " + e.getMessage();
+                        case MEMBER -> "MEMBER: " + e.getMessage();
+                        case MONITOR ->
+                            e.getMessage() + ": send a request with --payload TEXT, or check a TCP port of the members"
+                                    + " with --monitor tcp or --probe-port PORT";
+                    });
+        }
     }
 
     private Listener listener() {
@@ -189,27 +200,10 @@ public final class ServiceCreate implements SessionCommand {
         if (vip.matches("[0-9.]+|\\[[^\\]]+\\]") && !match.selectsPorts()) {
             throw usageError("VIP:PORT: '%1$s' has no port; write for example %1$s:80".formatted(vip));
         }
-        Listener.Builder listener =
-                Listener.newBuilder().setName(name).setPool(name).putAllLabels(labels.labels());
+        Listener.Builder listener = Listener.newBuilder().setName(name).putAllLabels(labels.labels());
         listenerOptions.applyTo(listener);
         match.applyTo(vip, listener);
-        // The members inherit this port, so the cluster would blame one of them.
-        if (!matchesAllPorts(listener) && (listener.getPort() < 1 || listener.getPort() > HostPort.PORT_MAX)) {
-            throw usageError("VIP: the port must be 1..%d, got '%d'".formatted(HostPort.PORT_MAX, listener.getPort()));
-        }
         return listener.build();
-    }
-
-    private static boolean matchesAllPorts(ListenerOrBuilder listener) {
-        return listener.getAllPorts() || listener.getProtocol() == Protocol.PROTOCOL_ANY;
-    }
-
-    /** Returns the port that receives the traffic, so that the health check covers it; or else the probed port, or 0. */
-    private static int defaultMemberPort(Listener listener, HealthMonitor check) {
-        if (listener.getMemberPort() != 0) {
-            return listener.getMemberPort();
-        }
-        return matchesAllPorts(listener) ? check.getPort() : listener.getPort();
     }
 
     /** A member port outside the listener's range suggests that the user expects a translation. */

@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl.session;
 
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
@@ -10,6 +11,7 @@ import io.grpc.ForwardingClientCall;
 import io.grpc.MethodDescriptor;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.LevelProto;
 import io.quorumlb.proto.v1.NodeStatus;
@@ -25,6 +27,9 @@ import java.util.stream.Stream;
 final class FeatureLevelCheck implements ClientInterceptor {
     /** Lower levels need no check, which saves their writes a request. */
     private static final int CHECKED_LEVEL_MIN = 2;
+
+    /** A node that ignores this value uses it anyway. */
+    private static final EnumValueDescriptor NAT = Forwarding.FORWARDING_NAT.getValueDescriptor();
 
     private final Supplier<GetClusterStatusResponse> status;
 
@@ -60,6 +65,7 @@ final class FeatureLevelCheck implements ClientInterceptor {
         return switch (value) {
             case Message message ->
                 message.getAllFields().entrySet().stream()
+                        .filter(field -> !field.getValue().equals(NAT))
                         .flatMap(field ->
                                 Stream.concat(Stream.of(requirement(field.getKey())), requirements(field.getValue())));
             case List<?> values -> values.stream().flatMap(FeatureLevelCheck::requirements);

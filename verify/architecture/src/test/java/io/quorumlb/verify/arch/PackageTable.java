@@ -471,7 +471,7 @@ final class PackageTable {
         wiring("node.runtime");
         wiring("node.cli").with("picocli", "com.google.rpc");
         shell("client", "http", "legacy", "proto.v1", "text").with(GRPC, PROTOBUF, "com.google.rpc");
-        shell("client.manifest", "proto.v1", "text").with(PROTOBUF, "org.snakeyaml.engine");
+        shell("client.manifest", "net", "proto.v1", "text").with(PROTOBUF, "org.snakeyaml.engine");
         pure("kube.model", "net");
         pure("kube.reconcile", "kube.model", "net", "proto.v1").with(PROTOBUF);
         shell("kube.apiserver", "kube.model", "kube.reconcile", "net").with("io.fabric8", SLF4J);
