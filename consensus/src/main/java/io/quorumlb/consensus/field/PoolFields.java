@@ -24,6 +24,9 @@ public final class PoolFields {
             new ObjectField<>("guards", "guards", Pool::guards, Pool::withGuards);
     public static final ObjectField<Pool, Integer> MIN_ELIGIBLE =
             new ObjectField<>("min_eligible", "min-eligible", Pool::minEligible, Pool::withMinEligible);
+
+    public static final ObjectField<Pool, Integer> EXPECTED_HEALTHY =
+            new ObjectField<>("expected_healthy", "expected-healthy", Pool::expectedHealthy, Pool::withExpectedHealthy);
     public static final ObjectField<Pool, Optional<FollowedPool>> FOLLOW =
             new ObjectField<>("follow,port", "followed pool", Pool::follow, Pool::withFollow);
     public static final ObjectField<Pool, Optional<DnsSource>> DNS =
@@ -54,6 +57,7 @@ public final class PoolFields {
             MONITOR,
             GUARDS,
             MIN_ELIGIBLE,
+            EXPECTED_HEALTHY,
             FOLLOW,
             DNS,
             FORWARDING,

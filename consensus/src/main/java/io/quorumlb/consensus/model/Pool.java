@@ -22,6 +22,8 @@ import java.util.Optional;
  * @param override the most recent guard override; empty if there never was one
  * @param minEligible the number of eligible members that an empty pool needs to recover, capped at the number of
  *     enabled members; 1..{@value #MIN_ELIGIBLE_MAX}
+ * @param expectedHealthy the number of serving members below which the pool is degraded, capped at the number of
+ *     enabled members; 1..{@value #MIN_ELIGIBLE_MAX}, or 0 for all
  * @param monitorUntried true while most eligible members have passed only an earlier monitor, not the current one
  * @param follow the source of a linked pool's members; empty if the pool has its own
  * @param dns the DNS name whose records become members; empty if all members are static
@@ -44,6 +46,7 @@ public record Pool(
         PoolGuards guards,
         Optional<GuardOverride> override,
         int minEligible,
+        int expectedHealthy,
         boolean monitorUntried,
         Optional<FollowedPool> follow,
         Optional<DnsSource> dns,
@@ -59,7 +62,7 @@ public record Pool(
     /** The maximum of {@link #minEligible}. */
     public static final int MIN_ELIGIBLE_MAX = 65_535;
 
-    /** Validates the name, the slot count, the timeouts and {@code minEligible}. */
+    /** Validates the name, the slot count, the timeouts and the member counts. */
     public Pool {
         ObjectName.require("pool name", name);
         SlotTable.requireSlots(slots);
@@ -69,6 +72,10 @@ public record Pool(
         if (minEligible < 1 || minEligible > MIN_ELIGIBLE_MAX) {
             throw new IllegalArgumentException(
                     "min_eligible %d of pool '%s' is outside 1..%d".formatted(minEligible, name, MIN_ELIGIBLE_MAX));
+        }
+        if (expectedHealthy < 0 || expectedHealthy > MIN_ELIGIBLE_MAX) {
+            throw new IllegalArgumentException("expected_healthy %d of pool '%s' is outside 0..%d"
+                    .formatted(expectedHealthy, name, MIN_ELIGIBLE_MAX));
         }
     }
 
@@ -83,6 +90,7 @@ public record Pool(
                 PoolGuards.DEFAULT,
                 Optional.empty(),
                 1,
+                0,
                 false,
                 Optional.empty(),
                 Optional.empty(),
@@ -107,6 +115,11 @@ public record Pool(
     /** Returns true if probes go to the pool's VIPs on each member instead of the member's address. */
     public boolean probesVips() {
         return forwarding.returnsDirectly() && monitor.address() != ProbeAddress.MEMBER && monitor.sendsProbes();
+    }
+
+    /** Returns how many of the given number of enabled members are expected to serve. */
+    public int expectedOf(int enabled) {
+        return expectedHealthy == 0 ? enabled : Math.min(expectedHealthy, enabled);
     }
 
     /** Returns true if this pool is linked to the named pool. */

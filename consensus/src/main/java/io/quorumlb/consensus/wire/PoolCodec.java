@@ -39,6 +39,10 @@ public final class PoolCodec {
                             message -> Math.max(1, WireField.number("pool.min_eligible", message.getMinEligible())),
                             (message, count) -> message.setMinEligible(count == 1 ? 0 : count)),
                     new Binding<>(
+                            PoolFields.EXPECTED_HEALTHY,
+                            message -> WireField.number("pool.expected_healthy", message.getExpectedHealthy()),
+                            (message, count) -> message.setExpectedHealthy(count)),
+                    new Binding<>(
                             PoolFields.FOLLOW,
                             message -> follow(message.getFollow(), message.getPort()),
                             (message, follow) -> follow.ifPresent(

@@ -174,6 +174,7 @@ final class RandomObjects {
                                 : Optional.empty())
                 .guards(guards())
                 .minEligible(random.nextInt(1, 4))
+                .expectedHealthy(forwarding == Forwarding.DIRECT ? (int) (interval.toMillis() % 4) : 0)
                 .follow(labelling.nextInt(4) == 0 ? Optional.of(followed()) : Optional.empty())
                 .meta(meta())
                 .build();

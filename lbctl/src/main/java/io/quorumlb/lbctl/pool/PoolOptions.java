@@ -42,6 +42,14 @@ final class PoolOptions {
     private Optional<Integer> minEligible = Optional.empty();
 
     @Option(
+            names = "--expected-healthy",
+            paramLabel = "N",
+            converter = CountConverter.MembersOrDefault.class,
+            description =
+                    "Members that must serve for the status not to be degraded, 1..65535; capped at the number of enabled members. Default: 0, which means all.")
+    private Optional<Integer> expectedHealthy = Optional.empty();
+
+    @Option(
             names = "--follow",
             paramLabel = "POOL",
             description =
@@ -81,6 +89,7 @@ final class PoolOptions {
         timeouts.applyTo(desired);
         tunnel.applyTo(desired);
         minEligible.ifPresent(desired::setMinEligible);
+        expectedHealthy.ifPresent(desired::setExpectedHealthy);
         desired.setMonitor(desired.hasMonitor() ? monitor.applyTo(desired.getMonitor()) : monitor.newMonitor());
         if (!guards.guards().equals(PoolGuards.getDefaultInstance())) {
             desired.mergeGuards(guards.guards());

@@ -87,6 +87,7 @@ final class RequestObjects {
                 .setMonitor(monitor())
                 .setGuards(guards())
                 .setMinEligible(1 + dice.below(2))
+                .setExpectedHealthy(POOLS.indexOf(name) + 1)
                 .setForwarding(WireEnums.FORWARDING.toWire(forwarding(name)))
                 .setOnFailure(WireEnums.ON_FAILURE.toWire(dice.pick(List.of(OnFailure.values()))))
                 .setTcpIdleTimeoutMillis(dice.pick(List.of(0, 3_600_000, 86_400_000)))

@@ -111,7 +111,7 @@ final class WriteRequests {
     private static final List<String> OWN_POOL_PATHS = List.of(
             "monitor",
             "guards",
-            "min_eligible",
+            "min_eligible,expected_healthy",
             "follow,port",
             "forwarding",
             "on_failure",

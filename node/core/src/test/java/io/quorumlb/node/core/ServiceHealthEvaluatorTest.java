@@ -2,6 +2,7 @@ package io.quorumlb.node.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.AdminState;
@@ -58,6 +59,29 @@ class ServiceHealthEvaluatorTest {
         assertEquals(1, web.reasons().size(), web.reasons()::toString);
         assertEquals("be1: ", web.reasons().getFirst().substring(0, 5));
         assertEquals(", seen by 3 of 3 nodes", web.reasons().getFirst().replaceAll("^.*(?=, seen)", ""));
+    }
+
+    @Test
+    void poolIsDegradedOnlyBelowItsExpectedHealthyMembers() {
+        cluster.log.operator(new Command.UpdatePool("web", PoolFields.EXPECTED_HEALTHY.to(3)));
+        assertEquals(List.of(4, 4), List.of(web().serving(), web().desired()));
+
+        cluster.answers(1, false);
+        settle();
+        assertEquals(State.SERVING, web().state());
+        assertEquals(List.of(3, 3), List.of(web().serving(), web().desired()));
+        assertEquals(List.of("3 healthy expected; not serving: be1"), web().reasons());
+
+        cluster.answers(2, false);
+        settle();
+        assertEquals(State.DEGRADED, web().state());
+        assertEquals(List.of(2, 3), List.of(web().serving(), web().desired()));
+        assertEquals(2, web().reasons().size(), web().reasons()::toString);
+
+        cluster.admin("be1", AdminState.DRAINED);
+        cluster.admin("be2", AdminState.DRAINED);
+        settle();
+        assertEquals(State.SERVING, web().state(), "no more members are expected than are enabled");
     }
 
     @Test

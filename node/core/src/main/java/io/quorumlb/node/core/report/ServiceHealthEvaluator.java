@@ -41,7 +41,12 @@ public final class ServiceHealthEvaluator {
     private final VipHealthEvaluator vips;
     private final SortedMap<Integer, PoolSummary> pools = new TreeMap<>();
 
-    /** The facts shared by all listeners of a pool. */
+    /**
+     * The facts shared by all listeners of a pool.
+     *
+     * @param out the reasons that degrade the listeners
+     * @param kept notes that do not change the state
+     */
     private record PoolSummary(
             int serving, int desired, List<String> out, List<String> kept, long sinceMillis, boolean hadMembers) {}
 
@@ -218,22 +223,21 @@ public final class ServiceHealthEvaluator {
         List<Member> desired = cluster.model().presentMembersOf(id).stream()
                 .filter(cluster::wantsTraffic)
                 .toList();
-        List<String> out = new ArrayList<>(desired.stream()
+        List<Member> missing = desired.stream()
                 .filter(member -> !serving.contains(member.id()))
-                .limit(NAMES_MAX)
-                .map(member -> "%s%s: %s%s"
-                        .formatted(
-                                member.name(),
-                                port(member),
-                                describeCause(member),
-                                RetentionRules.keepsAfterFailure(cluster, member) ? ", keeps its connections" : ""))
-                .toList());
-        long more = desired.stream()
-                        .filter(member -> !serving.contains(member.id()))
-                        .count()
-                - out.size();
-        if (more > 0) {
-            out.add("%d more not receiving traffic".formatted(more));
+                .toList();
+        int expected = cluster.model()
+                .pools()
+                .find(id)
+                .map(pool -> pool.expectedOf(desired.size()))
+                .orElse(0);
+        int lacking = Math.max(0, expected - (desired.size() - missing.size()));
+        List<String> out = new ArrayList<>();
+        List<String> notes = new ArrayList<>(kept(id, serving));
+        if (lacking > 0) {
+            out.addAll(describeMissing(missing));
+        } else if (!missing.isEmpty()) {
+            notes.add("%d healthy expected; not serving: %s".formatted(expected, names(missing)));
         }
         List<Member> downButEligible = desired.stream()
                 .filter(member -> serving.contains(member.id()) && isDown(member))
@@ -250,13 +254,25 @@ public final class ServiceHealthEvaluator {
         return new PoolSummary(
                 serving.size(),
                 // Includes members that a guard keeps in traffic, so that the serving count never exceeds the total.
-                (int) Stream.concat(desired.stream().map(Member::id), serving.stream())
-                        .distinct()
-                        .count(),
+                serving.size() + lacking,
                 out,
-                kept(id, serving),
+                notes,
                 history.sinceMillis(),
                 history.everServed());
+    }
+
+    private List<String> describeMissing(List<Member> missing) {
+        Stream<String> named = missing.stream()
+                .limit(NAMES_MAX)
+                .map(member -> "%s%s: %s%s"
+                        .formatted(
+                                member.name(),
+                                port(member),
+                                describeCause(member),
+                                RetentionRules.keepsAfterFailure(cluster, member) ? ", keeps its connections" : ""));
+        int more = missing.size() - NAMES_MAX;
+        return Stream.concat(named, more > 0 ? Stream.of("%d more not receiving traffic".formatted(more)) : Stream.of())
+                .toList();
     }
 
     /**
