@@ -22,6 +22,8 @@ public final class MemberFields {
             new ObjectField<>("admin", "administrative state", Member::admin, Member::withAdmin);
     public static final ObjectField<Member, Optional<MacAddress>> STATIC_MAC =
             new ObjectField<>("static_mac", "MAC address", Member::staticMac, Member::withStaticMac);
+    public static final ObjectField<Member, Integer> MAX_CONNECTIONS = new ObjectField<>(
+            "max_connections", "connection limit", Member::maxConnections, Member::withMaxConnections);
     public static final ObjectField<Member, Labels> LABELS = new ObjectField<>(
             "labels",
             "labels",
@@ -29,7 +31,8 @@ public final class MemberFields {
             (member, labels) -> member.withMeta(member.meta().withLabels(labels)));
 
     /** All fields, in the order in which an update applies them. The ceiling must follow the weight. */
-    public static final List<ObjectField<Member, ?>> ALL = List.of(WEIGHT, CEILING, ADMIN, STATIC_MAC, LABELS);
+    public static final List<ObjectField<Member, ?>> ALL =
+            List.of(WEIGHT, CEILING, ADMIN, STATIC_MAC, MAX_CONNECTIONS, LABELS);
 
     private MemberFields() {}
 }

@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.field;
 
+import io.quorumlb.consensus.model.BalanceMethod;
 import io.quorumlb.consensus.model.DnsSource;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.Labels;
@@ -37,6 +38,10 @@ public final class PoolFields {
 
     public static final ObjectField<Pool, Tunnel> TUNNEL =
             new ObjectField<>("tunnel", "tunnel", Pool::tunnel, Pool::withTunnel);
+    public static final ObjectField<Pool, BalanceMethod> BALANCE =
+            new ObjectField<>("balance", "balance method", Pool::balance, Pool::withBalance);
+    public static final ObjectField<Pool, Integer> MEMBER_MAX_CONNECTIONS = new ObjectField<>(
+            "member_max_connections", "connection limit", Pool::memberMaxConnections, Pool::withMemberMaxConnections);
     public static final ObjectField<Pool, OnFailure> ON_FAILURE =
             new ObjectField<>("on_failure", "on-failure", Pool::onFailure, Pool::withOnFailure);
     public static final ObjectField<Pool, Duration> TCP_IDLE_TIMEOUT = new ObjectField<>(
@@ -62,6 +67,8 @@ public final class PoolFields {
             DNS,
             FORWARDING,
             TUNNEL,
+            BALANCE,
+            MEMBER_MAX_CONNECTIONS,
             ON_FAILURE,
             TCP_IDLE_TIMEOUT,
             UDP_IDLE_TIMEOUT,

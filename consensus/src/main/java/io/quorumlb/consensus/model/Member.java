@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param weight the relative share of the pool's slots, 0..1000
  * @param admin the administrative state
  * @param ceiling the upper bound of the effective weight, 0..{@code weight}; below the weight during a ramp
+ * @param maxConnections the soft limit of open connections; 0 for that of the pool
  * @param staticMac a fixed MAC address that overrides ARP/ND; empty to resolve the address
  * @param discovery the DNS state; empty for a static member
  * @param meta labels and the revision of the last change
@@ -31,11 +32,15 @@ public record Member(
         int weight,
         AdminState admin,
         int ceiling,
+        int maxConnections,
         Optional<MacAddress> staticMac,
         Optional<Discovery> discovery,
         ObjectMeta meta)
         implements ConfigObject, MemberBuilder.With {
-    /** Validates the name, the weight and the ceiling. */
+    /** The highest connection limit. */
+    public static final int CONNECTIONS_MAX = 10_000_000;
+
+    /** Validates the name, the weight, the ceiling and the connection limit. */
     public Member {
         ObjectName.require("member name", name);
         if (weight < 0 || weight > TableMember.WEIGHT_MAX) {
@@ -46,9 +51,17 @@ public record Member(
             throw new IllegalArgumentException(
                     "ceiling %d of member '%s' is outside 0..%d (its weight)".formatted(ceiling, name, weight));
         }
+        requireLimit("max_connections", maxConnections, "member", name);
     }
 
-    /** Creates a member with no ceiling, static MAC address or labels. */
+    static void requireLimit(String field, int limit, String kind, String name) {
+        if (limit < 0 || limit > CONNECTIONS_MAX) {
+            throw new IllegalArgumentException(
+                    "%s %d of %s '%s' is outside 0..%d".formatted(field, limit, kind, name, CONNECTIONS_MAX));
+        }
+    }
+
+    /** Creates a member with no ceiling, connection limit, static MAC address or labels. */
     public Member(int id, int poolId, int segmentId, String name, MemberKey key, int weight, AdminState admin) {
         this(
                 id,
@@ -59,6 +72,7 @@ public record Member(
                 weight,
                 admin,
                 weight,
+                0,
                 Optional.empty(),
                 Optional.empty(),
                 ObjectMeta.NONE);
@@ -89,11 +103,11 @@ public record Member(
     /** Returns a copy with the given weight, and the ceiling reset to that weight. */
     @Override
     public Member withWeight(int newWeight) {
-        return new Member(id, poolId, segmentId, name, key, newWeight, admin, newWeight, staticMac, discovery, meta);
+        return with().weight(newWeight).ceiling(newWeight).build();
     }
 
     /** Returns a copy with the given IDs, and the ceiling reset to the weight. */
     public Member withIds(int newId, int pool, int segment) {
-        return new Member(newId, pool, segment, name, key, weight, admin, weight, staticMac, discovery, meta);
+        return with().id(newId).poolId(pool).segmentId(segment).ceiling(weight).build();
     }
 }

@@ -30,6 +30,8 @@ import java.util.Optional;
  * @param upgrade a requested algorithm or slot count that is not in use yet
  * @param forwarding the forwarding mode
  * @param tunnel the tunnel that the pool uses in that mode
+ * @param balance the distribution of new connections
+ * @param memberMaxConnections the connection limit of each member that has none of its own; 0 for none
  * @param onFailure the effect of a failed health check on established connections
  * @param tcpIdleTimeout the minimum time for which a silent TCP connection keeps its member; see {@link PoolTimeout}
  * @param udpIdleTimeout the same for a UDP flow
@@ -53,6 +55,8 @@ public record Pool(
         Optional<PoolUpgrade> upgrade,
         Forwarding forwarding,
         Tunnel tunnel,
+        BalanceMethod balance,
+        int memberMaxConnections,
         OnFailure onFailure,
         Duration tcpIdleTimeout,
         Duration udpIdleTimeout,
@@ -66,6 +70,7 @@ public record Pool(
     public Pool {
         ObjectName.require("pool name", name);
         SlotTable.requireSlots(slots);
+        Member.requireLimit("member_max_connections", memberMaxConnections, "pool", name);
         PoolTimeout.TCP_IDLE.require(tcpIdleTimeout);
         PoolTimeout.UDP_IDLE.require(udpIdleTimeout);
         affinityTimeout.ifPresent(PoolTimeout.AFFINITY::require);
@@ -97,6 +102,8 @@ public record Pool(
                 Optional.empty(),
                 Forwarding.NAT,
                 Tunnel.DEFAULT,
+                BalanceMethod.HASH,
+                0,
                 OnFailure.RESET,
                 PoolTimeout.TCP_IDLE_DEFAULT,
                 PoolTimeout.UDP_IDLE_DEFAULT,
@@ -110,6 +117,11 @@ public record Pool(
                 .slots(newSlots)
                 .upgrade(Optional.empty())
                 .build();
+    }
+
+    /** Returns the connection limit of one of the pool's members; 0 for none. */
+    public int limitOf(Member member) {
+        return member.maxConnections() > 0 ? member.maxConnections() : memberMaxConnections;
     }
 
     /** Returns true if probes go to the pool's VIPs on each member instead of the member's address. */

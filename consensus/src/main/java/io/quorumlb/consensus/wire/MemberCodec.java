@@ -34,6 +34,10 @@ public final class MemberCodec {
                                     (message, mac) ->
                                             mac.map(MacAddress::toString).ifPresent(message::setStaticMac)),
                             new Binding<>(
+                                    MemberFields.MAX_CONNECTIONS,
+                                    message -> WireField.number("member.max_connections", message.getMaxConnections()),
+                                    io.quorumlb.proto.v1.Member.Builder::setMaxConnections),
+                            new Binding<>(
                                     MemberFields.LABELS,
                                     message -> ModelCodec.labels("member.labels", message.getLabelsMap()),
                                     (message, labels) -> message.putAllLabels(labels.values()))));

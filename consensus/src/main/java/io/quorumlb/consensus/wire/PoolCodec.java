@@ -64,6 +64,15 @@ public final class PoolCodec {
                                 }
                             }),
                     new Binding<>(
+                            PoolFields.BALANCE,
+                            message -> WireEnums.BALANCE.fromWire("pool.balance", message.getBalance()),
+                            (message, method) -> message.setBalance(WireEnums.BALANCE.toWire(method))),
+                    new Binding<>(
+                            PoolFields.MEMBER_MAX_CONNECTIONS,
+                            message ->
+                                    WireField.number("pool.member_max_connections", message.getMemberMaxConnections()),
+                            io.quorumlb.proto.v1.Pool.Builder::setMemberMaxConnections),
+                    new Binding<>(
                             PoolFields.ON_FAILURE,
                             message -> WireEnums.ON_FAILURE.fromWire("pool.on_failure", message.getOnFailure()),
                             (message, action) -> message.setOnFailure(WireEnums.ON_FAILURE.toWire(action))),

@@ -5,6 +5,7 @@ import io.quorumlb.consensus.machine.command.Command.CommitGeneration.Basis;
 import io.quorumlb.consensus.machine.command.Outcome.Cause;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Affinity;
+import io.quorumlb.consensus.model.BalanceMethod;
 import io.quorumlb.consensus.model.Discovery;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.LoadBalancer;
@@ -86,6 +87,12 @@ public final class WireEnums {
             io.quorumlb.proto.v1.OnFailure.class,
             OnFailure.RESET,
             "ON_FAILURE_RESET or ON_FAILURE_DRAIN");
+
+    public static final WireEnum<BalanceMethod, io.quorumlb.proto.v1.BalanceMethod> BALANCE = WireEnum.withOmitted(
+            BalanceMethod.class,
+            io.quorumlb.proto.v1.BalanceMethod.class,
+            BalanceMethod.HASH,
+            "BALANCE_METHOD_HASH or BALANCE_METHOD_LEAST_CONNECTIONS");
 
     static final WireEnum<ProbeAddress, io.quorumlb.proto.v1.ProbeAddress> PROBE_ADDRESS = WireEnum.withOmitted(
             ProbeAddress.class,

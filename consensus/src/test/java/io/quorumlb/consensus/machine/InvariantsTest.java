@@ -204,6 +204,7 @@ class InvariantsTest {
                                 member.weight(),
                                 member.admin(),
                                 member.ceiling(),
+                                member.maxConnections(),
                                 member.staticMac(),
                                 member.discovery(),
                                 member.meta().withRevision(0))));

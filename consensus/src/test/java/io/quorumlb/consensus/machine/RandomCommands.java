@@ -15,8 +15,10 @@ import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
 import io.quorumlb.consensus.model.LoadBalancer.State;
+import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectKind;
+import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.model.VotingRole;
@@ -28,6 +30,7 @@ import io.quorumlb.consensus.wire.OriginCodec;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import java.util.ArrayList;
@@ -188,7 +191,7 @@ public final class RandomCommands {
             case 1 -> rarely() ? new Command.DeleteSegment(name("s")) : new Command.CreateSegment(objects.segment());
             case 2 -> new Command.CreatePool(objects.pool());
             case 3 -> rarely() ? new Command.DeletePool(name("p")) : new Command.CreatePool(objects.pool());
-            case 4, 5 -> new Command.CreateMember(name("p"), name("s"), objects.member());
+            case 4, 5 -> createMember(state);
             case 6 -> rarely() ? new Command.DeleteMember(name("p"), name("m")) : generations.next(state);
             case 7 ->
                 Command.setMemberAdmin(
@@ -360,5 +363,14 @@ public final class RandomCommands {
 
     private String name(String kind) {
         return objects.name(kind);
+    }
+
+    private Command createMember(ClusterState state) {
+        String pool = name("p");
+        String segment = name("s");
+        Member member = objects.member();
+        boolean counted = state.model().pool(pool).map(Pool::forwarding).equals(Optional.of(Forwarding.SOURCE_NAT));
+        return new Command.CreateMember(
+                pool, segment, member.withMaxConnections(counted ? member.weight() % 3 * 100 : 0));
     }
 }

@@ -3,6 +3,7 @@ package io.quorumlb.consensus.machine;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Affinity;
+import io.quorumlb.consensus.model.BalanceMethod;
 import io.quorumlb.consensus.model.DnsSource;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.IpPrefix;
@@ -159,6 +160,11 @@ final class RandomObjects {
                                         1 + (int) (interval.toMillis() % 997),
                                         forwarding == Forwarding.TUNNEL ? 1400 : 9000)
                                 : Tunnel.DEFAULT)
+                .balance(
+                        forwarding == Forwarding.SOURCE_NAT && interval.toMillis() % 2 == 0
+                                ? BalanceMethod.LEAST_CONNECTIONS
+                                : BalanceMethod.HASH)
+                .memberMaxConnections(forwarding == Forwarding.SOURCE_NAT ? (int) (interval.toMillis() % 3) * 500 : 0)
                 .onFailure(forwarding == Forwarding.DIRECT ? OnFailure.DRAIN : OnFailure.RESET)
                 .tcpIdleTimeout(
                         forwarding == Forwarding.NAT

@@ -117,6 +117,7 @@ class RoundTripTest {
                                     it.weight(),
                                     it.admin(),
                                     it.ceiling(),
+                                    it.maxConnections(),
                                     it.staticMac(),
                                     it.discovery(),
                                     ObjectMeta.NONE)

@@ -2,6 +2,7 @@ package io.quorumlb.lbctl.member;
 
 import io.quorumlb.lbctl.object.MemberSetupHint;
 import io.quorumlb.lbctl.object.SegmentFinder;
+import io.quorumlb.lbctl.option.BalanceOptions;
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.option.HostPort;
 import io.quorumlb.lbctl.option.InstallWaitOption;
@@ -57,6 +58,13 @@ public final class MemberCreate implements SessionCommand {
             description = "Relative share of the slots, 0..1000. Default: 100.")
     private Optional<Integer> weight = Optional.empty();
 
+    @Option(
+            names = "--max-connections",
+            paramLabel = "N",
+            converter = CountConverter.Connections.class,
+            description = BalanceOptions.MEMBER_LIMIT_HELP)
+    private Optional<Integer> maxConnections = Optional.empty();
+
     @Option(names = "--mac", paramLabel = "MAC", description = "Static MAC address. Default: resolved by ARP/ND.")
     private String mac = "";
 
@@ -78,6 +86,7 @@ public final class MemberCreate implements SessionCommand {
                 .setAdmin(AdminState.ADMIN_STATE_ENABLED)
                 .putAllLabels(labels.labels());
         weight.ifPresent(member::setWeight);
+        maxConnections.ifPresent(member::setMaxConnections);
         var request = CreateMemberRequest.newBuilder().setMember(member).build();
         ExitCode written = session.writeAndWait(
                 level,

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
 /** Replaces a member without reducing the pool's capacity at any point. */
 @Command(
         description =
-                "Replace a member without losing capacity. Adds the new member with the same weight and labels, waits"
+                "Replace a member without losing capacity. Adds the new member with the same weight, limit and labels, waits"
                         + " until it serves, then drains the old member and deletes it at the deadline. The old member is unchanged"
                         + " until the new one serves. After an interruption, repeat the command to resume.",
         footer = "lbctl member replace web/be1 10.20.0.9 --deadline 30m")
@@ -160,6 +160,7 @@ public final class MemberReplace implements SessionCommand {
                         .setAddress(newAddress(before))
                         .setSegment(segment.isEmpty() ? before.getSegment() : segment)
                         .setWeight(before.getWeight())
+                        .setMaxConnections(before.getMaxConnections())
                         .setAdmin(AdminState.ADMIN_STATE_ENABLED)
                         .putAllLabels(before.getLabelsMap()))
                 .build();

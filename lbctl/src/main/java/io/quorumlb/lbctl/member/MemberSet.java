@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl.member;
 
 import io.quorumlb.lbctl.object.ObjectUpdate;
+import io.quorumlb.lbctl.option.BalanceOptions;
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.option.LabelUpdateOptions;
 import io.quorumlb.lbctl.option.MemberPath;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /** Updates a member in one revision. */
 @Command(
         description =
-                "Update a member. Sets the weight, MAC address and labels in one revision. Omitted options keep their current values.",
+                "Update a member. Sets the weight, connection limit, MAC address and labels in one revision. Omitted options keep their current values.",
         footer = "lbctl member set web/be1 --weight 50 --label rack=7")
 public final class MemberSet implements SessionCommand {
     private static final String NONE = "none";
@@ -39,6 +40,13 @@ public final class MemberSet implements SessionCommand {
             converter = CountConverter.Weight.class,
             description = "Relative share of the slots, 0..1000. A member with weight 0 receives no traffic.")
     private Optional<Integer> weight = Optional.empty();
+
+    @Option(
+            names = "--max-connections",
+            paramLabel = "N",
+            converter = CountConverter.Connections.class,
+            description = BalanceOptions.MEMBER_LIMIT_HELP)
+    private Optional<Integer> maxConnections = Optional.empty();
 
     @Option(names = "--mac", paramLabel = "MAC", description = "Static MAC address, or none to use ARP/ND.")
     private Optional<String> mac = Optional.empty();
@@ -73,6 +81,7 @@ public final class MemberSet implements SessionCommand {
     private Member update(Member before) {
         Member.Builder member = before.toBuilder().clearLabels().putAllLabels(labels.applyTo(before.getLabelsMap()));
         weight.ifPresent(member::setWeight);
+        maxConnections.ifPresent(member::setMaxConnections);
         mac.ifPresent(address -> member.setStaticMac(address.equals(NONE) ? "" : address));
         return member.build();
     }

@@ -41,6 +41,13 @@ public class CountConverter implements ITypeConverter<Integer> {
         }
     }
 
+    /** Parses a connection limit; 0 means unset. */
+    public static final class Connections extends CountConverter {
+        Connections() {
+            super(0, 10_000_000);
+        }
+    }
+
     /** Parses a port; 0 means unset. */
     public static final class Port extends CountConverter {
         Port() {

@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl.pool;
 
+import io.quorumlb.lbctl.option.BalanceOptions;
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.option.DnsOptions;
 import io.quorumlb.lbctl.option.GuardOptions;
@@ -67,6 +68,9 @@ final class PoolOptions {
     private final DnsOptions dns = new DnsOptions();
 
     @Mixin
+    private final BalanceOptions balance = new BalanceOptions();
+
+    @Mixin
     private final TimeoutOptions timeouts = new TimeoutOptions();
 
     @Mixin
@@ -86,6 +90,7 @@ final class PoolOptions {
     void applyTo(Pool.Builder desired) {
         forwarding.map(ForwardingText::parse).ifPresent(desired::setForwarding);
         onFailure.map(OnFailureText::parse).ifPresent(desired::setOnFailure);
+        balance.applyTo(desired);
         timeouts.applyTo(desired);
         tunnel.applyTo(desired);
         minEligible.ifPresent(desired::setMinEligible);

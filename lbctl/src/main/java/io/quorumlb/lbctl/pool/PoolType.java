@@ -14,6 +14,7 @@ import io.quorumlb.lbctl.output.PoolTimeouts;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.net.Tunnel;
 import io.quorumlb.proto.v1.ApplyResponse;
+import io.quorumlb.proto.v1.BalanceMethod;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.HashAlgorithm;
@@ -72,6 +73,10 @@ public final class PoolType extends ObjectType<ListPoolsResponse, Pool> {
                 .setUdpIdleTimeoutMillis(PoolTimeouts.udpIdleMillis(pool));
         if (ForwardingText.isNat(pool.getForwardingValue())) {
             shown.setForwarding(Forwarding.FORWARDING_NAT);
+        }
+        if (pool.getForwarding() == Forwarding.FORWARDING_SOURCE_NAT
+                && pool.getBalance() == BalanceMethod.BALANCE_METHOD_UNSPECIFIED) {
+            shown.setBalance(BalanceMethod.BALANCE_METHOD_HASH);
         }
         if (pool.getOnFailure() == OnFailure.ON_FAILURE_UNSPECIFIED) {
             shown.setOnFailure(OnFailure.ON_FAILURE_RESET);

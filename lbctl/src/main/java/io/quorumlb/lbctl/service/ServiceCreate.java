@@ -4,6 +4,7 @@ import io.quorumlb.client.manifest.HostNames;
 import io.quorumlb.client.manifest.ServiceDefinition;
 import io.quorumlb.client.manifest.ServiceException;
 import io.quorumlb.lbctl.object.SegmentFinder;
+import io.quorumlb.lbctl.option.BalanceOptions;
 import io.quorumlb.lbctl.option.HostPort;
 import io.quorumlb.lbctl.option.InstallWaitOption;
 import io.quorumlb.lbctl.option.LabelOptions;
@@ -111,6 +112,9 @@ public final class ServiceCreate implements SessionCommand {
     private final ListenerOptions listenerOptions = new ListenerOptions();
 
     @Mixin
+    private final BalanceOptions balance = new BalanceOptions();
+
+    @Mixin
     private final TimeoutOptions timeouts = new TimeoutOptions();
 
     @Mixin
@@ -156,6 +160,7 @@ public final class ServiceCreate implements SessionCommand {
         Pool.Builder pool = Pool.newBuilder().setMonitor(monitor.applyTo(HealthMonitor.getDefaultInstance()));
         forwarding.ifPresent(text -> pool.setForwarding(EnumNames.parse(Forwarding.values(), text, "--forwarding")));
         onFailure.ifPresent(text -> pool.setOnFailure(EnumNames.parse(OnFailure.values(), text, "--on-failure")));
+        balance.applyTo(pool);
         timeouts.applyTo(pool);
         tunnel.applyTo(pool);
         Site.Builder service = expand(new ServiceDefinition(

@@ -61,6 +61,7 @@ final class ConfigValidator {
                 .or(() -> DiscoveryEdits.validate(transaction, next))
                 .or(() -> AddressChecks.validate(transaction, next))
                 .or(() -> ForwardingChecks.validate(transaction, next))
+                .or(() -> BalanceChecks.validate(validator.before, next))
                 .or(() -> MemberChecks.validate(transaction, next))
                 .or(() -> ListenerEdits.validate(transaction, next))
                 .or(() -> LoadBalancerEdits.validate(transaction, next))

@@ -161,6 +161,11 @@ public final class FieldChanges {
                         .fromWire("on_failure", pool.getOnFailure())
                         .name()
                         .toLowerCase(Locale.ROOT));
+            case Pool.BALANCE_FIELD_NUMBER ->
+                Optional.of(WireEnums.BALANCE
+                        .fromWire("balance", pool.getBalance())
+                        .name()
+                        .toLowerCase(Locale.ROOT));
             case Pool.TCP_IDLE_TIMEOUT_MILLIS_FIELD_NUMBER ->
                 Optional.of(millis(pool.getTcpIdleTimeoutMillis(), PoolTimeout.TCP_IDLE_DEFAULT));
             case Pool.UDP_IDLE_TIMEOUT_MILLIS_FIELD_NUMBER ->
