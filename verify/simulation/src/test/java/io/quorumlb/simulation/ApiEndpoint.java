@@ -20,6 +20,7 @@ import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.peer.PeerStatistics;
 import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.node.traffic.TrafficReporter;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.NodeTrace;
 import java.util.ArrayDeque;
@@ -76,6 +77,7 @@ final class ApiEndpoint {
                         new InterceptingLog(),
                         noLinks,
                         new ChangeJournal(),
+                        TrafficReporter.NONE,
                         _ -> NodeTrace.getDefaultInstance(),
                         List::of,
                         Examination::getDefaultInstance,

@@ -9,6 +9,7 @@ import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.flow.Nat;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.priority.ClientChoicePriority;
@@ -34,6 +35,16 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
     record Forwarded(int listenerId, int memberId) implements FlowCounterKey {
         private static final Comparator<Forwarded> ORDER =
                 Comparator.comparingInt(Forwarded::listenerId).thenComparingInt(Forwarded::memberId);
+    }
+
+    /**
+     * First packets of source NAT connections. They also count as {@link Forwarded}.
+     *
+     * @param memberId 0 for the listener's total, which outlives its members
+     */
+    record Opened(int listenerId, int memberId) implements FlowCounterKey {
+        private static final Comparator<Opened> ORDER =
+                Comparator.comparingInt(Opened::listenerId).thenComparingInt(Opened::memberId);
     }
 
     /** Replies sent to clients, from any member. */
@@ -114,8 +125,7 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
             return flow.key()
                     .match()
                     .term(Field.REG3)
-                    .map(listener ->
-                            List.<FlowCounterKey>of(new Forwarded((int) listener.value(), Cookie.object(cookie))))
+                    .map(listener -> toMember(flow, (int) listener.value(), Cookie.object(cookie)))
                     .orElse(List.of());
         }
         if (Cookie.isKind(cookie, Cookie.Kind.UN_DNAT)) {
@@ -144,6 +154,18 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
                         ? List.of(dropped(cause, flow), new Filtered(Cookie.object(cookie)))
                         : List.of(dropped(cause, flow)))
                 .orElse(List.of());
+    }
+
+    /** Only the first packet of a source NAT connection chooses a destination; conntrack translates the others. */
+    private static List<FlowCounterKey> toMember(Flow flow, int listener, int member) {
+        boolean opens = actions(flow).stream()
+                .anyMatch(action -> action instanceof Action.Conntrack conntrack
+                        && conntrack
+                                .nat()
+                                .filter(nat -> nat.side() == Nat.Side.DESTINATION)
+                                .isPresent());
+        var forwarded = new Forwarded(listener, member);
+        return opens ? List.of(forwarded, new Opened(listener, member), new Opened(listener, 0)) : List.of(forwarded);
     }
 
     /** Returns true for a flow that counts the packets of connections which predate a handover. */
@@ -210,6 +232,7 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
             case Ended _ -> 8;
             case Copies _ -> 9;
             case Filtered _ -> 10;
+            case Opened _ -> 11;
         };
     }
 
@@ -223,6 +246,7 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
         return switch (this) {
             case Received one -> Received.ORDER.compare(one, (Received) other);
             case Forwarded one -> Forwarded.ORDER.compare(one, (Forwarded) other);
+            case Opened one -> Opened.ORDER.compare(one, (Opened) other);
             case Replied one -> Replied.ORDER.compare(one, (Replied) other);
             case Returned one -> Returned.ORDER.compare(one, (Returned) other);
             case Echoed _ -> 0;

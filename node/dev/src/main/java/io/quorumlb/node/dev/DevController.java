@@ -31,6 +31,7 @@ import io.quorumlb.node.runtime.Controller;
 import io.quorumlb.node.shell.EffectPerformer;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.node.telemetry.NodeMeters;
+import io.quorumlb.node.traffic.LocalTraffic;
 import io.quorumlb.node.webui.WebUi;
 import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
 import io.quorumlb.proto.v1.DevServiceGrpc;
@@ -73,7 +74,7 @@ final class DevController implements AutoCloseable {
     private DevController(DevNode node, NodeSettings settings) {
         this.node = node;
         this.settings = settings;
-        this.controller = new Controller(settings, System::nanoTime, _ -> {});
+        this.controller = new Controller(settings, System::nanoTime, _ -> {}, LocalTraffic.Origin.SIMULATION);
     }
 
     /**

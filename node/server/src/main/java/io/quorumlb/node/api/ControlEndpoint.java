@@ -11,6 +11,7 @@ import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.cluster.LeadershipTransferHandler;
 import io.quorumlb.node.api.cluster.MaintenanceHandler;
 import io.quorumlb.node.api.config.ConfigPlanner;
+import io.quorumlb.node.api.traffic.TrafficCollector;
 import io.quorumlb.node.api.write.AddressGate;
 import io.quorumlb.node.api.write.AddressProber;
 import io.quorumlb.node.api.write.LinkProbe;
@@ -21,6 +22,7 @@ import io.quorumlb.node.peer.LeaderRoutes;
 import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.node.traffic.TrafficReporter;
 import io.quorumlb.proto.v1.AuditRecord;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.NodeTrace;
@@ -46,6 +48,7 @@ public final class ControlEndpoint implements BindableService {
      * @param log the local Raft log, to which commands are proposed first
      * @param links connections to the other nodes
      * @param journal the committed changes
+     * @param localTraffic reports this node's traffic
      * @param tracer traces a packet on this node; throws IllegalArgumentException for an invalid packet
      * @param rejections supplies the client requests that this node has rejected
      * @param diagnostics runs this node's diagnostics; may take a second
@@ -57,6 +60,7 @@ public final class ControlEndpoint implements BindableService {
             ReplicatedLog log,
             PeerLinks links,
             ChangeJournal journal,
+            TrafficReporter localTraffic,
             Function<TracedPacket, NodeTrace> tracer,
             Supplier<List<AuditRecord>> rejections,
             Supplier<Examination> diagnostics,
@@ -74,15 +78,16 @@ public final class ControlEndpoint implements BindableService {
         this.offers = new JoinOffers(nanoTime);
         this.rpcs = new RpcRegistry(watch, reads, writes, computeThreads, nanoTime);
         var planner = new ConfigPlanner(watch, rpcs::now);
+        var traffic = new TrafficCollector(watch, links, localTraffic, rpcs::now);
         new ObjectRpcs(rpcs, watch, planner).register();
-        new MemberRpcs(rpcs, watch, planner, links).register();
+        new MemberRpcs(rpcs, watch, planner, links, computeThreads, traffic).register();
         new TableRpcs(rpcs, watch, planner, computeThreads, nanoTime).register();
         new ConfigurationRpcs(rpcs, watch, planner, new BackupPager(nanoTime)).register();
-        new StatusRpcs(rpcs, watch, links, computeThreads, tracer, diagnostics).register();
+        new StatusRpcs(rpcs, watch, links, computeThreads, traffic, tracer, diagnostics).register();
         new EventRpcs(rpcs, watch, links, journal, rejections).register();
         var maintenance = new MaintenanceHandler(watch, links, nanoTime);
         var transfer = new LeadershipTransferHandler(watch, log, routes);
-        new NodeRpcs(rpcs, watch, writes, offers, maintenance, transfer).register();
+        new NodeRpcs(rpcs, watch, traffic, writes, offers, maintenance, transfer).register();
         new WebhookRpcs(rpcs, watch).register();
         rpcs.linearizableRead();
     }

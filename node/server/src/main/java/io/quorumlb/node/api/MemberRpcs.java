@@ -1,12 +1,16 @@
 package io.quorumlb.node.api;
 
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.config.ConfigPlanner;
 import io.quorumlb.node.api.pool.ExplainHandler;
 import io.quorumlb.node.api.pool.Listings;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.ListQuery;
 import io.quorumlb.node.api.request.MemberCommands;
+import io.quorumlb.node.api.traffic.CurrentTraffic;
+import io.quorumlb.node.api.traffic.NodeReports;
+import io.quorumlb.node.api.traffic.TrafficCollector;
 import io.quorumlb.node.api.write.LinkChecks;
 import io.quorumlb.node.api.write.WarnedWrites;
 import io.quorumlb.node.core.query.LinkCheck;
@@ -16,22 +20,36 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
+import io.quorumlb.proto.v1.ListMembersResponse;
+import java.util.Optional;
 
 /** The RPCs for members. */
-record MemberRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner configPlanner, PeerLinks links) {
+record MemberRpcs(
+        RpcRegistry rpcs,
+        StateWatch watch,
+        ConfigPlanner configPlanner,
+        PeerLinks links,
+        RoleThreads computeThreads,
+        TrafficCollector traffic) {
     void register() {
         rpcs.plan(
                 ControlServiceGrpc.getCreateMemberMethod(),
                 (request, _) -> WarnedWrites.createMember(
                         checkMembers(Commands.of(request)), watch.current().cluster()));
-        rpcs.compute(ControlServiceGrpc.getListMembersMethod(), request -> {
-            NodeState state = watch.current();
-            MonotonicTime now = rpcs.now();
-            return Listings.members(
-                    state,
-                    ListQuery.of(request),
-                    request.getTroubled() ? new UnhealthyMemberFilter(state, now) : _ -> true,
-                    now);
+        rpcs.fromApplied(ControlServiceGrpc.getListMembersMethod(), request -> {
+            Optional<NodeReports> reports =
+                    request.getIncludeTraffic() ? Optional.of(traffic.members()) : Optional.empty();
+            return computeThreads.compute(() -> {
+                NodeState state = watch.current();
+                MonotonicTime now = rpcs.now();
+                ListMembersResponse members = Listings.members(
+                        state,
+                        ListQuery.of(request),
+                        request.getTroubled() ? new UnhealthyMemberFilter(state, now) : _ -> true,
+                        now);
+                return reports.map(found -> CurrentTraffic.addTo(members, state, found))
+                        .orElse(members);
+            });
         });
         rpcs.write(ControlServiceGrpc.getDeleteMemberMethod(), Commands::of);
         rpcs.write(ControlServiceGrpc.getDrainMemberMethod(), MemberCommands::of);

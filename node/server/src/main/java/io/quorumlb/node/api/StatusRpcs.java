@@ -4,8 +4,11 @@ import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.cluster.ClusterStatusHandler;
 import io.quorumlb.node.api.cluster.CountersHandler;
 import io.quorumlb.node.api.cluster.DiagnoseHandler;
-import io.quorumlb.node.api.cluster.ServiceRates;
 import io.quorumlb.node.api.cluster.TraceHandler;
+import io.quorumlb.node.api.traffic.CurrentTraffic;
+import io.quorumlb.node.api.traffic.HistoryHandler;
+import io.quorumlb.node.api.traffic.NodeReports;
+import io.quorumlb.node.api.traffic.TrafficCollector;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.state.NodeState;
@@ -27,6 +30,7 @@ record StatusRpcs(
         StateWatch watch,
         PeerLinks links,
         RoleThreads computeThreads,
+        TrafficCollector traffic,
         Function<TracedPacket, NodeTrace> tracer,
         Supplier<Examination> diagnostics) {
     void register() {
@@ -37,15 +41,25 @@ record StatusRpcs(
                 ControlServiceGrpc.getGetNodeStatusMethod(),
                 request -> ClusterStatusHandler.of(watch.current(), request, rpcs.now()));
         rpcs.unary(ControlServiceGrpc.getListServicesMethod(), _ -> {
+            NodeReports reports = traffic.listeners();
             NodeState state = watch.current();
-            return ServiceRates.addTo(
-                    computeThreads.compute(() -> ServiceListing.of(state, rpcs.now())), state, links, rpcs.now());
+            return computeThreads.compute(
+                    () -> CurrentTraffic.addTo(ServiceListing.of(state, rpcs.now()), state, reports));
         });
+        rpcs.unary(ControlServiceGrpc.getGetTrafficMethod(), request -> {
+            NodeReports reports = request.getIncludeMembers() ? traffic.members() : traffic.listeners();
+            return computeThreads.compute(() -> CurrentTraffic.get(watch.current(), request, reports));
+        });
+        rpcs.unary(
+                ControlServiceGrpc.getGetTrafficHistoryMethod(),
+                request -> HistoryHandler.get(watch.current(), request, traffic));
         rpcs.status(
                 ControlServiceGrpc.getListNeighboursMethod(), _ -> NeighbourListing.of(watch.current(), rpcs.now()));
         rpcs.unary(
                 ControlServiceGrpc.getGetCountersMethod(),
-                request -> CountersHandler.of(watch.current(), links, request, rpcs.now()));
+                request -> CountersHandler.of(watch.current(), links, request, rpcs.now()).toBuilder()
+                        .setSimulated(traffic.isSimulated())
+                        .build());
         rpcs.unary(
                 ControlServiceGrpc.getTracePacketMethod(),
                 request -> TraceHandler.of(watch.current().settings(), links, tracer, request));

@@ -12,6 +12,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.state.NodeSettings;
+import io.quorumlb.node.traffic.TrafficReporter;
 import io.quorumlb.node.wire.GossipCodec;
 import io.quorumlb.node.wire.GossipParts;
 import io.quorumlb.node.wire.SourceNatCodec;
@@ -75,6 +76,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
     private final ReplicatedLog log;
     private final LeaderCalls leader;
     private final Function<GetCountersRequest, NodeCounters> counters;
+    private final TrafficReporter traffic;
     private final PeerStatistics statistics;
     private final Function<TracedPacket, NodeTrace> tracer;
     private final IntFunction<NodeProbes> probes;
@@ -93,6 +95,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
      * @param log receives the peers' proposals
      * @param leader relays a request to the leader for a peer that cannot reach it; the leader never relays it further
      * @param counters returns this node's switch counters
+     * @param traffic reports this node's traffic
      * @param tracer traces a packet through this node; throws IllegalArgumentException for an invalid packet
      * @param probes returns this node's probe results for a member ID
      * @param rejectedCalls returns the client calls that this node has rejected
@@ -109,6 +112,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
             ReplicatedLog log,
             LeaderCalls leader,
             Function<GetCountersRequest, NodeCounters> counters,
+            TrafficReporter traffic,
             Function<TracedPacket, NodeTrace> tracer,
             IntFunction<NodeProbes> probes,
             Supplier<List<AuditRecord>> rejectedCalls,
@@ -123,6 +127,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
         this.log = log;
         this.leader = leader;
         this.counters = counters;
+        this.traffic = traffic;
         this.statistics = statistics;
         this.tracer = tracer;
         this.probes = probes;
@@ -218,9 +223,13 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
         respond(
                 request.getCaller(),
                 response,
-                () -> GetNodeCountersResponse.newBuilder()
-                        .setCounters(counters.apply(request.getWanted()))
-                        .build());
+                () -> request.hasTraffic()
+                        ? GetNodeCountersResponse.newBuilder()
+                                .setTraffic(traffic.report(request.getTraffic()))
+                                .build()
+                        : GetNodeCountersResponse.newBuilder()
+                                .setCounters(counters.apply(request.getWanted()))
+                                .build());
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.quorumlb.node.peer;
 
 import io.grpc.stub.StreamObserver;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.wire.CountersCodec;
 import io.quorumlb.proto.v1.Caller;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.ExamineRequest;
@@ -18,6 +19,8 @@ import io.quorumlb.proto.v1.ListRefusalsResponse;
 import io.quorumlb.proto.v1.NodeCounters;
 import io.quorumlb.proto.v1.NodeProbes;
 import io.quorumlb.proto.v1.NodeTrace;
+import io.quorumlb.proto.v1.NodeTrafficQuery;
+import io.quorumlb.proto.v1.NodeTrafficReport;
 import io.quorumlb.proto.v1.PeerServiceGrpc.PeerServiceStub;
 import io.quorumlb.proto.v1.ProbeAddressesRequest;
 import io.quorumlb.proto.v1.ProbeAddressesResponse;
@@ -62,6 +65,22 @@ public record PeerRequest<R, T>(
                         .setNode(node.value())
                         .setReason(reason)
                         .build());
+    }
+
+    /** Requests the node's traffic. For an older node, the current rates of its listeners are derived from its counters. */
+    public static PeerRequest<GetNodeCountersResponse, NodeTrafficReport> traffic(NodeTrafficQuery query) {
+        return new PeerRequest<>(
+                (peer, caller, observer) -> peer.getNodeCounters(
+                        GetNodeCountersRequest.newBuilder()
+                                .setCaller(caller)
+                                .setWanted(GetCountersRequest.newBuilder().setListenersOnly(true))
+                                .setTraffic(query)
+                                .build(),
+                        observer),
+                (_, response) -> response.hasTraffic()
+                        ? response.getTraffic()
+                        : CountersCodec.toTraffic(response.getCounters(), query),
+                (_, reason) -> NodeTrafficReport.newBuilder().setError(reason).build());
     }
 
     /** Requests a trace of a packet through the node. */

@@ -37,6 +37,7 @@ import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.node.telemetry.NodeCounters;
 import io.quorumlb.node.telemetry.NodeEnvironment;
 import io.quorumlb.node.telemetry.NodeMeters;
+import io.quorumlb.node.traffic.LocalTraffic;
 import io.quorumlb.node.wire.CountersCodec;
 import io.quorumlb.node.wire.MembershipCodec;
 import io.quorumlb.node.wire.ProbesCodec;
@@ -48,6 +49,7 @@ import io.quorumlb.proto.v1.NodeTrace;
 import io.quorumlb.proto.v1.TracedPacket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -68,6 +70,7 @@ public final class Controller {
     private final ChangeJournal journal = new ChangeJournal();
     private final StateWatch watch;
     private final PeerStatistics peerStatistics;
+    private final LocalTraffic traffic;
     /** Empty at first: the performer's prober needs the metrics, which read the performer's counters. */
     private volatile Optional<EffectPerformer> performer = Optional.empty();
 
@@ -86,12 +89,18 @@ public final class Controller {
      *
      * @param nanoTime the clock of the node's state, in nanoseconds
      * @param onRejectedPeer receives rejected peers; called from many threads, must not block
+     * @param origin whether the switch's traffic is real or simulated
      */
-    public Controller(NodeSettings settings, LongSupplier nanoTime, Consumer<RejectedPeer> onRejectedPeer) {
+    public Controller(
+            NodeSettings settings,
+            LongSupplier nanoTime,
+            Consumer<RejectedPeer> onRejectedPeer,
+            LocalTraffic.Origin origin) {
         this.settings = settings;
         this.nanoTime = nanoTime;
         this.watch = new StateWatch(NodeState.initial(settings, now()));
         this.peerStatistics = new PeerStatistics(onRejectedPeer);
+        this.traffic = new LocalTraffic(watch::current, this::now, Instant.now(), origin);
     }
 
     /** Returns the time on the controller's clock. */
@@ -156,7 +165,7 @@ public final class Controller {
         };
         return new Endpoints(
                 new ControlEndpoint(
-                        watch, log, links, journal, trace, access::rejectedCalls, examiner, nanoTime, probe),
+                        watch, log, links, journal, traffic, trace, access::rejectedCalls, examiner, nanoTime, probe),
                 new PeerEndpoint(
                         () -> state().settings(),
                         (from, message) -> {
@@ -167,6 +176,7 @@ public final class Controller {
                         log,
                         links.relayCalls(),
                         request -> CountersCodec.toWire(state(), request, now()),
+                        traffic,
                         trace,
                         member -> ProbesCodec.toWire(state(), member, now()),
                         access::rejectedCalls,
@@ -237,6 +247,21 @@ public final class Controller {
     public void run(Consumer<NodeEffect> effects, Consumer<Duration> stepTimes) throws InterruptedException {
         // Opening the Raft log and the ports is slow, and the loop must not mistake that for a pause.
         watch.publish(NodeState.initial(settings, now()));
-        new NodeLoop(inbox, watch, effects, stepTimes, nanoTime).run();
+        Thread recorder = Thread.ofVirtual().name("traffic-history").start(this::recordTraffic);
+        try {
+            new NodeLoop(inbox, watch, effects, stepTimes, nanoTime).run();
+        } finally {
+            recorder.interrupt();
+        }
+    }
+
+    private void recordTraffic() {
+        try {
+            while (!Thread.currentThread().isInterrupted()) {
+                Thread.sleep(traffic.record());
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -51,6 +51,7 @@ import io.quorumlb.node.setup.NetworkReconciler;
 import io.quorumlb.node.setup.SavedRuleset;
 import io.quorumlb.node.shell.EffectPerformer;
 import io.quorumlb.node.telemetry.NodeMeters;
+import io.quorumlb.node.traffic.LocalTraffic;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.BridgeTypes;
 import io.quorumlb.ovs.install.CookieOwner;
@@ -120,7 +121,7 @@ public final class Node {
         this.logDirectory = logDirectory;
         this.settings = settings;
         this.controller = new Controller(
-                settings, BootTime::nanos, peer -> rejectedPeerSink.get().accept(peer));
+                settings, BootTime::nanos, peer -> rejectedPeerSink.get().accept(peer), LocalTraffic.Origin.NETWORK);
     }
 
     /**

@@ -25,6 +25,7 @@ import io.quorumlb.node.peer.PeerStatistics;
 import io.quorumlb.node.peer.ScriptedLog;
 import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.node.traffic.TrafficReporter;
 import io.quorumlb.proto.v1.BackupRequest;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.Examination;
@@ -86,6 +87,7 @@ class DivergedNodeTest {
                     log,
                     links,
                     new ChangeJournal(),
+                    TrafficReporter.NONE,
                     _ -> NodeTrace.getDefaultInstance(),
                     List::of,
                     Examination::getDefaultInstance,

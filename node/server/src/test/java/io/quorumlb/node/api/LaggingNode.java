@@ -7,6 +7,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.quorumlb.node.api.write.LinkProbe;
 import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.node.traffic.TrafficReporter;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.NodeTrace;
 import java.io.IOException;
@@ -27,6 +28,7 @@ final class LaggingNode implements AutoCloseable {
                 leader.log,
                 leader.links,
                 journal,
+                TrafficReporter.NONE,
                 _ -> NodeTrace.getDefaultInstance(),
                 List::of,
                 Examination::getDefaultInstance,

@@ -150,6 +150,8 @@ class ReadConsistencyTest {
                 "WaitForGeneration",
                 "ListNeighbours",
                 "GetCounters",
+                "GetTraffic",
+                "GetTrafficHistory",
                 "Diagnose",
                 "LinearizableRead");
         List<String> expected = ApiSchema.CONTROL.getMethods().stream()

@@ -15,6 +15,7 @@ import io.quorumlb.node.peer.PeerStatistics;
 import io.quorumlb.node.peer.ScriptedLog;
 import io.quorumlb.node.peer.SourceNatTable;
 import io.quorumlb.node.peer.UnreachableLeader;
+import io.quorumlb.node.traffic.TrafficReporter;
 import io.quorumlb.proto.v1.AuditRecord;
 import io.quorumlb.proto.v1.Count;
 import io.quorumlb.proto.v1.DropCause;
@@ -84,6 +85,7 @@ final class ScriptedPeer implements AutoCloseable {
                 log,
                 UnreachableLeader.forOthers(),
                 _ -> COUNTERS,
+                TrafficReporter.NONE,
                 _ -> TRACE,
                 _ -> PROBES,
                 () -> List.of(REFUSED),

@@ -27,6 +27,7 @@ import io.quorumlb.node.json.JsonGateway;
 import io.quorumlb.node.peer.PeerEndpoint;
 import io.quorumlb.node.peer.PeerStatistics;
 import io.quorumlb.node.peer.SourceNatTable;
+import io.quorumlb.node.traffic.TrafficReporter;
 import io.quorumlb.node.webui.WebUi;
 import io.quorumlb.proto.v1.AuditRecord;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
@@ -73,6 +74,7 @@ public final class SecuredNode implements AutoCloseable {
                 inner.log,
                 inner.links,
                 inner.journal,
+                TrafficReporter.NONE,
                 _ -> NodeTrace.getDefaultInstance(),
                 access::rejectedCalls,
                 Examination::getDefaultInstance,
@@ -92,6 +94,7 @@ public final class SecuredNode implements AutoCloseable {
                                 inner.log,
                                 inner.links.relayCalls(),
                                 _ -> NodeCounters.getDefaultInstance(),
+                                TrafficReporter.NONE,
                                 _ -> NodeTrace.getDefaultInstance(),
                                 _ -> NodeProbes.getDefaultInstance(),
                                 access::rejectedCalls,

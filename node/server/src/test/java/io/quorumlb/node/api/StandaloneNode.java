@@ -41,6 +41,7 @@ import io.quorumlb.node.shell.NodeLoop;
 import io.quorumlb.node.shell.PacketTracing;
 import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.node.traffic.TrafficReporter;
 import io.quorumlb.node.wire.TraceCodec;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
@@ -128,6 +129,7 @@ final class StandaloneNode implements AutoCloseable {
                 log,
                 links,
                 journal,
+                TrafficReporter.NONE,
                 this::traced,
                 List::of,
                 () -> examination,
@@ -143,6 +145,7 @@ final class StandaloneNode implements AutoCloseable {
                                 log,
                                 links.relayCalls(),
                                 _ -> NodeCounters.getDefaultInstance(),
+                                TrafficReporter.NONE,
                                 _ -> NodeTrace.getDefaultInstance(),
                                 _ -> NodeProbes.getDefaultInstance(),
                                 List::of,

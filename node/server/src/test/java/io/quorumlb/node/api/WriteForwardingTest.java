@@ -17,6 +17,7 @@ import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.write.LinkProbe;
 import io.quorumlb.node.peer.ScriptedLog;
+import io.quorumlb.node.traffic.TrafficReporter;
 import io.quorumlb.proto.v1.DeletePoolRequest;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.GetClusterStatusRequest;
@@ -234,6 +235,7 @@ class WriteForwardingTest {
                                     node.log,
                                     node.links,
                                     node.journal,
+                                    TrafficReporter.NONE,
                                     _ -> NodeTrace.getDefaultInstance(),
                                     List::of,
                                     Examination::getDefaultInstance,

@@ -14,6 +14,7 @@ import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.gossip.state.Heartbeat;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.NodeSettings;
+import io.quorumlb.node.traffic.TrafficReporter;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.GetMembershipResponse;
 import io.quorumlb.proto.v1.ListConnectionsRequest;
@@ -86,6 +87,7 @@ final class LoopbackPeer implements AutoCloseable {
                         .setNode("a liar")
                         .addMembers(MemberCounters.newBuilder().setPool(wanted.getPool()))
                         .build(),
+                TrafficReporter.NONE,
                 packet -> tracer.apply(packet),
                 _ -> NodeProbes.newBuilder().setNode("a liar").setStreak(3).build(),
                 List::of,

@@ -21,6 +21,7 @@ import io.quorumlb.consensus.model.PeerTls;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.consensus.wire.NodesCodec;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.traffic.TrafficReporter;
 import io.quorumlb.proto.v1.Caller;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.GetMembershipRequest;
@@ -82,6 +83,7 @@ class ReplacedHostOverTlsTest {
                 new ScriptedLog(),
                 UnreachableLeader.forOthers(),
                 _ -> NodeCounters.getDefaultInstance(),
+                TrafficReporter.NONE,
                 _ -> NodeTrace.getDefaultInstance(),
                 _ -> NodeProbes.getDefaultInstance(),
                 List::of,

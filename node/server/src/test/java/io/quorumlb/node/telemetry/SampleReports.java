@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /** Sample inputs for the meters. */
@@ -102,8 +103,9 @@ final class SampleReports {
         List<TrafficView.OfListener> ofListeners = new ArrayList<>();
         List<TrafficView.OfMember> ofMembers = new ArrayList<>();
         for (Listener listener : listeners) {
-            ofListeners.add(new TrafficView.OfListener(listener, packets(10 + listener.id()), packets(3), packets(20)));
-            ofMembers.add(new TrafficView.OfMember(listener, be1, packets(7), packets(8)));
+            ofListeners.add(new TrafficView.OfListener(
+                    listener, packets(10 + listener.id()), packets(3), packets(20), OptionalLong.empty()));
+            ofMembers.add(new TrafficView.OfMember(listener, be1, packets(7), packets(8), OptionalLong.empty()));
         }
         return new TrafficView(
                 Duration.ofSeconds(1),

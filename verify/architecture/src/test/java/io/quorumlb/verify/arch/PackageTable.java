@@ -90,6 +90,7 @@ final class PackageTable {
         "node.doctor",
         "node.state",
         "node.peer",
+        "node.traffic",
         "node.wire",
         "consensus.field",
         "consensus.log",
@@ -303,6 +304,8 @@ final class PackageTable {
                 "ovs.pipeline",
                 "maglev",
                 "net");
+        shell("node.traffic", "node.core", "consensus.machine", "ovs.connection", "net", "proto.v1")
+                .with(PROTOBUF);
         shell("node.state", "node.core", "consensus.machine");
         shell(
                         "node.wire",
@@ -346,6 +349,7 @@ final class PackageTable {
         shell(
                         "node.peer",
                         "text",
+                        "node.traffic",
                         "node.tls",
                         "node.core",
                         "node.wire",
@@ -408,7 +412,8 @@ final class PackageTable {
         api("config", "pool", "write", "call", "request", "error");
         api("cluster", "pool", "write", "request", "error");
         api("event", "write", "call", "error");
-        apiRow("node.api", "config", "cluster", "event", "pool", "write", "call", "request", "error");
+        api("traffic", "request", "error");
+        apiRow("node.api", "traffic", "config", "cluster", "event", "pool", "write", "call", "request", "error");
         shell("node.http", "node.connection", "maglev", "net").with("io.netty", SLF4J);
         shell("node.webui", "node.http");
         shell("node.json", "node.connection", "node.http").with(PROTOBUF, "com.google.rpc", GRPC, JACKSON, SLF4J);

@@ -20,6 +20,7 @@ import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.node.traffic.TrafficReporter;
 import io.quorumlb.ovs.connection.Sweep;
 import io.quorumlb.ovs.flow.ConntrackTimeouts;
 import io.quorumlb.ovs.flow.DatapathType;
@@ -127,6 +128,7 @@ public final class SourceNatBenchNode {
                 new ScriptedLog(),
                 UnreachableLeader.forOthers(),
                 _ -> NodeCounters.getDefaultInstance(),
+                TrafficReporter.NONE,
                 _ -> NodeTrace.getDefaultInstance(),
                 _ -> NodeProbes.getDefaultInstance(),
                 List::of,

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
@@ -55,6 +56,8 @@ public final class TrafficCounters {
             case FlowCounterKey.Received(int listener) -> model.listeners().containsKey(listener);
             case FlowCounterKey.Forwarded(int listener, int member) ->
                 model.listeners().containsKey(listener) && present(model, member);
+            case FlowCounterKey.Opened(int listener, int member) ->
+                model.listeners().containsKey(listener) && (member == 0 || present(model, member));
             case FlowCounterKey.Replied(var reply) -> listener(cluster, reply).isPresent();
             case FlowCounterKey.Returned(int member, var reply) ->
                 present(model, member) && listener(cluster, reply).isPresent();
@@ -90,11 +93,9 @@ public final class TrafficCounters {
     }
 
     /** Returns the listener that matches the reply flow; of nested port ranges, the narrowest. */
-    private static Optional<Listener> listener(ClusterState cluster, FlowCounterKey.Reply reply) {
-        return cluster.model().listeners().values().stream()
-                .filter(listener -> listener.vip().equals(reply.vip())
-                        && cluster.poolsReachedBy(listener).contains(reply.poolId())
-                        && matchesReply(listener.traffic(), reply))
+    static Optional<Listener> listener(ClusterState cluster, FlowCounterKey.Reply reply) {
+        return cluster.listenersReaching(reply.poolId()).stream()
+                .filter(listener -> listener.vip().equals(reply.vip()) && matchesReply(listener.traffic(), reply))
                 .min(Comparator.comparingInt(
                         listener -> listener.traffic().ports().last()
                                 - listener.traffic().ports().first()));
@@ -154,6 +155,7 @@ public final class TrafficCounters {
                 case FlowCounterKey.Received _,
                         FlowCounterKey.Filtered _,
                         FlowCounterKey.Forwarded _,
+                        FlowCounterKey.Opened _,
                         FlowCounterKey.Echoed _,
                         FlowCounterKey.Copies _,
                         FlowCounterKey.Older _,
@@ -173,7 +175,8 @@ public final class TrafficCounters {
                     listener,
                     both.received(),
                     counters.rated(new FlowCounterKey.Filtered(listener.id())),
-                    both.returned()));
+                    both.returned(),
+                    opened(counters, listener, 0, TrafficRates.countsConnections(cluster, listener))));
             ofVips.merge(listener.vip(), both, OfVip::plus);
             for (int pool : cluster.poolsReachedBy(listener)) {
                 for (Member member : model.presentMembersOf(pool)) {
@@ -181,7 +184,12 @@ public final class TrafficCounters {
                             listener,
                             member,
                             counters.rated(new FlowCounterKey.Forwarded(listener.id(), member.id())),
-                            returned.getOrDefault(new Pair(listener.id(), member.id()), RatedCount.ZERO)));
+                            returned.getOrDefault(new Pair(listener.id(), member.id()), RatedCount.ZERO),
+                            opened(
+                                    counters,
+                                    listener,
+                                    member.id(),
+                                    model.forwardingOf(pool) == Forwarding.SOURCE_NAT)));
                 }
             }
         }
@@ -194,6 +202,14 @@ public final class TrafficCounters {
                 counters.rated(new FlowCounterKey.Echoed()),
                 leaving,
                 copies(counters));
+    }
+
+    private static OptionalLong opened(CounterState counters, Listener listener, int memberId, boolean counted) {
+        return counted
+                ? OptionalLong.of(counters.rated(new FlowCounterKey.Opened(listener.id(), memberId))
+                        .total()
+                        .packets())
+                : OptionalLong.empty();
     }
 
     private static TrafficView.Copies copies(CounterState counters) {

@@ -5,7 +5,10 @@ import io.quorumlb.ovs.pipeline.counter.FlowCounterKey;
 import io.quorumlb.ovs.pipeline.counter.FlowCounters;
 import io.quorumlb.ovs.pipeline.counter.PacketCount;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -90,6 +93,39 @@ public record CounterState(
             }
         });
         return olderActivity;
+    }
+
+    /** Returns true once two samples exist. */
+    public boolean hasRates() {
+        return earlier.isPresent();
+    }
+
+    /** Returns these counters with their rates averaged since an earlier state, if a sample was taken in between. */
+    public CounterState averagedSince(CounterState start) {
+        return start.later.isEmpty() || start.later.map(Sample::at).equals(later.map(Sample::at))
+                ? this
+                : new CounterState(counters, readAt, later, start.later, olderActiveAt, droppedAt);
+    }
+
+    /** Returns the counters that have a rate, in one pass over both samples. */
+    public List<FlowCounterKey> active() {
+        if (earlier.isEmpty() || later.isEmpty()) {
+            return List.of();
+        }
+        List<FlowCounterKey> active = new ArrayList<>();
+        var before = earlier.get().totals.entrySet().iterator();
+        Map.Entry<FlowCounterKey, PacketCount> old = before.hasNext() ? before.next() : null;
+        for (var total : later.get().totals.entrySet()) {
+            while (old != null && old.getKey().compareTo(total.getKey()) < 0) {
+                old = before.hasNext() ? before.next() : null;
+            }
+            if (old != null
+                    && old.getKey().equals(total.getKey())
+                    && !old.getValue().equals(total.getValue())) {
+                active.add(total.getKey());
+            }
+        }
+        return active;
     }
 
     /** Returns a counter's total and rate. A new counter has no rate yet. */

@@ -7,6 +7,7 @@ import io.quorumlb.ovs.pipeline.counter.FlowCounterKey;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -54,8 +55,10 @@ public record TrafficView(
      * @param listener the listener
      * @param received packets from clients
      * @param returned replies to clients
+     * @param opened the number of new connections; empty without source NAT
      */
-    public record OfListener(Listener listener, RatedCount received, RatedCount filtered, RatedCount returned) {}
+    public record OfListener(
+            Listener listener, RatedCount received, RatedCount filtered, RatedCount returned, OptionalLong opened) {}
 
     /**
      * The traffic of a VIP, excluding packets that match none of its listeners.
@@ -76,8 +79,10 @@ public record TrafficView(
      * @param member the member
      * @param forwarded packets to the member
      * @param returned replies from the member
+     * @param opened the number of new connections; empty without source NAT
      */
-    public record OfMember(Listener listener, Member member, RatedCount forwarded, RatedCount returned) {}
+    public record OfMember(
+            Listener listener, Member member, RatedCount forwarded, RatedCount returned, OptionalLong opened) {}
 
     /**
      * The packets dropped for one cause at one place.

@@ -1,0 +1,150 @@
+package io.quorumlb.node.api.traffic;
+
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.node.api.error.ApiErrors;
+import io.quorumlb.node.api.request.ListQuery;
+import io.quorumlb.node.api.request.NodeNames;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.traffic.Figure;
+import io.quorumlb.node.traffic.TrafficSum;
+import io.quorumlb.proto.v1.GetTrafficRequest;
+import io.quorumlb.proto.v1.GetTrafficResponse;
+import io.quorumlb.proto.v1.ListMembersResponse;
+import io.quorumlb.proto.v1.ListNodesResponse;
+import io.quorumlb.proto.v1.ListServicesResponse;
+import io.quorumlb.proto.v1.MemberStatus;
+import io.quorumlb.proto.v1.MemberTraffic;
+import io.quorumlb.proto.v1.NodeTraffic;
+import io.quorumlb.proto.v1.ServiceStatus;
+import io.quorumlb.proto.v1.ServiceTraffic;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+
+/** Handles GetTraffic, and adds the same figures to the lists of services, members and nodes. */
+public final class CurrentTraffic {
+    private static final int NAMES_MAX = 1000;
+    private static final int MEMBERS_MAX = 5000;
+
+    private CurrentTraffic() {}
+
+    /** Returns the traffic of the requested services. */
+    public static GetTrafficResponse get(NodeState state, GetTrafficRequest request, NodeReports all) {
+        if (request.getServicesCount() > NAMES_MAX) {
+            throw ApiErrors.invalid(
+                    "services",
+                    "services has %d names, the limit is %d: use label_selector"
+                            .formatted(request.getServicesCount(), NAMES_MAX));
+        }
+        var selection = ServiceSelection.of(
+                state.cluster(), "services", request.getServicesList(), ListQuery.selector(request.getLabelSelector()));
+        NodeReports reports = request.getNode().isEmpty()
+                ? all
+                : all.only(NodeNames.find(
+                        "node", request.getNode(), state.settings().nodes()));
+        Set<Figure> reported = reports.listenerFigures();
+        var response = GetTrafficResponse.newBuilder()
+                .setAnsweredBy(state.settings().self().value())
+                .setSimulated(reports.simulated())
+                .setTotal(reports.total(selection::contains).toWire(selection.figures(selection.pools(), reported)))
+                .addAllNodes(nodes(selection, reports));
+        Map<Integer, TrafficSum> sums = reports.byListener();
+        for (Listener listener : selection.listeners().values()) {
+            response.addServices(ServiceTraffic.newBuilder()
+                    .setService(listener.name())
+                    .setTraffic(sum(sums, listener.id())
+                            .toWire(selection.figures(state.cluster().poolsReachedBy(listener), reported))));
+        }
+        if (request.getIncludeMembers()) {
+            addMembers(response, selection, reports);
+        }
+        return response.build();
+    }
+
+    private static void addMembers(
+            GetTrafficResponse.Builder response, ServiceSelection selection, NodeReports reports) {
+        Model model = selection.cluster().model();
+        Map<Integer, TrafficSum> sums = reports.byMember(selection::contains);
+        Set<Figure> reported = reports.memberFigures();
+        List<Member> members = new ArrayList<>();
+        selection.pools().forEach(pool -> members.addAll(model.presentMembersOf(pool)));
+        members.sort(
+                Comparator.comparingDouble(member -> -sum(sums, member.id()).bits()));
+        for (Member member : members.subList(0, Math.min(members.size(), MEMBERS_MAX))) {
+            response.addMembers(MemberTraffic.newBuilder()
+                    .setPool(model.pools().find(member.poolId()).orElseThrow().name())
+                    .setMember(member.name())
+                    .setTraffic(sum(sums, member.id()).toWire(selection.figures(List.of(member.poolId()), reported))));
+        }
+        response.setMembersOmitted(members.size() - response.getMembersCount());
+    }
+
+    private static List<NodeTraffic> nodes(ServiceSelection selection, NodeReports reports) {
+        SortedSet<Integer> pools = selection.pools();
+        List<NodeTraffic> nodes = new ArrayList<>();
+        reports.reports().forEach((node, report) -> {
+            var traffic = NodeTraffic.newBuilder().setNode(node.value()).setError(report.getError());
+            if (report.getError().isEmpty()) {
+                NodeReports one = reports.only(node);
+                traffic.setTraffic(
+                        one.total(selection::contains).toWire(selection.figures(pools, one.listenerFigures())));
+            }
+            nodes.add(traffic.build());
+        });
+        return nodes;
+    }
+
+    /** Returns the services with their traffic. */
+    public static ListServicesResponse addTo(ListServicesResponse list, NodeState state, NodeReports reports) {
+        var selection = ServiceSelection.visible(state.cluster());
+        Map<Integer, TrafficSum> sums = reports.byListener();
+        Set<Figure> reported = reports.listenerFigures();
+        var response = list.toBuilder().setTrafficSource(reports.source());
+        for (ServiceStatus.Builder service : response.getServicesBuilderList()) {
+            TrafficSum sum = sum(sums, service.getListener().getId());
+            service.setPacketsPerSecond(sum.toWire(reported).getReceivedPacketsPerSecond());
+            Listener listener = selection.listeners().get(service.getListener().getId());
+            if (listener != null) {
+                service.setTraffic(sum.toWire(selection.figures(state.cluster().poolsReachedBy(listener), reported)));
+            }
+        }
+        return response.build();
+    }
+
+    /** Returns the members with their traffic. A member that no visible service reaches has none. */
+    public static ListMembersResponse addTo(ListMembersResponse list, NodeState state, NodeReports reports) {
+        var selection = ServiceSelection.visible(state.cluster());
+        Map<Integer, TrafficSum> sums = reports.byMember(selection::contains);
+        Set<Figure> reported = reports.memberFigures();
+        SortedSet<Integer> pools = selection.pools();
+        var response = list.toBuilder().setTrafficSource(reports.source());
+        for (MemberStatus.Builder status : response.getMembersBuilderList()) {
+            state.cluster()
+                    .model()
+                    .members()
+                    .find(status.getMember().getId())
+                    .filter(member -> pools.contains(member.poolId()))
+                    .ifPresent(member -> status.setTraffic(
+                            sum(sums, member.id()).toWire(selection.figures(List.of(member.poolId()), reported))));
+        }
+        return response.build();
+    }
+
+    /** Returns the nodes with their traffic. */
+    public static ListNodesResponse addTo(ListNodesResponse list, NodeState state, NodeReports reports) {
+        return list.toBuilder()
+                .addAllTraffic(nodes(ServiceSelection.visible(state.cluster()), reports))
+                .setTrafficSource(reports.source())
+                .build();
+    }
+
+    private static TrafficSum sum(Map<Integer, TrafficSum> sums, int id) {
+        TrafficSum sum = sums.get(id);
+        return sum == null ? new TrafficSum() : sum;
+    }
+}

@@ -1,0 +1,103 @@
+package io.quorumlb.node.api.traffic;
+
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.traffic.Figure;
+import io.quorumlb.node.traffic.TrafficSum;
+import io.quorumlb.proto.v1.NodeTraffic;
+import io.quorumlb.proto.v1.NodeTrafficReport;
+import io.quorumlb.proto.v1.TrafficEntry;
+import io.quorumlb.proto.v1.TrafficSource;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+
+/** The nodes' responses to one traffic query. */
+public record NodeReports(SortedMap<NodeId, NodeTrafficReport> reports, boolean simulated) {
+    /** Returns the report of one node. */
+    NodeReports only(NodeId node) {
+        SortedMap<NodeId, NodeTrafficReport> one = new TreeMap<>(reports);
+        one.keySet().retainAll(Set.of(node));
+        return new NodeReports(one, simulated);
+    }
+
+    /** Returns the reports without an error. */
+    List<NodeTrafficReport> included() {
+        return reports.values().stream()
+                .filter(report -> report.getError().isEmpty())
+                .toList();
+    }
+
+    /** Returns the figures that can be summed. An older node would make a sum of connections too low. */
+    Set<Figure> listenerFigures() {
+        List<NodeTrafficReport> included = included();
+        Set<Figure> figures = included.isEmpty() ? EnumSet.noneOf(Figure.class) : EnumSet.allOf(Figure.class);
+        if (!included.stream().allMatch(NodeTrafficReport::getComplete)) {
+            figures.removeAll(Set.of(Figure.OPEN_CONNECTIONS, Figure.NEW_CONNECTIONS));
+        }
+        if (included.stream().noneMatch(NodeTrafficReport::getCountsOpenConnections)) {
+            figures.remove(Figure.OPEN_CONNECTIONS);
+        }
+        return figures;
+    }
+
+    /** Returns the same for members, which an older node does not report. */
+    Set<Figure> memberFigures() {
+        return included().stream().allMatch(NodeTrafficReport::getComplete) ? listenerFigures() : Set.of();
+    }
+
+    /** Returns the sums by listener ID. Idle listeners are absent. */
+    Map<Integer, TrafficSum> byListener() {
+        Map<Integer, TrafficSum> sums = new HashMap<>();
+        included().stream()
+                .flatMap(report -> report.getListenersList().stream())
+                .forEach(entry -> add(sums, entry.getListenerId(), entry));
+        return sums;
+    }
+
+    /** Returns the sums over some listeners by member ID. Idle members are absent. */
+    Map<Integer, TrafficSum> byMember(IntPredicate listeners) {
+        Map<Integer, TrafficSum> sums = new HashMap<>();
+        included().stream()
+                .flatMap(report -> report.getMembersList().stream())
+                .filter(entry -> listeners.test(entry.getListenerId()))
+                .forEach(entry -> add(sums, entry.getMemberId(), entry));
+        return sums;
+    }
+
+    private static void add(Map<Integer, TrafficSum> sums, int id, TrafficEntry entry) {
+        sums.computeIfAbsent(id, _ -> new TrafficSum()).add(entry.getTraffic());
+    }
+
+    /** Returns the sum over some listeners. */
+    TrafficSum total(IntPredicate listeners) {
+        var total = new TrafficSum();
+        included().stream()
+                .flatMap(report -> report.getListenersList().stream())
+                .filter(entry -> listeners.test(entry.getListenerId()))
+                .forEach(entry -> total.add(entry.getTraffic()));
+        return total;
+    }
+
+    /** Returns the nodes that have an error. */
+    List<NodeTraffic> missing() {
+        return reports.entrySet().stream()
+                .filter(node -> !node.getValue().getError().isEmpty())
+                .map(node -> NodeTraffic.newBuilder()
+                        .setNode(node.getKey().value())
+                        .setError(node.getValue().getError())
+                        .build())
+                .toList();
+    }
+
+    TrafficSource source() {
+        return TrafficSource.newBuilder()
+                .addAllMissingNodes(missing())
+                .setSimulated(simulated)
+                .build();
+    }
+}

@@ -1,0 +1,84 @@
+package io.quorumlb.node.api.traffic;
+
+import io.quorumlb.consensus.machine.command.ObjectRef;
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.LabelSelector;
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.node.access.CallContext;
+import io.quorumlb.node.api.error.ApiErrors;
+import io.quorumlb.node.traffic.Figure;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The services whose traffic a request covers.
+ *
+ * @param listeners by ID
+ */
+record ServiceSelection(ClusterState cluster, SortedMap<Integer, Listener> listeners) {
+    /** Selects the services that the current caller may see. */
+    static ServiceSelection visible(ClusterState cluster) {
+        return of(cluster, "", List.of(), LabelSelector.ALL);
+    }
+
+    /**
+     * Selects among the services that the current caller may see.
+     *
+     * @param field the request field that holds the names
+     * @param names empty for all services
+     * @throws io.grpc.StatusRuntimeException if a named service does not exist or belongs to another tenant
+     */
+    static ServiceSelection of(ClusterState cluster, String field, List<String> names, LabelSelector selector) {
+        Stream<Listener> candidates = names.isEmpty()
+                ? cluster.model().listeners().values().stream()
+                : names.stream().map(name -> named(cluster, field, name));
+        LabelSelector own = callerSelector();
+        SortedMap<Integer, Listener> selected = new TreeMap<>();
+        candidates
+                .filter(listener -> own.matches(listener.meta().labels())
+                        && selector.matches(listener.meta().labels()))
+                .forEach(listener -> selected.put(listener.id(), listener));
+        return new ServiceSelection(cluster, selected);
+    }
+
+    private static Listener named(ClusterState cluster, String field, String name) {
+        Listener listener =
+                cluster.model().listener(name).orElseThrow(() -> ApiErrors.notFound(field, ObjectRef.listener(name)));
+        if (!callerSelector().matches(listener.meta().labels())) {
+            throw ApiErrors.permissionDenied("%s: service '%s' does not match the tenant's selector %s"
+                    .formatted(field, name, callerSelector()));
+        }
+        return listener;
+    }
+
+    /** Returns a tenant's selector; for other callers, one that matches everything. */
+    static LabelSelector callerSelector() {
+        return CallContext.author().map(author -> author.caller().selector()).orElse(LabelSelector.ALL);
+    }
+
+    boolean contains(int listenerId) {
+        return listeners.containsKey(listenerId);
+    }
+
+    /** Returns the IDs of the pools that the services reach. */
+    SortedSet<Integer> pools() {
+        SortedSet<Integer> pools = new TreeSet<>();
+        listeners.values().forEach(listener -> pools.addAll(cluster.poolsReachedBy(listener)));
+        return pools;
+    }
+
+    /** Returns those of the reported figures that are measured for at least one of the pools. */
+    Set<Figure> figures(Collection<Integer> pools, Set<Figure> reported) {
+        Set<Figure> figures = EnumSet.noneOf(Figure.class);
+        pools.forEach(pool -> figures.addAll(Figure.measuredWith(cluster.model().forwardingOf(pool))));
+        figures.retainAll(reported);
+        return figures;
+    }
+}
