@@ -24,6 +24,10 @@ public final class MemberFields {
             new ObjectField<>("static_mac", "MAC address", Member::staticMac, Member::withStaticMac);
     public static final ObjectField<Member, Integer> MAX_CONNECTIONS = new ObjectField<>(
             "max_connections", "connection limit", Member::maxConnections, Member::withMaxConnections);
+
+    public static final ObjectField<Member, Integer> PRIORITY =
+            new ObjectField<>("priority", "priority", Member::priority, Member::withPriority);
+
     public static final ObjectField<Member, Labels> LABELS = new ObjectField<>(
             "labels",
             "labels",
@@ -32,7 +36,7 @@ public final class MemberFields {
 
     /** All fields, in the order in which an update applies them. The ceiling must follow the weight. */
     public static final List<ObjectField<Member, ?>> ALL =
-            List.of(WEIGHT, CEILING, ADMIN, STATIC_MAC, MAX_CONNECTIONS, LABELS);
+            List.of(WEIGHT, CEILING, ADMIN, STATIC_MAC, MAX_CONNECTIONS, PRIORITY, LABELS);
 
     private MemberFields() {}
 }

@@ -51,6 +51,12 @@ public final class PoolFields {
     public static final ObjectField<Pool, Optional<Duration>> AFFINITY_TIMEOUT = new ObjectField<>(
             "affinity_timeout_millis", "affinity timeout", Pool::affinityTimeout, Pool::withAffinityTimeout);
 
+    public static final ObjectField<Pool, Boolean> SINGLE_PRIMARY =
+            new ObjectField<>("single_primary", "single-primary", Pool::singlePrimary, Pool::withSinglePrimary);
+
+    public static final ObjectField<Pool, Boolean> HEALTHY_STANDBYS =
+            new ObjectField<>("healthy_standbys", "healthy standbys", Pool::healthyStandbys, Pool::withHealthyStandbys);
+
     public static final ObjectField<Pool, Labels> LABELS = new ObjectField<>(
             "labels",
             "labels",
@@ -73,6 +79,8 @@ public final class PoolFields {
             TCP_IDLE_TIMEOUT,
             UDP_IDLE_TIMEOUT,
             AFFINITY_TIMEOUT,
+            SINGLE_PRIMARY,
+            HEALTHY_STANDBYS,
             LABELS);
 
     private PoolFields() {}

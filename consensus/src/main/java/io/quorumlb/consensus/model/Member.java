@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param ceiling the upper bound of the effective weight, 0..{@code weight}; below the weight during a ramp
  * @param maxConnections the soft limit of open connections; 0 for that of the pool
  * @param staticMac a fixed MAC address that overrides ARP/ND; empty to resolve the address
+ * @param priority the rank among the candidates of a single-primary pool, 0..{@value #PRIORITY_MAX}; the highest wins
  * @param discovery the DNS state; empty for a static member
  * @param meta labels and the revision of the last change
  */
@@ -34,15 +35,23 @@ public record Member(
         int ceiling,
         int maxConnections,
         Optional<MacAddress> staticMac,
+        int priority,
         Optional<Discovery> discovery,
         ObjectMeta meta)
         implements ConfigObject, MemberBuilder.With {
     /** The highest connection limit. */
     public static final int CONNECTIONS_MAX = 10_000_000;
 
-    /** Validates the name, the weight, the ceiling and the connection limit. */
+    /** The maximum of {@link #priority}. */
+    public static final int PRIORITY_MAX = 1000;
+
+    /** Validates the name, the weight, the priority, the ceiling and the connection limit. */
     public Member {
         ObjectName.require("member name", name);
+        if (priority < 0 || priority > PRIORITY_MAX) {
+            throw new IllegalArgumentException(
+                    "priority %d of member '%s' is outside 0..%d".formatted(priority, name, PRIORITY_MAX));
+        }
         if (weight < 0 || weight > TableMember.WEIGHT_MAX) {
             throw new IllegalArgumentException(
                     "weight %d of member '%s' is outside 0..%d".formatted(weight, name, TableMember.WEIGHT_MAX));
@@ -74,6 +83,7 @@ public record Member(
                 weight,
                 0,
                 Optional.empty(),
+                0,
                 Optional.empty(),
                 ObjectMeta.NONE);
     }

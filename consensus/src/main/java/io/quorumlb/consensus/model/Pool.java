@@ -36,6 +36,8 @@ import java.util.Optional;
  * @param tcpIdleTimeout the minimum time for which a silent TCP connection keeps its member; see {@link PoolTimeout}
  * @param udpIdleTimeout the same for a UDP flow
  * @param affinityTimeout the time for which a silent client keeps its member; empty without client affinity
+ * @param singlePrimary true if at most one member may receive traffic
+ * @param healthyStandbys true if the standbys of a single-primary pool are expected to pass their check
  * @param meta labels and the revision of the last change
  */
 @RecordBuilder
@@ -61,10 +63,15 @@ public record Pool(
         Duration tcpIdleTimeout,
         Duration udpIdleTimeout,
         Optional<Duration> affinityTimeout,
+        boolean singlePrimary,
+        boolean healthyStandbys,
         ObjectMeta meta)
         implements ConfigObject, PoolBuilder.With {
     /** The maximum of {@link #minEligible}. */
     public static final int MIN_ELIGIBLE_MAX = 65_535;
+
+    /** Selects the single-primary pools. */
+    public static final IdFilter<Pool> SINGLE_PRIMARY = new IdFilter<>(Pool::singlePrimary);
 
     /** Validates the name, the slot count, the timeouts and the member counts. */
     public Pool {
@@ -108,6 +115,8 @@ public record Pool(
                 PoolTimeout.TCP_IDLE_DEFAULT,
                 PoolTimeout.UDP_IDLE_DEFAULT,
                 Optional.empty(),
+                false,
+                false,
                 ObjectMeta.NONE);
     }
 

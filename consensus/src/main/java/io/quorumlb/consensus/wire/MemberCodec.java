@@ -38,6 +38,10 @@ public final class MemberCodec {
                                     message -> WireField.number("member.max_connections", message.getMaxConnections()),
                                     io.quorumlb.proto.v1.Member.Builder::setMaxConnections),
                             new Binding<>(
+                                    MemberFields.PRIORITY,
+                                    message -> WireField.number("member.priority", message.getPriority()),
+                                    io.quorumlb.proto.v1.Member.Builder::setPriority),
+                            new Binding<>(
                                     MemberFields.LABELS,
                                     message -> ModelCodec.labels("member.labels", message.getLabelsMap()),
                                     (message, labels) -> message.putAllLabels(labels.values()))));

@@ -94,6 +94,14 @@ public final class PoolCodec {
                             (message, time) ->
                                     time.ifPresent(set -> message.setAffinityTimeoutMillis((int) set.toMillis()))),
                     new Binding<>(
+                            PoolFields.SINGLE_PRIMARY,
+                            PoolOrBuilder::getSinglePrimary,
+                            io.quorumlb.proto.v1.Pool.Builder::setSinglePrimary),
+                    new Binding<>(
+                            PoolFields.HEALTHY_STANDBYS,
+                            PoolOrBuilder::getHealthyStandbys,
+                            io.quorumlb.proto.v1.Pool.Builder::setHealthyStandbys),
+                    new Binding<>(
                             PoolFields.LABELS,
                             message -> ModelCodec.labels("pool.labels", message.getLabelsMap()),
                             (message, labels) -> message.putAllLabels(labels.values()))));

@@ -206,6 +206,7 @@ class InvariantsTest {
                                 member.ceiling(),
                                 member.maxConnections(),
                                 member.staticMac(),
+                                member.priority(),
                                 member.discovery(),
                                 member.meta().withRevision(0))));
         return members;

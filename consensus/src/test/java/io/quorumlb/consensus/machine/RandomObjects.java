@@ -184,6 +184,14 @@ final class RandomObjects {
                 .follow(labelling.nextInt(4) == 0 ? Optional.of(followed()) : Optional.empty())
                 .meta(meta())
                 .build();
+        if (forwarding == Forwarding.SOURCE_NAT && interval.toMillis() % 2 == 0) {
+            pool = pool.with()
+                    .singlePrimary(true)
+                    .healthyStandbys(interval.toMillis() % 4 == 0)
+                    .minEligible(1)
+                    .guards(PoolGuards.DEFAULT)
+                    .build();
+        }
         // Such a pool needs feature level 2 anyway, so the other commands of a seed stay the same.
         return forwarding == Forwarding.NAT || pool.follow().isPresent()
                 ? pool
@@ -239,8 +247,9 @@ final class RandomObjects {
     Member member() {
         IpAddress address = address(family(), random.nextInt(NAMES), random.nextInt(1, 4));
         MemberKey key = new MemberKey(address, rarely() ? 8081 : 8080);
-        return new Member(0, 0, 0, name("m"), key, random.nextInt(TableMember.WEIGHT_MAX + 1), AdminState.ENABLED)
+        var member = new Member(0, 0, 0, name("m"), key, random.nextInt(TableMember.WEIGHT_MAX + 1), AdminState.ENABLED)
                 .withMeta(meta());
+        return member.withPriority(member.weight() % 10 == 0 ? member.weight() : 0);
     }
 
     private Listener listener() {

@@ -119,6 +119,7 @@ class RoundTripTest {
                                     it.ceiling(),
                                     it.maxConnections(),
                                     it.staticMac(),
+                                    it.priority(),
                                     it.discovery(),
                                     ObjectMeta.NONE)
                             .withMeta(it.meta()),

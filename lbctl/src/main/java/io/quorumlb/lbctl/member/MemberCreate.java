@@ -65,6 +65,14 @@ public final class MemberCreate implements SessionCommand {
             description = BalanceOptions.MEMBER_LIMIT_HELP)
     private Optional<Integer> maxConnections = Optional.empty();
 
+    @Option(
+            names = "--priority",
+            paramLabel = "N",
+            converter = CountConverter.Priority.class,
+            description =
+                    "Rank in a single-primary pool, 0..1000. The healthy member with the highest becomes the next primary. Default: 0.")
+    private int priority;
+
     @Option(names = "--mac", paramLabel = "MAC", description = "Static MAC address. Default: resolved by ARP/ND.")
     private String mac = "";
 
@@ -83,6 +91,7 @@ public final class MemberCreate implements SessionCommand {
                 .setPool(pool)
                 .setSegment(segment.orElseGet(() -> findSegment(session)))
                 .setStaticMac(mac)
+                .setPriority(priority)
                 .setAdmin(AdminState.ADMIN_STATE_ENABLED)
                 .putAllLabels(labels.labels());
         weight.ifPresent(member::setWeight);

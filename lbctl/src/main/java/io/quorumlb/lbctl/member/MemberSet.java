@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /** Updates a member in one revision. */
 @Command(
         description =
-                "Update a member. Sets the weight, connection limit, MAC address and labels in one revision. Omitted options keep their current values.",
+                "Update a member. Sets the weight, priority, connection limit, MAC address and labels in one revision. Omitted options keep their current values.",
         footer = "lbctl member set web/be1 --weight 50 --label rack=7")
 public final class MemberSet implements SessionCommand {
     private static final String NONE = "none";
@@ -47,6 +47,14 @@ public final class MemberSet implements SessionCommand {
             converter = CountConverter.Connections.class,
             description = BalanceOptions.MEMBER_LIMIT_HELP)
     private Optional<Integer> maxConnections = Optional.empty();
+
+    @Option(
+            names = "--priority",
+            paramLabel = "N",
+            converter = CountConverter.Priority.class,
+            description =
+                    "Rank in a single-primary pool, 0..1000. The healthy member with the highest becomes the next primary.")
+    private Optional<Integer> priority = Optional.empty();
 
     @Option(names = "--mac", paramLabel = "MAC", description = "Static MAC address, or none to use ARP/ND.")
     private Optional<String> mac = Optional.empty();
@@ -81,6 +89,7 @@ public final class MemberSet implements SessionCommand {
     private Member update(Member before) {
         Member.Builder member = before.toBuilder().clearLabels().putAllLabels(labels.applyTo(before.getLabelsMap()));
         weight.ifPresent(member::setWeight);
+        priority.ifPresent(member::setPriority);
         maxConnections.ifPresent(member::setMaxConnections);
         mac.ifPresent(address -> member.setStaticMac(address.equals(NONE) ? "" : address));
         return member.build();

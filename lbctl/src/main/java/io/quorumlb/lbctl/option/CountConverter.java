@@ -48,6 +48,13 @@ public class CountConverter implements ITypeConverter<Integer> {
         }
     }
 
+    /** Parses a member priority. */
+    public static final class Priority extends CountConverter {
+        Priority() {
+            super(0, 1_000);
+        }
+    }
+
     /** Parses a port; 0 means unset. */
     public static final class Port extends CountConverter {
         Port() {

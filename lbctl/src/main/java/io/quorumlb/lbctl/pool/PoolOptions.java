@@ -5,12 +5,14 @@ import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.option.DnsOptions;
 import io.quorumlb.lbctl.option.GuardOptions;
 import io.quorumlb.lbctl.option.MonitorOptions;
+import io.quorumlb.lbctl.option.PrimaryOptions;
 import io.quorumlb.lbctl.option.TimeoutOptions;
 import io.quorumlb.lbctl.option.TunnelOptions;
 import io.quorumlb.lbctl.output.ForwardingText;
 import io.quorumlb.lbctl.output.OnFailureText;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.PoolGuards;
 import java.util.Optional;
@@ -25,7 +27,8 @@ final class PoolOptions {
     @Option(
             names = "--forwarding",
             paramLabel = ForwardingText.VALUES,
-            description = ForwardingText.HELP + " A change breaks established connections. Default: nat.")
+            description = ForwardingText.HELP
+                    + " A change breaks established connections. Default: nat, or source-nat with --single-primary.")
     private Optional<String> forwarding = Optional.empty();
 
     @Option(
@@ -65,6 +68,9 @@ final class PoolOptions {
     private Optional<Integer> port = Optional.empty();
 
     @Mixin
+    private final PrimaryOptions primary = new PrimaryOptions();
+
+    @Mixin
     private final DnsOptions dns = new DnsOptions();
 
     @Mixin
@@ -88,6 +94,11 @@ final class PoolOptions {
      * @throws CommandFailure if a linked pool has no port, or an unlinked pool has one
      */
     void applyTo(Pool.Builder desired) {
+        primary.applyTo(desired);
+        // An existing pool has an ID. A change of its mode breaks connections, so it is never implied.
+        if (primary.singlePrimary() && desired.getId() == 0) {
+            desired.setForwarding(Forwarding.FORWARDING_SOURCE_NAT);
+        }
         forwarding.map(ForwardingText::parse).ifPresent(desired::setForwarding);
         onFailure.map(OnFailureText::parse).ifPresent(desired::setOnFailure);
         balance.applyTo(desired);

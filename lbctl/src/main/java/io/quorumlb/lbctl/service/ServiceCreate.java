@@ -11,6 +11,7 @@ import io.quorumlb.lbctl.option.LabelOptions;
 import io.quorumlb.lbctl.option.ListenerMatchOptions;
 import io.quorumlb.lbctl.option.ListenerOptions;
 import io.quorumlb.lbctl.option.MonitorOptions;
+import io.quorumlb.lbctl.option.PrimaryOptions;
 import io.quorumlb.lbctl.option.TakeOverOption;
 import io.quorumlb.lbctl.option.TimeoutOptions;
 import io.quorumlb.lbctl.option.TunnelOptions;
@@ -115,6 +116,9 @@ public final class ServiceCreate implements SessionCommand {
     private final BalanceOptions balance = new BalanceOptions();
 
     @Mixin
+    private final PrimaryOptions primary = new PrimaryOptions();
+
+    @Mixin
     private final TimeoutOptions timeouts = new TimeoutOptions();
 
     @Mixin
@@ -161,6 +165,7 @@ public final class ServiceCreate implements SessionCommand {
         forwarding.ifPresent(text -> pool.setForwarding(EnumNames.parse(Forwarding.values(), text, "--forwarding")));
         onFailure.ifPresent(text -> pool.setOnFailure(EnumNames.parse(OnFailure.values(), text, "--on-failure")));
         balance.applyTo(pool);
+        primary.applyTo(pool);
         timeouts.applyTo(pool);
         tunnel.applyTo(pool);
         Site.Builder service = expand(new ServiceDefinition(

@@ -60,6 +60,7 @@ final class ConfigValidator {
                 .or(validator::checkDeleted)
                 .or(() -> DiscoveryEdits.validate(transaction, next))
                 .or(() -> AddressChecks.validate(transaction, next))
+                .or(() -> SinglePrimaryChecks.validate(transaction, next))
                 .or(() -> ForwardingChecks.validate(transaction, next))
                 .or(() -> BalanceChecks.validate(validator.before, next))
                 .or(() -> MemberChecks.validate(transaction, next))

@@ -134,7 +134,9 @@ public record ServiceDefinition(Listener listener, List<Protocol> protocols, Poo
     }
 
     OnFailure defaultOnFailure() {
-        return protocols.contains(Protocol.PROTOCOL_TCP) ? OnFailure.ON_FAILURE_DRAIN : OnFailure.ON_FAILURE_RESET;
+        return protocols.contains(Protocol.PROTOCOL_TCP) && !pool.getSinglePrimary()
+                ? OnFailure.ON_FAILURE_DRAIN
+                : OnFailure.ON_FAILURE_RESET;
     }
 
     /** Returns the given type, or the one that the other settings imply, or TCP; empty if TCP would be a guess. */
