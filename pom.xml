@@ -73,6 +73,7 @@
     <snakeyaml.version>2.7</snakeyaml.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <testcontainers.version>2.0.5</testcontainers.version>
+    <uplot.version>1.6.30</uplot.version>
 
     <!-- Allows the native access of Netty and Ratis without warnings. The launchers set the same flags. -->
     <jvm.access>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.access>
@@ -286,6 +287,11 @@
         <groupId>dnsjava</groupId>
         <artifactId>dnsjava</artifactId>
         <version>${dnsjava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>uplot</artifactId>
+        <version>${uplot.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

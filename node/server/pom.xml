@@ -65,6 +65,12 @@
       <artifactId>dnsjava</artifactId>
     </dependency>
     <dependency>
+      <!-- The web UI's chart library. The class WebUi names its version too. -->
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>uplot</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
     </dependency>

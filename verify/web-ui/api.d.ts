@@ -2,11 +2,43 @@
 declare namespace Api {
   /** The RPCs that the web UI calls, with request and response. All are read-only. */
   interface Reads {
-    ListServices: [Record<string, never>, Services];
-    GetClusterStatus: [Record<string, never>, ClusterStatus];
-    ListMembers: [{ pool?: string; troubled?: boolean; pageSize?: number; pageToken?: string }, Members];
+    SearchServices: [Scope & { text?: string; labelSelector?: string; state?: string; page?: SearchPage }, FoundServices];
+    SearchMembers: [Scope & { text?: string; troubled: boolean; page: SearchPage }, FoundMembers];
+    SearchChanges: [Scope & { afterIndex: string; limit: number }, FoundChanges];
+    GetClusterStatus: [{ brief: true; pool?: string }, ClusterStatus];
+    GetTrafficHistory: [Scope, TrafficHistory];
+    ListPools: [{ name: string }, { pools: Pool[] }];
     GetPoolSlots: [{ pool: string }, Slots];
-    ListChanges: [{ afterIndex?: string }, Changes];
+  }
+
+  interface Scope {
+    service?: string;
+    node?: string;
+  }
+  interface SearchPage {
+    orderBy: string;
+    descending: boolean;
+    offset: number;
+    limit: number;
+  }
+
+  /** A figure is absent if it is not measured. */
+  interface Traffic {
+    openConnections?: number;
+    newConnectionsPerSecond?: number;
+    receivedBitsPerSecond?: number;
+    returnedBitsPerSecond?: number;
+    receivedPacketsPerSecond?: number;
+    returnedPacketsPerSecond?: number;
+  }
+  interface TrafficReport {
+    total?: Traffic;
+    nodes: { node: string; error: string; traffic?: Traffic }[];
+    simulated: boolean;
+  }
+  interface TrafficHistory {
+    points: { ageMillis: number; traffic?: Traffic; partial: boolean }[];
+    intervalMillis: number;
   }
 
   interface Listener {
@@ -18,6 +50,9 @@ declare namespace Api {
     portLast: number;
     allPorts: boolean;
     pool: string;
+    loadBalancer: string;
+    whenEmpty: string;
+    fallbackPool: string;
     maxNewConnectionsPerSecond: number;
     labels: Record<string, string>;
   }
@@ -30,15 +65,31 @@ declare namespace Api {
     reasons: string[];
     sinceMillis: string;
     forwarding: string;
+    vipOwned: boolean;
     vipOwner: string;
+    traffic?: Traffic;
   }
-  interface Services {
-    services: Service[];
-    nodes: number;
-    verdict: string;
-    answeredBy: string;
+  interface ServiceMatch {
+    status: Service;
+    matchingMember: string;
+    matchingMemberAddress: string;
+  }
+  type ServiceCounts = Record<'serving' | 'degraded' | 'down' | 'idle', number>;
+  interface FoundServices {
+    services: ServiceMatch[];
+    total: number;
+    offset: number;
+    matching: ServiceCounts;
+    all: ServiceCounts;
+    problems: Service[];
+    labels: string[];
+    traffic: TrafficReport;
+    tenantSelector: string;
   }
 
+  interface Pool {
+    monitor?: { type: string; path: string; intervalMillis: number };
+  }
   interface PoolStatus {
     id: number;
     name: string;
@@ -49,6 +100,7 @@ declare namespace Api {
     generation: string;
     state: string;
     detail: string;
+    handoverRevision: string;
   }
   interface NodeReport {
     role: string;
@@ -57,8 +109,13 @@ declare namespace Api {
     conditions: { code: string; text: string }[];
     pools: PoolReport[];
     datapath?: SwitchReport;
+    routes?: { sessions: { name: string; state: string }[] };
+    segmentAddresses: { segment: string; address: string }[];
   }
   interface SwitchReport {
+    connected: boolean;
+    version: string;
+    datapathType: string;
     connectionTable?: ConnectionTableReport;
     verifiedRevision?: VerifiedRevision;
   }
@@ -73,32 +130,31 @@ declare namespace Api {
     state: string;
     reason: string;
   }
-  /** The report is present once the node has sent a heartbeat. */
   /** Set while an operator keeps the node in maintenance. */
   interface NodeMaintenance {
     reason: string;
     sinceMillis: string;
     by: string;
   }
-  type NodeStatus = { node: string; ageMillis: number; maintenance?: NodeMaintenance } & (
+  /** The report is present once the node has sent a heartbeat. */
+  type NodeStatus = { node: string; ageMillis: number; voting: string; verifiedPools: number; maintenance?: NodeMaintenance } & (
     | { reachable: true; heard: true; report: NodeReport }
     | { reachable: false; heard: boolean; report?: NodeReport }
   );
   interface Vip {
     address: string;
-    segment: string;
-    owner: string;
-    state: string;
     reason: string;
-    listeners: string[];
     conflicts: string[];
   }
   interface ClusterStatus {
     clusterId: string;
     nodes: NodeStatus[];
     pools: PoolStatus[];
+    poolCount: number;
     vips: Vip[];
-    revision: string;
+    verdict: string;
+    answeredBy: string;
+    leaderlessMillis: string;
   }
 
   interface Timers {
@@ -132,10 +188,16 @@ declare namespace Api {
     keepsConnections: boolean;
     reportedWeight?: number;
     timers?: Timers;
+    traffic?: Traffic;
   }
-  interface Members {
-    members: MemberStatus[];
-    nextPageToken: string;
+  interface MemberMatch {
+    status: MemberStatus;
+    service: string;
+  }
+  interface FoundMembers {
+    members: MemberMatch[];
+    total: number;
+    offset: number;
   }
 
   interface MemberShare {
@@ -176,10 +238,13 @@ declare namespace Api {
     appliedMillis: string;
     write?: AuditRecord;
   }
-  interface Changes {
-    changes: CommittedChange[];
+  interface ChangeMatch {
+    entry: CommittedChange;
+    eventsOmitted: number;
+  }
+  interface FoundChanges {
+    changes: ChangeMatch[];
     index: string;
-    since: string;
   }
   interface AuditRecord {
     timeMillis: string;

@@ -84,6 +84,7 @@ public final class ControlEndpoint implements BindableService {
         new TableRpcs(rpcs, watch, planner, computeThreads, nanoTime).register();
         new ConfigurationRpcs(rpcs, watch, planner, new BackupPager(nanoTime)).register();
         new StatusRpcs(rpcs, watch, links, computeThreads, traffic, tracer, diagnostics).register();
+        new SearchRpcs(rpcs, watch, journal, computeThreads, traffic).register();
         new EventRpcs(rpcs, watch, links, journal, rejections).register();
         var maintenance = new MaintenanceHandler(watch, links, nanoTime);
         var transfer = new LeadershipTransferHandler(watch, log, routes);

@@ -1,6 +1,7 @@
 package io.quorumlb.node.api;
 
 import io.quorumlb.node.api.call.RoleThreads;
+import io.quorumlb.node.api.cluster.BriefStatus;
 import io.quorumlb.node.api.cluster.ClusterStatusHandler;
 import io.quorumlb.node.api.cluster.CountersHandler;
 import io.quorumlb.node.api.cluster.DiagnoseHandler;
@@ -34,9 +35,10 @@ record StatusRpcs(
         Function<TracedPacket, NodeTrace> tracer,
         Supplier<Examination> diagnostics) {
     void register() {
-        rpcs.status(
-                ControlServiceGrpc.getGetClusterStatusMethod(),
-                _ -> ClusterStatusHandler.of(watch.current(), rpcs.now()));
+        rpcs.status(ControlServiceGrpc.getGetClusterStatusMethod(), request -> {
+            var status = ClusterStatusHandler.of(watch.current(), rpcs.now());
+            return request.getBrief() ? BriefStatus.of(status, request.getPool()) : status;
+        });
         rpcs.status(
                 ControlServiceGrpc.getGetNodeStatusMethod(),
                 request -> ClusterStatusHandler.of(watch.current(), request, rpcs.now()));

@@ -18,13 +18,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Serves the static files of the web UI: {@code GET /} and {@code GET /page/FILE}. They contain no secrets and need no
- * authentication; the UI fetches its data from the API with the user's own permissions.
+ * Serves the static files of the web UI: {@code GET /page/FILE}, and one document at {@code /}, {@code /services/NAME}
+ * and {@code /nodes/ID}. They contain no secrets and need no authentication; the UI fetches its data from the API with the user's own permissions.
  */
 public final class WebUi implements Function<Request, Response> {
     private static final int OK = 200;
     private static final String INDEX = "index.html";
     private static final Pattern FILE = Pattern.compile("/page/([a-z]+(?:-[a-z]+)*\\.([a-z]+))");
+    private static final Pattern DOCUMENT = Pattern.compile("/|/(?:services|nodes)(?:/[^/]*/?)?");
+
+    /** The chart library's directory in its WebJar. The version is that in the root POM. */
+    private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
 
     /** Inlined in the document, because this script retries the files that fail to load. */
     private static final String START_SCRIPT = text("start.js").orElseThrow();
@@ -67,14 +71,19 @@ public final class WebUi implements Function<Request, Response> {
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
             return Optional.empty();
         }
-        Matcher file = FILE.matcher(request.path().equals("/") ? "/page/" + INDEX : request.path());
+        Matcher file = FILE.matcher(DOCUMENT.matcher(request.path()).matches() ? "/page/" + INDEX : request.path());
         return file.matches()
                 ? Optional.ofNullable(TYPES.get(file.group(2))).flatMap(type -> read(file.group(1), type))
                 : Optional.empty();
     }
 
     private static Optional<Response> read(String name, String type) {
-        return text(name)
+        String resource = switch (name) {
+            case "uplot.js" -> UPLOT + "uPlot.esm.js";
+            case "uplot.css" -> UPLOT + "uPlot.min.css";
+            default -> name;
+        };
+        return text(resource)
                 .map(text -> text.replace(START_SCRIPT_REFERENCE, "<script>" + START_SCRIPT + "</script>"))
                 .map(text -> withSecurityHeaders(Response.of(OK, type, text.getBytes(StandardCharsets.UTF_8))));
     }

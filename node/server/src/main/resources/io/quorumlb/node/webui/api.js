@@ -2,7 +2,7 @@ import { token } from './token.js';
 
 /** Calls the API of the node that served the page, with the user's permissions. */
 const SERVICE = '/quorumlb.v1.ControlService/';
-const TIMEOUT_MILLIS = 5_000;
+const TIMEOUT_MILLIS = 10_000;
 const UNAUTHORIZED = 401;
 const FORBIDDEN = 403;
 

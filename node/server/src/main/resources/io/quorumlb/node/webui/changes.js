@@ -1,36 +1,69 @@
-import { copy, element, list, part, setText, setVisible } from './dom.js';
+import { call } from './api.js';
+import { element, h, render, setVisible } from './dom.js';
+import { describe, isWritten } from './event-text.js';
 import { formatTime } from './format.js';
 
-/** Renders the timeline of committed changes: time, author, summary and reason. */
-const STEP = 25;
+/** The committed changes of the cluster, a service or a node: time, author, summary and reason. */
+const FIRST = 10;
+const STEP = 50;
+const CHANGES_MAX = 499;
 
-const container = element('changes', HTMLOListElement);
-const more = element('changes-more', HTMLButtonElement);
-let shown = STEP;
-/** @type {import('./timeline.js').Change[]} */
-let latest = [];
+let limit = FIRST;
 
-more.addEventListener('click', () => {
-  shown += STEP;
-  showChanges(latest);
-});
+/** @param {() => void} requested called when the user wants older changes */
+export function onOlderChanges(requested) {
+  element('changes-more', HTMLButtonElement).addEventListener('click', () => {
+    limit = Math.min(limit + STEP, CHANGES_MAX);
+    requested();
+  });
+}
 
-/** @param {import('./timeline.js').Change[]} changes newest first */
-export function showChanges(changes) {
-  latest = changes;
-  list(container, changes.slice(0, shown), ({ index }) => String(index), () => copy('change'), fill);
-  setVisible(more, changes.length > shown);
+/** The changes of one page. After the first request it fetches only the new ones. */
+export class Changes {
+  /** @param {import('./route.js').Place} scope */
+  constructor({ kind, name }) {
+    this.scope = kind === 'overview' ? {} : { [kind]: name };
+    this.index = '0';
+    limit = FIRST;
+    this.limit = limit;
+    /** @type {Api.ChangeMatch[]} newest first; one more than the limit if there are older ones */
+    this.changes = [];
+  }
+
+  async load() {
+    const size = limit;
+    const afterIndex = size === this.limit ? this.index : '0';
+    const { changes, index } = await call('SearchChanges', { ...this.scope, afterIndex, limit: size + 1 });
+    this.changes = [...changes, ...(afterIndex === '0' ? [] : this.changes)].slice(0, size + 1);
+    // A node that is behind the last response has restarted or has a new log.
+    this.index = Number(index) < Number(afterIndex) ? '0' : index;
+    this.limit = size;
+  }
+
+  show() {
+    let latest = Infinity;
+    const rows = this.changes.slice(0, this.limit).map(({ entry: { change, appliedMillis, write }, eventsOmitted }) => {
+      const { summary, reason, millis } = describe(change.events, eventsOmitted);
+      // After a restart, a node has only an upper bound for the time of some entries.
+      latest = Math.min(latest, Number(write?.timeMillis ?? 0) || millis || Number(appliedMillis));
+      return h('li', { key: change.index },
+        h('time', { datetime: new Date(latest).toISOString() }, formatTime(latest)),
+        h('span', { class: 'muted' }, author(change.events, write)),
+        h('span', { class: 'summary' }, write ? `${summary} (${write.method})` : summary, reason && h('span', { class: 'muted' }, ` · ${reason}`)));
+    });
+    render('changes', rows.length > 0 ? rows : h('li', { class: 'muted empty' }, 'The node has no recent changes to show.'));
+    const more = this.changes.length > this.limit && this.limit < CHANGES_MAX;
+    if (!more && document.activeElement?.id === 'changes-more') element('changes-heading', HTMLElement).focus({ preventScroll: true });
+    setVisible('changes-more', more);
+  }
 }
 
 /**
- * @param {HTMLElement} row
- * @param {import('./timeline.js').Change} change
+ * @param {Api.Event[]} events
+ * @param {Api.AuditRecord | undefined} record
  */
-function fill(row, change) {
-  const time = part(row, 'time');
-  setText(time, formatTime(change.millis));
-  time.setAttribute('datetime', new Date(change.millis).toISOString());
-  setText(part(row, 'author'), change.author);
-  setText(part(row, 'summary'), change.summary);
-  setText(part(row, 'reason'), change.reason);
+function author(events, record) {
+  if (record) return record.caller || `anonymous at ${record.address}`;
+  // Timer events have no author.
+  return isWritten(events) && !events.some((event) => event.timers) ? 'unknown' : 'cluster';
 }

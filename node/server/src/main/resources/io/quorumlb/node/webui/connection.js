@@ -1,22 +1,27 @@
-import { element, setText, setVisible } from './dom.js';
+import { render, setVisible } from './dom.js';
 import { duration, formatTime } from './format.js';
 
-/** Shows the age of the displayed data while the node does not respond. */
-const lost = element('lost', HTMLElement);
-const age = element('lost-age', HTMLElement);
+/** Shows whether the data is current. It is stale after a failed refresh, and when refreshes are late, as after a suspend. */
+const STALE_MILLIS = 15_000;
 
-let lastResponseMillis = 0;
-/** @type {number | undefined} */
-let ageTimer;
+let updatedMillis = 0;
+let failure = '';
+
+setInterval(show, 1_000);
+document.addEventListener('visibilitychange', show);
 
 /** Clears the warning after a successful refresh. */
 export function showConnected() {
-  lastResponseMillis = Date.now();
-  clearInterval(ageTimer);
-  ageTimer = undefined;
-  setVisible(lost, false);
-  setVisible(age, false);
-  document.body.classList.remove('stale');
+  updatedMillis = Date.now();
+  failure = '';
+  show();
+}
+
+/** Clears the warning while there is no data to refresh. */
+export function showSignedOut() {
+  updatedMillis = 0;
+  failure = '';
+  show();
 }
 
 /**
@@ -24,15 +29,18 @@ export function showConnected() {
  * @param {string} reason
  */
 export function showDisconnected(reason) {
-  setText(lost, `This node is not responding: ${reason}. Try another node.`);
-  setVisible(lost, true);
-  document.body.classList.add('stale');
-  // The age is outside the alert, so that screen readers do not announce it every second.
-  ageTimer ??= setInterval(showAge, 1_000);
-  showAge();
+  failure = reason;
+  show();
 }
 
-function showAge() {
-  setVisible(age, lastResponseMillis > 0);
-  if (lastResponseMillis) setText(age, `Last updated at ${formatTime(lastResponseMillis)}, ${duration(Date.now() - lastResponseMillis)} ago. Retrying.`);
+function show() {
+  if (document.hidden) return;
+  const age = updatedMillis > 0 ? Date.now() - updatedMillis : 0;
+  const stale = failure !== '' || age > STALE_MILLIS;
+  document.body.classList.toggle('stale', stale);
+  setVisible('warning', stale);
+  setVisible('live', !stale && updatedMillis > 0);
+  render('lost', stale && (failure || 'This page is out of date.'));
+  // The age is outside the alert, so that screen readers do not announce it every second.
+  render('lost-age', stale && `${updatedMillis > 0 ? `Last updated at ${formatTime(updatedMillis)}, ${duration(age)} ago. ` : ''}Retrying.`);
 }

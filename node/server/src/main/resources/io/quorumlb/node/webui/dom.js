@@ -1,10 +1,17 @@
-/** DOM helpers. Elements come from the document's templates, and user-supplied data is only ever set as text. */
+/**
+ * Describes elements as plain data and patches the document to match. Only differences are written, so a refresh keeps the focus and the
+ * selection. User-supplied data is only ever set as text.
+ */
 
-/** @type {WeakMap<Element, Map<string, HTMLElement>>} */
-const keyed = new WeakMap();
+/**
+ * @typedef {Record<string, string | number | boolean | undefined>} Attributes `key` identifies an element among its siblings, and a name
+ *   that starts with `--` is a custom CSS property. False and undefined leave an attribute out.
+ * @typedef {{tag: string, attributes: Attributes, children: (View | string)[]}} View
+ * @typedef {View | string | number | false | undefined} Child false, undefined and the empty string are left out
+ */
 
-/** @type {WeakMap<Element, string>} */
-const filled = new WeakMap();
+/** @type {WeakMap<Node, {key: string, attributes: Attributes}>} */
+const rendered = new WeakMap();
 
 /**
  * Returns the element of the document with the id.
@@ -20,26 +27,34 @@ export function element(id, type) {
 }
 
 /**
- * Returns a new copy of a template's content.
- * @param {string} template its id
- * @returns {HTMLElement}
+ * Describes an element.
+ * @param {string} tag
+ * @param {Attributes} attributes
+ * @param {...(Child | Child[])} children
+ * @returns {View}
  */
-export function copy(template) {
-  const first = element(template, HTMLTemplateElement).content.firstElementChild;
-  if (!first) throw new Error(`template '${template}' is empty`);
-  return /** @type {HTMLElement} */ (document.importNode(first, true));
+export function h(tag, attributes, ...children) {
+  const present = children.flat().filter((child) => child !== false && child !== undefined && child !== '');
+  return { tag, attributes, children: present.map((child) => (typeof child === 'object' ? child : String(child))) };
 }
 
 /**
- * Returns the descendant with the given data-part name.
- * @param {Element} root
- * @param {string} name
- * @returns {HTMLElement}
+ * Sets the content of an element.
+ * @param {string} id
+ * @param {...(Child | Child[])} children
  */
-export function part(root, name) {
-  const found = root.querySelector(`[data-part="${name}"]`);
-  if (!(found instanceof HTMLElement)) throw new Error(`there is no part '${name}'`);
-  return found;
+export function render(id, ...children) {
+  patchChildren(element(id, HTMLElement), h('', {}, ...children).children);
+}
+
+/**
+ * Shows or hides an element.
+ * @param {string} id
+ * @param {boolean} visible
+ */
+export function setVisible(id, visible) {
+  const target = element(id, HTMLElement);
+  if (target.hidden === visible) target.hidden = !visible;
 }
 
 /**
@@ -51,67 +66,68 @@ export function escapeControls(text) {
 }
 
 /**
- * Sets the text of an element. Unchanged text is not written, which avoids a repaint.
- * @param {Element} target
- * @param {string | number} text
+ * @param {HTMLElement} parent
+ * @param {(View | string)[]} views
  */
-export function setText(target, text) {
-  const escaped = escapeControls(String(text));
-  if (target.textContent !== escaped) target.textContent = escaped;
-}
-
-/**
- * Shows or hides an element.
- * @param {HTMLElement} target
- * @param {boolean} visible
- */
-export function setVisible(target, visible) {
-  if (target.hidden === visible) target.hidden = !visible;
-}
-
-/**
- * Reconciles an element's children with a keyed list. A child is reused while its key exists, and is filled again only when its item
- * has changed.
- * @template T
- * @param {Element} parent
- * @param {T[]} items plain data
- * @param {(item: T, index: number) => string} key unique in the list
- * @param {(item: T) => HTMLElement} create
- * @param {(child: HTMLElement, item: T) => void} fill
- */
-export function list(parent, items, key, create, fill) {
-  const before = keyed.get(parent) ?? new Map();
-  const now = new Map();
-  const focused = document.activeElement;
-  items.forEach((item, index) => {
-    const name = key(item, index);
-    const child = before.get(name) ?? create(item);
-    now.set(name, child);
-    before.delete(name);
-    const content = JSON.stringify(item);
-    if (filled.get(child) !== content) {
-      fill(child, item);
-      filled.set(child, content);
-    }
+function patchChildren(parent, views) {
+  const unused = new Map([...parent.childNodes].map((node, index) => [rendered.get(node)?.key ?? `static ${index}`, node]));
+  const nodes = views.map((view, index) => {
+    const key = typeof view === 'string' ? `text ${index}` : `${view.tag} ${view.attributes.key ?? `#${index}`}`;
+    const node = patch(unused.get(key), view, key);
+    unused.delete(key);
+    return node;
   });
-  for (const removed of before.values()) removed.remove();
-  let target = parent.firstElementChild;
-  for (const child of now.values()) {
-    if (child === target) target = child.nextElementSibling;
-    else parent.insertBefore(child, target);
+  for (const node of unused.values()) remove(node);
+  if (nodes.every((node, index) => parent.childNodes[index] === node)) return;
+  // Moving a node drops its focus and selection, so the others move around the one in use.
+  const inUse = nodes.find((node) => node.contains(document.activeElement)) ?? nodes.find((node) => node.contains(getSelection()?.anchorNode ?? null));
+  let next = parent.firstChild;
+  for (const node of nodes) {
+    if (node === next || node === inUse) next = node.nextSibling;
+    else parent.insertBefore(node, next);
   }
-  keyed.set(parent, now);
-  // Moving an element drops its focus.
-  if (focused instanceof HTMLElement && focused !== document.activeElement && focused.isConnected) focused.focus();
 }
 
 /**
- * Renders lines of text into an element.
- * @param {HTMLElement} parent a list, or an element that cannot contain one
- * @param {string[]} texts
+ * Removes a node. If it has the focus, the heading of its section gets it.
+ * @param {ChildNode} node
  */
-export function lines(parent, texts) {
-  const kind = parent instanceof HTMLUListElement ? 'li' : 'span';
-  list(parent, texts, (_, index) => String(index), () => document.createElement(kind), setText);
-  setVisible(parent, texts.length > 0);
+function remove(node) {
+  if (node.contains(document.activeElement)) node.parentElement?.closest('section')?.querySelector('h2')?.focus({ preventScroll: true });
+  node.remove();
+}
+
+/**
+ * @param {ChildNode | undefined} existing
+ * @param {View | string} view
+ * @param {string} key
+ * @returns {ChildNode}
+ */
+function patch(existing, view, key) {
+  if (typeof view === 'string') {
+    const node = existing ?? document.createTextNode('');
+    const text = escapeControls(view);
+    if (node.nodeValue !== text) node.nodeValue = text;
+    rendered.set(node, { key, attributes: {} });
+    return node;
+  }
+  const node = existing instanceof HTMLElement ? existing : document.createElement(view.tag);
+  const before = rendered.get(node)?.attributes ?? {};
+  for (const name of Object.keys({ ...before, ...view.attributes })) {
+    if (name !== 'key' && before[name] !== view.attributes[name]) setAttribute(node, name, view.attributes[name]);
+  }
+  rendered.set(node, { key, attributes: view.attributes });
+  patchChildren(node, view.children);
+  return node;
+}
+
+/**
+ * @param {HTMLElement} target
+ * @param {string} name
+ * @param {Attributes[string]} value
+ */
+function setAttribute(target, name, value) {
+  if (name.startsWith('--')) target.style.setProperty(name, String(value ?? ''));
+  else if (value === undefined || value === false) target.removeAttribute(name);
+  else target.setAttribute(name, escapeControls(String(value)));
 }

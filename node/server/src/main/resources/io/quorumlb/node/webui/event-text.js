@@ -1,7 +1,6 @@
-import { enumLabel, formatTime } from './format.js';
+import { enumLabel, formatInteger, formatTime } from './format.js';
 
 /** Formats committed events for display. */
-const EVENTS_SHOWN_MAX = 3;
 
 /** @type {(keyof Api.Event)[]} */
 const OBJECTS = ['segment', 'pool', 'member', 'listener', 'loadBalancer', 'prefixList'];
@@ -15,15 +14,16 @@ export function isWritten(events) {
 }
 
 /**
- * @param {Api.Event[]} events the events of one Raft log entry, at least one
+ * @param {Api.Event[]} events the first events of one Raft log entry, at least one
+ * @param {number} omitted the number of its other events
  * @returns {{summary: string, reason: string, millis: number}} millis is 0 if the events have no time
  */
-export function describe(events) {
+export function describe(events, omitted) {
   const texts = events.map(text);
-  const more = texts.length > EVENTS_SHOWN_MAX ? `, and ${texts.length - EVENTS_SHOWN_MAX} more` : '';
+  const more = omitted > 0 ? `, and ${formatInteger(omitted)} more` : '';
   const generation = events.find((event) => event.generation)?.generation;
   return {
-    summary: texts.slice(0, EVENTS_SHOWN_MAX).join(', ') + more,
+    summary: texts.join(', ') + more,
     reason: generation?.reason ?? reason(events),
     millis: Number(generation?.committedMillis ?? 0),
   };

@@ -1,6 +1,21 @@
 import { duration, enumLabel } from './format.js';
 
 /**
+ * Returns whether a member gets traffic. A member that is out on purpose is no fault.
+ * @param {Api.MemberStatus} status
+ * @returns {{text: string, tone: import('./widgets.js').Tone}}
+ */
+export function memberState(status) {
+  const down = status.observations.filter(({ health }) => health === 'HEALTH_DOWN').length;
+  if (status.effectiveWeight > 0) {
+    const suspect = down > 0 || status.observations.some(({ suspicion }) => suspicion === 'SUSPICION_SUSPECT');
+    return suspect ? { text: 'suspect', tone: 'warn' } : { text: 'serving', tone: 'good' };
+  }
+  if (status.member.admin === 'ADMIN_STATE_DRAINED') return { text: 'drained', tone: 'idle' };
+  return down > status.observations.length / 2 ? { text: 'down', tone: 'bad' } : { text: 'out', tone: 'idle' };
+}
+
+/**
  * Explains why a member gets no traffic, or gives the warnings for a member that does.
  * @param {Api.MemberStatus} status
  * @returns {string} reasons separated by semicolons; empty for a healthy member

@@ -1,89 +1,77 @@
-import { copy, element, lines, list, part, setText } from './dom.js';
-import { duration, enumLabel, formatTime } from './format.js';
+import { render } from './dom.js';
+import { DASH, formatInteger } from './format.js';
+import { describeMaintenance, nodeProblems, nodeRole, nodeState, unverifiedReason } from './node-text.js';
+import { Table, TRAFFIC_COLUMNS } from './table.js';
+import { linkTo, note, stateView } from './widgets.js';
 
-/** Renders the node table: reachability, readiness to forward and verified pools. */
-const rows = element('nodes', HTMLTableElement).tBodies[0];
+/** The table of nodes. A cluster has at most 100, so the browser sorts them. */
+const TONES = ['bad', 'warn', 'good', 'idle'];
 
-/** @param {Api.ClusterStatus} status */
-export function showNodes({ nodes, pools }) {
-  if (!rows) return;
-  list(rows, nodes.map((node) => row(node, pools)), ({ name }) => name, () => copy('node'), fill);
+/** @typedef {{node: Api.NodeStatus, state: ReturnType<typeof nodeState>, reason: string, verified: string, status: {traffic?: Api.Traffic}}} Row */
+
+/** @type {Record<string, (row: Row) => number | undefined>} */
+const KEYS = {
+  state: ({ state }) => TONES.indexOf(state.tone),
+  connections: ({ status: { traffic } }) => traffic?.openConnections,
+  new_connections: ({ status: { traffic } }) => traffic?.newConnectionsPerSecond,
+  received_bits: ({ status: { traffic } }) => traffic?.receivedBitsPerSecond,
+  returned_bits: ({ status: { traffic } }) => traffic?.returnedBitsPerSecond,
+};
+
+/** @type {import('./table.js').Column<Row>[]} */
+const COLUMNS = [
+  { title: 'Node', sort: 'name', cell: ({ node, reason }) => [linkTo('node', node.node), note(reason)] },
+  { title: 'State', sort: 'state', cell: ({ state }) => stateView(state.tone, state.text) },
+  { title: 'Role', cell: ({ node }) => nodeRole(node) || DASH },
+  { title: 'Verified', cell: ({ verified }) => verified },
+  ...TRAFFIC_COLUMNS,
+];
+const table = new Table('nodes', 'node-', COLUMNS, ({ node }) => node.node);
+
+/**
+ * @param {Api.NodeStatus[]} nodes those to list
+ * @param {Api.ClusterStatus} status
+ * @param {Api.TrafficReport} traffic
+ * @param {Api.PoolStatus} [pool] shows the verification of this pool, not of all
+ */
+export function showNodes(nodes, status, traffic, pool) {
+  const rows = nodes.map((node) => ({
+    node,
+    state: nodeState(node, status),
+    reason: describeMaintenance(node.maintenance) || (nodeProblems(node, status)[0] ?? ''),
+    verified: pool ? verifiedPool(node, pool) : verifiedPools(node, status),
+    status: traffic.nodes.find((one) => one.node === node.node) ?? {},
+  }));
+  render('nodes', table.view(rows.toSorted(compare)));
 }
 
 /**
  * @param {Api.NodeStatus} node
- * @param {Api.PoolStatus[]} pools
+ * @param {Api.ClusterStatus} status
  */
-function row({ node, reachable, heard, ageMillis, report, maintenance }, pools) {
-  const notes = maintenance ? [describeMaintenance(maintenance)] : [];
-  if (!reachable) {
-    const lastSeen = heard ? `no, for ${duration(ageMillis)}` : 'never seen';
-    return { name: node, role: '', reachable: lastSeen, announced: 'unknown', verified: 'unknown', healthy: Boolean(maintenance), reasons: notes };
-  }
-  const lagging = laggingPools(report);
-  const unverified = pools.filter((pool) => !report.pools.some((of) => of.poolId === pool.id && isVerified(of, pool)));
-  const behind = pools.filter((pool) => lagging.has(pool.id) && !unverified.includes(pool));
-  const gaps = tableGaps(report);
-  return {
-    name: node,
-    role: enumLabel(report.role, 'RAFT_ROLE_'),
-    reachable: 'yes',
-    announced: report.announced ? 'yes' : 'no',
-    verified: `${pools.length - unverified.length - behind.length}/${pools.length}`,
-    healthy: (report.announced || Boolean(maintenance)) && unverified.length + behind.length === 0 && gaps.length === 0 && report.conditions.length === 0,
-    reasons: [
-      ...notes,
-      ...(report.announced || maintenance ? [] : [report.notAnnouncedReason || 'it takes no traffic']),
-      ...unverified.map((pool) => unverifiedReason(report.pools.find((of) => of.poolId === pool.id), pool)),
-      ...behind.map((pool) => `pool ${pool.name}: ${lagging.get(pool.id)}`),
-      ...gaps,
-      ...report.conditions.map(({ code, text }) => `${text} [${code}]`),
-    ],
-  };
+export function verifiedPools(node, { poolCount }) {
+  return node.reachable ? `${formatInteger(node.verifiedPools)}/${formatInteger(poolCount)} pools` : DASH;
 }
 
 /**
- * Returns the reason why the switch lacks the current revision of a pool, by pool ID.
- * @param {NonNullable<Api.NodeStatus['report']>} report
- */
-function laggingPools(report) {
-  return new Map(report.datapath?.verifiedRevision?.laggingPools.map(({ poolId, reason }) => [poolId, reason]));
-}
-
-/** @param {NonNullable<Api.NodeStatus['report']>} report */
-function tableGaps(report) {
-  const table = report.datapath?.connectionTable;
-  return table?.reason ? [`connection table ${enumLabel(table.state, 'CONNECTION_TABLE_STATE_')} because ${table.reason}`] : [];
-}
-
-/** @param {Api.NodeMaintenance} maintenance */
-export function describeMaintenance({ reason, sinceMillis, by }) {
-  return `in maintenance since ${formatTime(Number(sinceMillis))}${by && ` by ${by}`}${reason && `: ${reason}`}`;
-}
-
-/**
- * @param {Api.PoolReport} report
+ * @param {Api.NodeStatus} node
  * @param {Api.PoolStatus} pool
  */
-function isVerified(report, pool) {
-  return report.state === 'INSTALL_STATE_CONVERGED' && report.generation === pool.generation;
+function verifiedPool(node, pool) {
+  return node.reachable ? unverifiedReason(node.report, pool) || `generation ${pool.generation}` : DASH;
 }
 
 /**
- * @param {Api.PoolReport | undefined} report
- * @param {Api.PoolStatus} pool
+ * @param {Row} one
+ * @param {Row} other
  */
-function unverifiedReason(report, pool) {
-  if (!report) return `pool ${pool.name}: no report yet`;
-  return `pool ${pool.name}: ${enumLabel(report.state, 'INSTALL_STATE_')}${report.detail && `, ${report.detail}`}`;
-}
-
-/**
- * @param {HTMLElement} element
- * @param {ReturnType<typeof row>} node
- */
-function fill(element, node) {
-  element.classList.toggle('out', !node.healthy);
-  for (const name of /** @type {const} */ (['name', 'role', 'reachable', 'announced', 'verified'])) setText(part(element, name), node[name]);
-  lines(part(element, 'reasons'), node.reasons);
+function compare(one, other) {
+  const { orderBy, descending } = table.order();
+  const sign = descending ? -1 : 1;
+  const byName = one.node.node.localeCompare(other.node.node, 'en', { numeric: true });
+  const key = KEYS[orderBy];
+  if (!key) return sign * byName;
+  const [first, second] = [key(one), key(other)];
+  if (first === undefined || second === undefined) return Number(first === undefined) - Number(second === undefined) || byName;
+  return sign * (first - second) || byName;
 }

@@ -1,73 +1,94 @@
-import { ApiError } from './api.js';
-import { showChanges } from './changes.js';
-import { Cluster } from './cluster.js';
-import { showConnected, showDisconnected } from './connection.js';
-import { element, setText, setVisible } from './dom.js';
-import { showHeadline } from './headline.js';
-import { showMembers } from './member-table.js';
-import { showNodes } from './nodes.js';
+import { ApiError, call } from './api.js';
+import { onOlderChanges } from './changes.js';
+import { showConnected, showDisconnected, showSignedOut } from './connection.js';
+import { setVisible } from './dom.js';
+import { showFilters } from './filters.js';
+import { showMessage } from './layout.js';
+import { NodePage } from './node-page.js';
+import { OverviewPage } from './overview-page.js';
 import { Poll } from './poll.js';
-import { onToggle, openedPools, showServices } from './services.js';
+import { onNavigation, place, restoreScroll } from './route.js';
+import { ServicePage } from './service-page.js';
 import { hideSignIn, onCredentialsChanged, showSignIn } from './sign-in.js';
-import { chosenPool, onPoolSelected, showSlots } from './slots.js';
-import { showVips } from './vips.js';
 
-/** The entry point: polls the cluster and renders it. */
-const main = element('content', HTMLElement);
-const source = element('source', HTMLElement);
+/** The entry point: polls the data of the page that the URL names, and renders it. */
+const PAGES = { overview: OverviewPage, service: ServicePage, node: NodePage };
 
-let cluster = new Cluster();
+let page = open();
+let authorised = false;
+/** Counts the changes of URL and credentials. A response to a request from before the latest one is discarded. */
+let epoch = 0;
 const poll = new Poll(refresh);
 
-onToggle(() => poll.now());
-onPoolSelected(() => poll.now());
-onCredentialsChanged(() => {
-  cluster = new Cluster();
-  poll.now();
+onNavigation(() => {
+  if (place().kind !== page.place.kind || place().name !== page.place.name) page = open();
+  restart();
 });
-poll.now();
+onCredentialsChanged(() => {
+  authorised = false;
+  page = open();
+  restart();
+});
+onOlderChanges(() => poll.now());
+restart();
+
+function open() {
+  showMessage('Loading …');
+  return new PAGES[place().kind](place());
+}
+
+function restart() {
+  epoch++;
+  showFilters();
+  poll.now();
+}
 
 /** @returns {Promise<'ok' | 'failed' | 'stop'>} */
 async function refresh() {
+  const started = epoch;
   try {
-    show(await cluster.refresh(openedPools(), chosenPool()));
+    // Make one call first, so that missing credentials cause one rejection and not one per call.
+    if (!authorised) await call('GetClusterStatus', { brief: true });
+    if (started !== epoch) return 'ok';
+    authorised = true;
+    hideSignIn();
+    setVisible('search-form', true);
+    const show = await page.load();
+    if (started !== epoch) return 'ok';
+    show();
+    restoreScroll();
   } catch (failure) {
-    if (failure instanceof ApiError && failure.needsSignIn) {
-      signOut(failure.message);
-      return 'stop';
-    }
-    showDisconnected(failure instanceof Error ? failure.message : String(failure));
-    return 'failed';
+    return started === epoch ? explain(failure) : 'ok';
   }
   showConnected();
   return 'ok';
 }
 
-/** @param {import('./cluster.js').ClusterView} view */
-function show(view) {
-  const { status, troubled, moreTroubled, slots, changes } = view;
-  const unreachable = new Set(status.nodes.filter((node) => !node.reachable).map(({ node }) => node));
-  hideSignIn();
-  showHeadline(view);
-  setVisible(source, true);
-  showServices(view, unreachable);
-  const container = element('troubled', HTMLElement);
-  setVisible(container, troubled.length > 0);
-  setVisible(element('troubled-none', HTMLElement), troubled.length === 0);
-  setVisible(element('troubled-more', HTMLElement), moreTroubled);
-  if (troubled.length > 0) showMembers(container, '', troubled, unreachable, true);
-  showNodes(status);
-  showVips(status);
-  setVisible(main, true);
-  showSlots(status.pools, slots);
-  showChanges(changes);
-}
-
-/** @param {string} reason */
-function signOut(reason) {
-  setVisible(main, false);
-  setVisible(source, false);
-  showConnected();
-  setText(element('headline', HTMLElement), 'Authentication required');
-  showSignIn(reason);
+/**
+ * @param {unknown} failure
+ * @returns {'ok' | 'failed' | 'stop'}
+ */
+function explain(failure) {
+  const { kind, name } = page.place;
+  if (!(failure instanceof ApiError)) {
+    showDisconnected(`This node is not responding: ${failure instanceof Error ? failure.message : failure}. Try another node.`);
+    return 'failed';
+  }
+  if (failure.needsSignIn) {
+    authorised = false;
+    showMessage('Authentication required');
+    setVisible('search-form', false);
+    showSignedOut();
+    showSignIn(failure.message);
+    return 'stop';
+  }
+  if (failure.code === 'NOT_FOUND' && kind !== 'overview') {
+    showMessage(`There is no ${kind} '${name}'`, `It does not exist or has been deleted. ${kind === 'node' ? failure.message : 'Search for it, or return to the overview.'}`);
+    // A service that is created under this name must not inherit the cached data.
+    page = new PAGES[kind](page.place);
+    showConnected();
+    return 'ok';
+  }
+  showDisconnected(`This node cannot supply current data: ${failure.message}`);
+  return 'failed';
 }

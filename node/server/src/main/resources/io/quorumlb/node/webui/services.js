@@ -1,67 +1,77 @@
-import { copy, element, lines, list, part, setText } from './dom.js';
-import { showMembers } from './member-table.js';
-import { enumLabel, formatTime } from './format.js';
+import { ApiError, call } from './api.js';
+import { element, h, render } from './dom.js';
+import { searchText } from './filters.js';
+import { count, formatInteger } from './format.js';
+import { parameter, pathOf, withParameters } from './route.js';
+import { forwardingMode, listenerAddress, serviceState } from './service-text.js';
+import { Table, TRAFFIC_COLUMNS } from './table.js';
+import { choice, labelsView, linkTo, note, stateView } from './widgets.js';
 
-/** Renders the services, unhealthy ones first. An expanded service lists all members of its pool. */
-const ORDER = ['SERVICE_STATE_DOWN', 'SERVICE_STATE_DEGRADED', 'SERVICE_STATE_SERVING', 'SERVICE_STATE_IDLE'];
+/** The table of services. The node searches, sorts and pages, so a refresh costs one page whatever the number of services. */
+const ROWS = 25;
+const STATES = /** @type {const} */ (['down', 'degraded', 'serving', 'idle']);
 
-const container = element('services', HTMLUListElement);
+/** @typedef {Api.FoundServices & {labelError?: string}} Result */
 
-/** @param {() => void} opened called when the user expands or collapses a service */
-export function onToggle(opened) {
-  container.addEventListener('toggle', opened, true);
-}
-
-/** Returns the pools of the expanded services. */
-export function openedPools() {
-  return [...container.querySelectorAll('details[open]')].map((details) => /** @type {HTMLElement} */ (details).dataset.pool ?? '');
-}
+/** @type {import('./table.js').Column<Api.ServiceMatch>[]} */
+const COLUMNS = [
+  { title: 'Service', sort: 'name', cell: nameCell },
+  { title: 'State', sort: 'state', cell: ({ status }) => stateView(serviceState(status).tone, serviceState(status).text) },
+  { title: 'Address', sort: 'address', cell: ({ status }) => [h('span', { class: 'address' }, listenerAddress(status.listener)), ' ', h('span', { class: 'muted' }, forwardingMode(status))] },
+  { title: 'Members', number: true, cell: ({ status }) => `${status.serving}/${status.wanted}` },
+  ...TRAFFIC_COLUMNS,
+];
+const table = new Table('services', '', COLUMNS, ({ status }) => status.listener.name);
 
 /**
- * @param {import('./cluster.js').ClusterView} view
- * @param {Set<string>} unreachable IDs of the unreachable nodes
+ * Fetches the page of services that the URL selects.
+ * @param {string} node counts only its traffic; empty for all nodes
+ * @returns {Promise<Result>}
  */
-export function showServices({ services, members }, unreachable) {
-  const sorted = services.services.toSorted((one, other) => ORDER.indexOf(one.state) - ORDER.indexOf(other.state));
-  list(container, sorted.map((service) => ({ ...service, all: services.nodes })), ({ listener }) => String(listener.id), () => copy('service'), fill);
-  for (const details of /** @type {NodeListOf<HTMLElement>} */ (container.querySelectorAll('details[open]'))) {
-    const pool = details.dataset.pool ?? '';
-    const poolMembers = members.get(pool);
-    if (poolMembers) showMembers(part(details, 'inside'), `Pool ${pool}`, poolMembers, unreachable);
+export async function loadServices(node) {
+  const state = `SERVICE_STATE_${(chosenState() ?? 'unspecified').toUpperCase()}`;
+  const request = { text: searchText('q'), state, node, page: table.page(ROWS) };
+  try {
+    return await call('SearchServices', { ...request, labelSelector: parameter('label') });
+  } catch (failure) {
+    if (!(failure instanceof ApiError && failure.message.startsWith('label_selector: '))) throw failure;
+    // The rest of the page stays current while the selector is incomplete.
+    return { ...(await call('SearchServices', request)), services: [], total: 0, labelError: failure.message.replace('label_selector', 'Labels') };
   }
 }
 
-/**
- * @param {HTMLElement} row
- * @param {Api.Service & {all: number}} service
- */
-function fill(row, service) {
-  const { listener } = service;
-  const state = enumLabel(service.state, 'SERVICE_STATE_');
-  const details = /** @type {HTMLElement} */ (row.querySelector('details'));
-  details.dataset.pool = listener.pool;
-  row.className = state;
-  setText(part(row, 'state'), state);
-  setText(part(row, 'name'), listener.name);
-  setText(part(row, 'address'), address(listener));
-  setText(part(row, 'forwarding'), forwarding(service));
-  setText(part(row, 'members'), `${service.serving}/${service.wanted} members`);
-  setText(part(row, 'nodes'), service.vipOwner ? `on ${service.vipOwner}` : `${service.nodes}/${service.all} nodes`);
-  setText(part(row, 'since'), service.sinceMillis === '0' ? '' : `since ${formatTime(Number(service.sinceMillis))}`);
-  lines(part(row, 'reasons'), service.reasons);
+/** @param {Result} result */
+export function showServices(result) {
+  const { services, total, matching, labels, labelError } = result;
+  const option = (/** @type {string} */ state, /** @type {number} */ number) =>
+    choice(withParameters({ state, page: '' }), state === (chosenState() ?? ''), state || 'all', ' ', h('span', { class: 'count' }, formatInteger(number)));
+  render('states', option('', sum(matching)), STATES.map((state) => option(state, matching[state])));
+  render('labels', labels.map((value) => h('option', { key: value, value })));
+  const field = element('label', HTMLInputElement);
+  if ((field.ariaInvalid === 'true') !== Boolean(labelError)) field.ariaInvalid = String(Boolean(labelError));
+  const filtered = Boolean(searchText('q') || parameter('label') || chosenState());
+  const clear = h('a', { href: withParameters({ q: '', label: '', state: '', page: '' }) }, 'Clear the filters');
+  render('services-status', filtered ? [labelError ?? `${count(total, 'service matches', 'services match')}.`, ' ', clear] : total === 0 && "There are no services yet. Create one with 'lbctl service create'.");
+  render('services', services.length > 0 && table.view(services), table.pager(result, ROWS));
 }
 
-/** @param {Api.Service} service */
-function forwarding(service) {
-  const mode = service.forwarding === 'FORWARDING_UNSPECIFIED' ? 'nat' : enumLabel(service.forwarding, 'FORWARDING_').replace(' ', '-');
-  const limit = service.listener.maxNewConnectionsPerSecond;
-  return limit ? `${mode}, limit ${limit}/s` : mode;
+/** @param {Api.ServiceCounts} counts */
+export function sum({ down, degraded, serving, idle }) {
+  return down + degraded + serving + idle;
 }
 
-/** @param {Api.Listener} listener */
-function address({ vip, protocol, port, portLast, allPorts }) {
-  const host = vip.includes(':') ? `[${vip}]` : vip;
-  if (protocol === 'PROTOCOL_ANY') return `any ${vip}`;
-  const ports = allPorts ? '*' : portLast ? `${port}-${portLast}` : port;
-  return `${enumLabel(protocol, 'PROTOCOL_')} ${host}:${ports}`;
+function chosenState() {
+  return STATES.find((state) => state === parameter('state'));
+}
+
+/** @param {Api.ServiceMatch} match */
+function nameCell({ status: { listener, reasons }, matchingMember, matchingMemberAddress }) {
+  const href = `${pathOf('service', listener.name)}?${new URLSearchParams({ member: matchingMemberAddress })}`;
+  return [
+    linkTo('service', listener.name),
+    ...labelsView(listener.labels),
+    matchingMember && h('span', { class: 'note' }, 'member ', h('a', { href }, `${matchingMember} ${matchingMemberAddress}`)),
+    // The list of problems has the reasons too, but only for a few services and not during a search.
+    note(reasons[0] ?? ''),
+  ];
 }

@@ -1,4 +1,4 @@
-import { element, setText, setVisible } from './dom.js';
+import { element, render, setVisible } from './dom.js';
 import { clearToken, storeToken, token } from './token.js';
 
 /** The sign-in form, shown if the node requires authentication. */
@@ -22,13 +22,13 @@ export function onCredentialsChanged(changed) {
 
 /** @param {string} reason the node's error message */
 export function showSignIn(reason) {
-  setText(element('sign-in-error', HTMLElement), reason);
+  render('sign-in-error', reason);
   if (!form.hidden) return;
-  setVisible(form, true);
+  setVisible('sign-in', true);
   field.focus();
 }
 
 export function hideSignIn() {
-  setVisible(form, false);
-  setVisible(signOut, token() !== null);
+  setVisible('sign-in', false);
+  setVisible('sign-out', token() !== null);
 }

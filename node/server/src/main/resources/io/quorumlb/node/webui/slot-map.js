@@ -3,7 +3,7 @@
  * solid and the others pale. Slots in a handover are underlined.
  */
 const HEIGHT_MAX = 320;
-const CELL_MAX = 14;
+const CELL_MAX = 22;
 const LETTER_CELL_MIN = 9;
 const BAR_CELL_MIN = 4;
 const GOLDEN_ANGLE = 137.508;
@@ -45,7 +45,7 @@ export function draw(canvas, slots, dark) {
   const context = canvas.getContext('2d');
   if (!context) return;
   context.scale(scale, scale);
-  context.font = `${cell - 3}px monospace`;
+  context.font = `${Math.min(cell - 3, 12)}px monospace`;
   context.textAlign = 'center';
   context.textBaseline = 'middle';
   const gap = cell > BAR_CELL_MIN ? 1 : 0;

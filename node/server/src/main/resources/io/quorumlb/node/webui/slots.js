@@ -1,103 +1,68 @@
-import { copy, element, list, part, setText, setVisible } from './dom.js';
+import { element, h, render } from './dom.js';
+import { count, DASH, formatInteger, formatTime } from './format.js';
 import { colour, draw, letter } from './slot-map.js';
-import { count, formatTime } from './format.js';
 
 /** Renders one pool's slot table, the slots that the last change moved, and the slots in a handover. */
-const ROWS = 20;
+const ROWS = 10;
 
-const select = element('pool', HTMLSelectElement);
 const picture = element('slots-picture', HTMLCanvasElement);
-const rows = element('shares', HTMLTableElement).tBodies[0];
 const dark = matchMedia('(prefers-color-scheme: dark)');
 
-/** @type {{pool: string, table: Api.Slots} | undefined} */
+/** @type {Api.Slots | undefined} */
 let drawn;
 
 dark.addEventListener('change', redraw);
-new ResizeObserver(redraw).observe(element('slots', HTMLDivElement));
+// Drawing changes the height, which must wait until the observers of this frame have run.
+new ResizeObserver(() => requestAnimationFrame(redraw)).observe(element('slots-frame', HTMLElement));
 
-/** @param {() => void} chosen called when the user selects another pool */
-export function onPoolSelected(chosen) {
-  select.addEventListener('change', chosen);
-}
-
-export function chosenPool() {
-  return select.value;
-}
-
-/**
- * @param {Api.PoolStatus[]} pools
- * @param {{pool: string, table: Api.Slots} | undefined} slots
- */
-export function showSlots(pools, slots) {
-  list(select, pools.map((pool) => pool.name), (name) => name, () => document.createElement('option'), setText);
-  setVisible(element('slots', HTMLDivElement), slots !== undefined);
-  if (!slots || slots.table === drawn?.table) return;
-  drawn = slots;
+/** @param {Api.Slots} table */
+export function showSlots(table) {
+  if (table === drawn) return;
+  drawn = table;
   redraw();
-  explain(slots.table);
+  const { lastChange, owners, elders } = table;
+  const moved = owners.filter((owner, slot) => lastChange?.ownersBefore[slot] !== owner).length;
+  const time = Number(lastChange?.committedMillis ?? 0);
+  const slots = count(owners.length, 'slot', 'slots');
+  render('slots-change', lastChange
+    ? `The last change${time ? `, at ${formatTime(time)},` : ''} moved ${formatInteger(moved)} of ${slots} (solid cells): ${lastChange.reason}.`
+    : `${slots}; none has moved.`);
+  const inHandover = elders.filter((previousOwner) => previousOwner !== 0).length;
+  render('slots-handover', inHandover > 0 && `${count(inHandover, 'slot is', 'slots are')} in a handover (underlined cells): existing connections stay on their members.`);
 }
 
 function redraw() {
   if (!drawn) return;
-  const { pool, table } = drawn;
-  const index = indexes(table);
-  const before = table.lastChange?.ownersBefore;
-  draw(
-    picture,
-    table.owners.map((owner, slot) => ({
-      owner: index.get(owner) ?? -1,
-      moved: !before || before[slot] !== owner,
-      handedOver: Boolean(table.elders[slot]),
-    })),
-    dark.matches,
-  );
-  picture.setAttribute('aria-label', `The ${table.owners.length} slots of pool ${pool}; the table below has the counts`);
-  for (const swatch of /** @type {Iterable<HTMLElement>} */ (rows?.querySelectorAll('[data-part="swatch"]') ?? [])) paint(swatch);
+  const { members, owners, elders, lastChange } = drawn;
+  const index = new Map(members.map((member, position) => [member.id, position]));
+  const cells = owners.map((owner, slot) => ({
+    owner: index.get(owner) ?? -1,
+    moved: lastChange?.ownersBefore[slot] !== owner,
+    handedOver: Boolean(elders[slot]),
+  }));
+  draw(picture, cells, dark.matches);
+  showShares(drawn);
 }
 
-/** @param {Api.Slots} table */
-function indexes(table) {
-  return new Map(table.members.map((member, index) => [member.id, index]));
-}
-
-/** @param {Api.Slots} table */
-function explain(table) {
-  const { lastChange, owners, elders } = table;
-  const before = lastChange?.ownersBefore ?? [];
-  const moved = owners.filter((owner, slot) => before[slot] !== owner).length;
-  const time = Number(lastChange?.committedMillis ?? 0);
-  setText(
-    element('slots-change', HTMLElement),
-    lastChange
-      ? `The last change${time ? `, at ${formatTime(time)},` : ''} moved ${moved} of ${count(owners.length, 'slot', 'slots')} (solid cells): ${lastChange.reason}.`
-      : `${count(owners.length, 'slot', 'slots')}; none has moved.`,
-  );
-  const inHandover = elders.filter((previousOwner) => previousOwner !== 0).length;
-  setText(
-    element('slots-handover', HTMLElement),
-    inHandover
-      ? `${count(inHandover, 'slot is', 'slots are')} in a handover (underlined cells): existing connections stay on their members.`
-      : 'No handover is in progress.',
-  );
-  if (!rows) return;
-  const slotsBefore = countById(before);
+/**
+ * Lists the members whose share changed most.
+ * @param {Api.Slots} table
+ */
+function showShares({ members, owners, elders, lastChange }) {
+  const before = countById(lastChange?.ownersBefore ?? []);
   const handover = countById(elders.filter((previousOwner, slot) => previousOwner !== owners[slot]));
-  const shares = table.members
-    .map(({ id, name, retired, slots }, index) => ({
-      id,
-      index,
-      name: name ? (retired ? `${name} (deleted)` : name) : `deleted ${id}`,
-      slots,
-      percent: (100 * slots) / owners.length,
-      change: before.length ? slots - (slotsBefore.get(id) ?? 0) : 0,
-      handover: handover.get(id) ?? 0,
-    }))
+  const shares = members
+    .map((member, index) => ({ ...member, index, change: before.size ? member.slots - (before.get(member.id) ?? 0) : 0 }))
     .toSorted((one, other) => Math.abs(other.change) - Math.abs(one.change) || one.index - other.index);
-  list(rows, shares.slice(0, ROWS), ({ id }) => String(id), () => copy('share'), fill);
-  const more = element('shares-more', HTMLElement);
-  setVisible(more, shares.length > ROWS);
-  setText(more, `and ${shares.length - ROWS} more`);
+  const cell = (/** @type {string} */ title, /** @type {string | number} */ text) => h('td', { class: 'number', 'data-title': title }, text);
+  render('shares', shares.slice(0, ROWS).map(({ id, index, name, retired, slots, change }) => h('tr', { key: id },
+    h('th', { scope: 'row' },
+      h('span', { class: 'swatch', '--swatch': colour(index, dark.matches) }, letter(index)),
+      name ? ` ${name}${retired ? ' (deleted)' : ''}` : ` deleted ${id}`),
+    cell('Share', `${((100 * slots) / owners.length).toFixed(1)} %`),
+    cell('Last change', change > 0 ? `+${change}` : String(change).replace('-', '−')),
+    cell('In handover', handover.get(id) ?? DASH))));
+  render('shares-more', shares.length > ROWS && `and ${count(shares.length - ROWS, 'more member', 'more members')}`);
 }
 
 /**
@@ -105,28 +70,8 @@ function explain(table) {
  * @param {number[]} ids
  */
 function countById(ids) {
+  /** @type {Map<number, number>} */
   const times = new Map();
   for (const id of ids) times.set(id, (times.get(id) ?? 0) + 1);
   return times;
-}
-
-/**
- * @param {HTMLElement} row
- * @param {{index: number, name: string, slots: number, percent: number, change: number, handover: number}} share
- */
-function fill(row, { index, name, slots, percent, change, handover }) {
-  const swatch = part(row, 'swatch');
-  swatch.dataset.index = String(index);
-  setText(swatch, letter(index));
-  paint(swatch);
-  setText(part(row, 'name'), name);
-  setText(part(row, 'slots'), slots);
-  setText(part(row, 'share'), `${percent.toFixed(1)} %`);
-  setText(part(row, 'change'), change > 0 ? `+${change}` : change < 0 ? `−${-change}` : '0');
-  setText(part(row, 'handover'), handover ? `${handover} slots` : '–');
-}
-
-/** @param {HTMLElement} swatch */
-function paint(swatch) {
-  swatch.style.backgroundColor = colour(Number(swatch.dataset.index), dark.matches);
 }

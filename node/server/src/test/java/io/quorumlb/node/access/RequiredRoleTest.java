@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks the roles that the proto files declare for each call. */
 class RequiredRoleTest {
     private static final Pattern READ =
-            Pattern.compile("(List|Get|Export|Watch|WaitFor|Explain|Diff|Diagnose|LinearizableRead).*");
+            Pattern.compile("(List|Get|Search|Export|Watch|WaitFor|Explain|Diff|Diagnose|LinearizableRead).*");
 
     static Stream<MethodDescriptor> methods() {
         return ControlServiceGrpc.getServiceDescriptor().getMethods().stream().map(RequiredRole::method);

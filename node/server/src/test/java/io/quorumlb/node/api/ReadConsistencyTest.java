@@ -147,6 +147,7 @@ class ReadConsistencyTest {
         Set<String> waitsAndObservations = Set.of(
                 "Watch",
                 "ListChanges",
+                "SearchChanges",
                 "WaitForGeneration",
                 "ListNeighbours",
                 "GetCounters",

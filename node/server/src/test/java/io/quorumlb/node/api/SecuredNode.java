@@ -74,7 +74,7 @@ public final class SecuredNode implements AutoCloseable {
                 inner.log,
                 inner.links,
                 inner.journal,
-                TrafficReporter.NONE,
+                inner.reporter,
                 _ -> NodeTrace.getDefaultInstance(),
                 access::rejectedCalls,
                 Examination::getDefaultInstance,

@@ -58,6 +58,8 @@ import io.quorumlb.proto.v1.GetMembershipResponse;
 import io.quorumlb.proto.v1.NodeCounters;
 import io.quorumlb.proto.v1.NodeProbes;
 import io.quorumlb.proto.v1.NodeTrace;
+import io.quorumlb.proto.v1.NodeTrafficQuery;
+import io.quorumlb.proto.v1.NodeTrafficReport;
 import io.quorumlb.proto.v1.ProbeAddressesResponse;
 import io.quorumlb.proto.v1.TracedPacket;
 import io.quorumlb.testing.Await;
@@ -106,6 +108,22 @@ final class StandaloneNode implements AutoCloseable {
     /** The responses to its ARP probes. */
     volatile LinkProbe probe = LinkProbe.NONE;
 
+    /** The traffic that it reports. */
+    volatile TrafficReporter traffic = TrafficReporter.NONE;
+
+    /** Follows {@link #traffic}. */
+    final TrafficReporter reporter = new TrafficReporter() {
+        @Override
+        public NodeTrafficReport report(NodeTrafficQuery query) {
+            return traffic.report(query);
+        }
+
+        @Override
+        public boolean isSimulated() {
+            return traffic.isSimulated();
+        }
+    };
+
     final PeerLinks links;
     final ControlEndpoint control;
     private final PacketTracing tracing;
@@ -129,7 +147,7 @@ final class StandaloneNode implements AutoCloseable {
                 log,
                 links,
                 journal,
-                TrafficReporter.NONE,
+                reporter,
                 this::traced,
                 List::of,
                 () -> examination,

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class WebUiSignInTest {
     private static final String TOKEN = "look";
+    private static final String TENANT_TOKEN = "sell";
     private static final String SHOWN = "No services yet";
 
     @TempDir
@@ -37,12 +38,17 @@ class WebUiSignInTest {
     void start() throws IOException, GeneralSecurityException {
         Browser.assumeInstalled();
         ca = new TestCa(directory, "ca").issue("node", "CN=n1").issue("viewer", "CN=vera, OU=quorumlb-viewer");
-        String digest = HexFormat.of()
-                .formatHex(MessageDigest.getInstance("SHA-256").digest(TOKEN.getBytes(StandardCharsets.UTF_8)));
-        Path tokens = Files.writeString(directory.resolve("tokens"), "phone viewer %s\n".formatted(digest));
+        Path tokens = Files.writeString(
+                directory.resolve("tokens"),
+                "phone viewer %s\nsales tenant %s team=sales\n".formatted(digest(TOKEN), digest(TENANT_TOKEN)));
         node = new SecuredNode(new AccessSettings.Secured(
                 ca.certificate("node"), ca.key("node"), ca.certificate("ca"), Optional.of(tokens)));
         origin = "https://127.0.0.1:" + node.jsonPort();
+    }
+
+    private static String digest(String token) throws GeneralSecurityException {
+        return HexFormat.of()
+                .formatHex(MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
     }
 
     @AfterEach
@@ -63,7 +69,7 @@ class WebUiSignInTest {
             browser.await("#headline", "Authentication required");
             browser.await("#sign-in-error", "neither a client certificate nor a token");
             assertEquals(
-                    List.of("ListServices"),
+                    List.of("GetClusterStatus"),
                     node.refused().stream().map(AuditRecord::getMethod).toList());
             type(browser, "guess");
             browser.await("#sign-in-error", "token is not known");
@@ -86,6 +92,29 @@ class WebUiSignInTest {
                     browser.run(
                                     "return page.evaluate(() => sessionStorage.length + localStorage.length + document.cookie.length);")
                             .asInt());
+        }
+    }
+
+    @Test
+    void aTenantReachesADeepLinkAndSeesOnlyItsOwnTraffic() throws IOException {
+        SampleServices.createWww(node.inner);
+        var _ = new SampleServices(node.inner);
+        try (var browser = new Browser()) {
+            var _ = browser.run("await page.goto('%s/services/shop?member=cart10');".formatted(origin));
+            browser.await("#headline", "Authentication required");
+            type(browser, TENANT_TOKEN);
+            browser.await("#headline", "shop serving");
+            browser.await("#members-section", "1 member matches.*cart10.*1,234");
+            var _ = browser.run("await page.click('#breadcrumb a');");
+            browser.await("#services", "www.*2/2\\s+–\\s+–\\s+–\\s+–");
+            browser.await("#traffic-section", "only the traffic of services with the labels team=sales.*in 2 Mbit/s");
+            var _ = browser.run("await page.click('#services a[href$=www]');");
+            browser.await("#headline", "www serving");
+            browser.await("#bits-figure", "in –\\s+out –");
+            browser.await("#members", "be1.*\\d\\s+–\\s+–\\s+–\\s+–\\s+be2");
+            assertEquals(
+                    List.of("GetClusterStatus"),
+                    node.refused().stream().map(AuditRecord::getMethod).toList());
         }
     }
 

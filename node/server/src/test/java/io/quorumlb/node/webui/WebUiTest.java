@@ -75,12 +75,23 @@ class WebUiTest {
                 .results()
                 .map(found -> found.group(1))
                 .toList();
-        assertEquals(3, references.size(), references::toString);
+        assertEquals(6, references.size(), references::toString);
         for (String reference : references) {
             HttpResponse<String> file = send("GET", reference);
             assertEquals(200, file.statusCode(), reference);
             assertEquals(policyOf(send("GET", "/")), policyOf(file), reference);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/?q=web", "/services/www", "/services/a.b_C-1/", "/nodes/n1?sort=name"})
+    void everyPageHasTheSameDocument(String path) throws Exception {
+        assertEquals(send("GET", "/").body(), send("GET", path).body());
+    }
+
+    @Test
+    void servesTheChartLibraryFromItsJar() throws Exception {
+        assertTrue(send("GET", "/page/uplot.js").body().contains("export { uPlot as default }"));
     }
 
     private static String policyOf(HttpResponse<String> answer) {
@@ -95,7 +106,8 @@ class WebUiTest {
                 "/page/../page.js",
                 "/page/BrowserPage.class",
                 "/page/%2e%2e/page.css",
-                "/pages"
+                "/pages",
+                "/services/www/members"
             })
     void otherPathsAreNotServed(String path) throws Exception {
         assertEquals(OTHERS, send("GET", path).body());

@@ -413,7 +413,19 @@ final class PackageTable {
         api("cluster", "pool", "write", "request", "error");
         api("event", "write", "call", "error");
         api("traffic", "request", "error");
-        apiRow("node.api", "traffic", "config", "cluster", "event", "pool", "write", "call", "request", "error");
+        api("search", "event", "pool", "request", "error");
+        apiRow(
+                "node.api",
+                "search",
+                "traffic",
+                "config",
+                "cluster",
+                "event",
+                "pool",
+                "write",
+                "call",
+                "request",
+                "error");
         shell("node.http", "node.connection", "maglev", "net").with("io.netty", SLF4J);
         shell("node.webui", "node.http");
         shell("node.json", "node.connection", "node.http").with(PROTOBUF, "com.google.rpc", GRPC, JACKSON, SLF4J);

@@ -54,17 +54,22 @@ public final class ListChangesHandler {
                         .setRevision(last.getChange().getRevision())
                         .build();
             }
-            var committed = CommittedChange.newBuilder()
-                    .setChange(WatchCodec.toWire(entry))
-                    .setAppliedMillis(entry.appliedMillis());
-            entry.write()
-                    .ifPresent(write -> committed.setWrite(AuditCodec.toWire(write).toBuilder()
-                            .clearChanges()
-                            .setStatus(Status.Code.OK.name())
-                            .setCount(1)));
-            response.addChanges(committed);
+            response.addChanges(toWire(entry));
         }
         return response.build();
+    }
+
+    /** Converts a journal entry. The audit record omits its field changes. */
+    public static CommittedChange toWire(ChangeJournal.Entry entry) {
+        var committed = CommittedChange.newBuilder()
+                .setChange(WatchCodec.toWire(entry))
+                .setAppliedMillis(entry.appliedMillis());
+        entry.write()
+                .ifPresent(write -> committed.setWrite(AuditCodec.toWire(write).toBuilder()
+                        .clearChanges()
+                        .setStatus(Status.Code.OK.name())
+                        .setCount(1)));
+        return committed.build();
     }
 
     private static ListChangesResponse.Builder respond(ChangeJournal.Page page) {

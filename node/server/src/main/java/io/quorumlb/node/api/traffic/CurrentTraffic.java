@@ -47,6 +47,15 @@ public final class CurrentTraffic {
                 ? all
                 : all.only(NodeNames.find(
                         "node", request.getNode(), state.settings().nodes()));
+        GetTrafficResponse.Builder response = withoutMembers(state, selection, reports);
+        if (request.getIncludeMembers()) {
+            addMembers(response, selection, reports);
+        }
+        return response.build();
+    }
+
+    /** Returns the total, the services and the nodes. */
+    static GetTrafficResponse.Builder withoutMembers(NodeState state, ServiceSelection selection, NodeReports reports) {
         Set<Figure> reported = reports.listenerFigures();
         var response = GetTrafficResponse.newBuilder()
                 .setAnsweredBy(state.settings().self().value())
@@ -60,10 +69,7 @@ public final class CurrentTraffic {
                     .setTraffic(sum(sums, listener.id())
                             .toWire(selection.figures(state.cluster().poolsReachedBy(listener), reported))));
         }
-        if (request.getIncludeMembers()) {
-            addMembers(response, selection, reports);
-        }
-        return response.build();
+        return response;
     }
 
     private static void addMembers(

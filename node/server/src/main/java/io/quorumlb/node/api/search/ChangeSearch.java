@@ -1,0 +1,105 @@
+package io.quorumlb.node.api.search;
+
+import io.quorumlb.consensus.machine.state.ClusterChange;
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.api.error.ApiErrors;
+import io.quorumlb.node.api.event.ListChangesHandler;
+import io.quorumlb.node.api.request.NodeNames;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.state.ChangeJournal;
+import io.quorumlb.proto.v1.SearchChangesRequest;
+import io.quorumlb.proto.v1.SearchChangesResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Handles SearchChanges. */
+public final class ChangeSearch {
+    private static final int EVENTS_MAX = 3;
+
+    private ChangeSearch() {}
+
+    /**
+     * Returns the newest matching changes.
+     *
+     * @throws io.grpc.StatusRuntimeException if the request is invalid or names an unknown service or node
+     */
+    public static SearchChangesResponse of(NodeState state, ChangeJournal journal, SearchChangesRequest request)
+            throws InterruptedException {
+        int limit = ResultOrder.limit("limit", request.getLimit());
+        Predicate<ClusterChange> filter = filter(state, request);
+        // A client that is ahead of the journal learns that from the index.
+        long end = journal.index();
+        long after = Long.compareUnsigned(request.getAfterIndex(), end) < 0 ? request.getAfterIndex() : end;
+        ChangeJournal.Page page = journal.after(after, Duration.ZERO);
+        var response = SearchChangesResponse.newBuilder().setIndex(page.index());
+        for (ChangeJournal.Entry entry : page.entries().reversed()) {
+            if (response.getChangesCount() == limit) {
+                break;
+            }
+            List<ClusterChange> matching =
+                    entry.changes().stream().filter(filter).toList();
+            if (!matching.isEmpty()) {
+                List<ClusterChange> first = matching.subList(0, Math.min(matching.size(), EVENTS_MAX));
+                response.addChangesBuilder()
+                        .setEntry(ListChangesHandler.toWire(new ChangeJournal.Entry(
+                                entry.index(), entry.revision(), first, entry.appliedMillis(), entry.write())))
+                        .setEventsOmitted(matching.size() - first.size());
+            }
+        }
+        return response.build();
+    }
+
+    private static Predicate<ClusterChange> filter(NodeState state, SearchChangesRequest request) {
+        if (!request.getNode().isEmpty()) {
+            if (!request.getService().isEmpty()) {
+                throw ApiErrors.invalid("node", "node and service exclude each other: set only one of them");
+            }
+            NodeId node =
+                    NodeNames.find("node", request.getNode(), state.settings().nodes());
+            return change -> concerns(change, node);
+        }
+        Model model = state.cluster().model();
+        Optional<Listener> named = ServiceSearch.named(model, request.getService());
+        if (named.isEmpty()) {
+            return _ -> true;
+        }
+        String pool = model.pools().find(named.get().poolId()).orElseThrow().name();
+        return change -> concerns(change, named.get(), pool);
+    }
+
+    private static boolean concerns(ClusterChange change, Listener listener, String pool) {
+        return switch (change) {
+            case ClusterChange.ListenerChanged changed ->
+                changed.listener().name().equals(listener.name());
+            case ClusterChange.LoadBalancerChanged changed ->
+                listener.loadBalancer()
+                        .equals(Optional.of(changed.loadBalancer().name()));
+            case ClusterChange.PrefixListChanged changed ->
+                listener.prefixLists().anyMatch(changed.list().name()::equals);
+            case ClusterChange.VipChanged changed -> changed.vip().equals(listener.vip());
+            case ClusterChange.PoolChanged changed -> changed.pool().name().equals(pool);
+            case ClusterChange.MemberChanged changed -> changed.pool().equals(pool);
+            case ClusterChange.GenerationChanged changed -> changed.pool().equals(pool);
+            case ClusterChange.EmptinessChanged changed -> changed.pool().equals(pool);
+            case ClusterChange.TimersChanged changed -> changed.pool().equals(pool);
+            default -> false;
+        };
+    }
+
+    private static boolean concerns(ClusterChange change, NodeId node) {
+        return switch (change) {
+            case ClusterChange.NodeChanged changed -> changed.node().id().equals(node);
+            case ClusterChange.ServiceChanged changed -> changed.node().equals(node);
+            case ClusterChange.MaintenanceChanged changed -> changed.node().equals(node);
+            case ClusterChange.GatewayChanged changed ->
+                changed.owner().equals(node) || changed.gateway().home().equals(node);
+            case ClusterChange.VipChanged changed ->
+                changed.owner().filter(owner -> owner.node().equals(node)).isPresent();
+            default -> false;
+        };
+    }
+}

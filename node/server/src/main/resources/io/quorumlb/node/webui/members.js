@@ -1,0 +1,94 @@
+import { call } from './api.js';
+import { h, render, setVisible } from './dom.js';
+import { searchText } from './filters.js';
+import { count, formatInteger } from './format.js';
+import { memberReason, memberState } from './member-text.js';
+import { parameter, pathOf, place, withParameters } from './route.js';
+import { Table, TRAFFIC_COLUMNS } from './table.js';
+import { choice, labelsView, note, stateView } from './widgets.js';
+
+/** The table of members, with each node's view of them. The overview lists only those that are out or suspect. */
+const ROWS = { overview: 10, service: 50, node: 25 };
+const NODES_NAMED_MAX = 5;
+
+/** @type {[string, import('./widgets.js').Tone][]} */
+const VIEWS = [['down', 'bad'], ['suspect', 'warn'], ['up', 'good'], ['unknown', 'idle'], ['unreachable', 'idle']];
+
+/** @type {import('./table.js').Column<Api.MemberMatch & {unreachable: Set<string>}>[]} */
+const COLUMNS = [
+  { title: 'Member', sort: 'name', cell: nameCell },
+  { title: 'State', sort: 'state', cell: ({ status }) => stateView(memberState(status).tone, memberState(status).text) },
+  { title: 'Address', sort: 'address', cell: ({ status }) => h('span', { class: 'address' }, status.member.address) },
+  { title: 'Seen by nodes', cell: ({ status, unreachable }) => viewsCell(status.observations, unreachable) },
+  { title: 'Weight', sort: 'weight', number: true, cell: ({ status }) => weightCell(status) },
+  { title: 'Slots', sort: 'slots', number: true, cell: ({ status }) => formatInteger(status.slots) },
+  ...TRAFFIC_COLUMNS,
+];
+const table = new Table('members', 'member-', COLUMNS, ({ status }) => String(status.member.id));
+
+/**
+ * Fetches the page of members that the URL selects.
+ * @param {import('./route.js').Place} scope
+ */
+export function loadMembers({ kind, name }) {
+  const page = table.page(ROWS[kind]);
+  if (kind === 'overview') return call('SearchMembers', { troubled: true, page });
+  return call('SearchMembers', { [kind]: name, text: searchText('member'), troubled: onlyTroubled(), page });
+}
+
+/**
+ * @param {Api.FoundMembers} result
+ * @param {Api.ClusterStatus} status
+ */
+export function showMembers(result, { nodes }) {
+  const { kind } = place();
+  const unreachable = new Set(nodes.filter((node) => !node.reachable).map(({ node }) => node));
+  render('members-heading', kind === 'overview' ? 'Members out or suspect' : 'Members');
+  setVisible('members-filters', kind !== 'overview');
+  const option = (/** @type {string} */ value, /** @type {string} */ text) =>
+    choice(withParameters({ 'member-state': value, 'member-page': '' }), Boolean(value) === onlyTroubled(), text);
+  render('member-states', option('', 'all'), option('out', 'out or suspect'));
+  const filtered = searchText('member') !== '' || onlyTroubled();
+  const clear = h('a', { href: withParameters({ member: '', 'member-state': '', 'member-page': '' }) }, 'Clear the filters');
+  render('members-status', filtered ? [`${count(result.total, 'member matches', 'members match')}.`, ' ', clear] : result.total === 0 && 'There are no members yet.');
+  render('members', result.total > 0 && table.view(result.members.map((match) => ({ ...match, unreachable }))), table.pager(result, ROWS[kind]));
+}
+
+function onlyTroubled() {
+  return parameter('member-state') === 'out';
+}
+
+/** @param {Api.MemberMatch} match */
+function nameCell({ status, service }) {
+  const { pool, name, labels } = status.member;
+  const linked = place().kind !== 'service' && service !== '';
+  const title = h(linked ? 'a' : 'span', { class: 'name', href: linked && pathOf('service', service) }, place().kind === 'service' ? name : `${pool}/${name}`);
+  return [title, ...labelsView(labels), note(memberReason(status))];
+}
+
+/** @param {Api.MemberStatus} status */
+function weightCell({ member, effectiveWeight }) {
+  return effectiveWeight === member.weight ? effectiveWeight : [effectiveWeight, h('span', { class: 'muted' }, ` of ${member.weight}`)];
+}
+
+/**
+ * Groups the nodes by their view of a member. Many nodes that agree with the majority are only counted.
+ * @param {Api.MemberObservation[]} observations
+ * @param {Set<string>} unreachable
+ */
+function viewsCell(observations, unreachable) {
+  return VIEWS.map(([view, tone]) => {
+    const group = observations.filter((observation) => (unreachable.has(observation.observer) ? 'unreachable' : viewOf(observation)) === view);
+    const counted = group.length > Math.max(NODES_NAMED_MAX, observations.length / 2);
+    const nodes = counted ? `${group.length} nodes` : group.map(({ observer }) => observer).join(', ');
+    const title = group.map(({ observer, detail }) => `${observer}: ${detail}`).join('; ');
+    return group.length > 0 && h('span', { key: view, class: 'view', title }, h('span', { class: tone }, view), ` ${nodes}`);
+  });
+}
+
+/** @param {Api.MemberObservation} observation */
+function viewOf({ health, suspicion }) {
+  if (health === 'HEALTH_DOWN') return 'down';
+  if (suspicion === 'SUSPICION_SUSPECT') return 'suspect';
+  return health === 'HEALTH_UP' ? 'up' : 'unknown';
+}

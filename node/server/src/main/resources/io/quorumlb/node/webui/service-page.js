@@ -1,0 +1,109 @@
+import { call } from './api.js';
+import { Changes } from './changes.js';
+import { h, render } from './dom.js';
+import { enumLabel, formatInteger, formatTime, labelTexts } from './format.js';
+import { describeSource, showHeading, showSections } from './layout.js';
+import { loadMembers, showMembers } from './members.js';
+import { showNodes } from './nodes.js';
+import { clusterProblems, serviceProblems, showProblems } from './problems.js';
+import { forwardingMode, listenerAddress, serviceState } from './service-text.js';
+import { showSlots } from './slots.js';
+import { showSimulated, showTraffic, TrafficHistory } from './traffic.js';
+import { factsView, linkTo } from './widgets.js';
+
+/** The page of one service. */
+export class ServicePage {
+  /** @param {import('./route.js').Place} place */
+  constructor(place) {
+    this.place = place;
+    this.history = new TrafficHistory(place);
+    this.changes = new Changes(place);
+    /** @type {{version: string, pool?: Api.Pool, slots: Api.Slots} | undefined} */
+    this.cached = undefined;
+  }
+
+  /** Fetches the page's data, and returns the function that renders it. */
+  async load() {
+    const found = await call('SearchServices', { service: this.place.name });
+    const { services: [match], traffic } = found;
+    if (!match) throw new Error('the response lacks the service');
+    const service = match.status;
+    const { listener } = service;
+    const [status, members] = await Promise.all([
+      call('GetClusterStatus', { brief: true, pool: listener.pool }),
+      loadMembers(this.place),
+      // A tenant may see the state of another's service, but not its traffic.
+      service.traffic && this.history.load(),
+      this.changes.load(),
+    ]);
+    const poolStatus = status.pools.find(({ name }) => name === listener.pool);
+    const { pool, slots } = await this.loadPool(listener.pool, `${poolStatus?.generation} ${this.changes.changes[0]?.entry.change.index} ${handovers(status, poolStatus)}`);
+    return () => {
+      showHeading({ title: listener.name, state: serviceState(service), detail: describeSource(status), cluster: status.clusterId });
+      const problems = showProblems(clusterProblems(status), serviceProblems(service.reasons.length > 0 ? [service] : []));
+      showSections({ facts: true, problems, traffic: true, members: true, nodes: true, slots: slots.owners.length > 0, changes: true });
+      render('facts', factsView([...serviceFacts(service), ...poolFacts(listener, pool)]));
+      showSimulated(traffic);
+      showTraffic(found, this.history.points);
+      showMembers(members, status);
+      showNodes(status.nodes, status, traffic, poolStatus);
+      showSlots(slots);
+      this.changes.show();
+    };
+  }
+
+  /**
+   * Fetches the pool's settings and its slot table, which is large, unless they are unchanged.
+   * @param {string} name
+   * @param {string} version differs after a change of either
+   */
+  async loadPool(name, version) {
+    if (this.cached?.version !== version) {
+      const [{ pools: [pool] }, slots] = await Promise.all([call('ListPools', { name }), call('GetPoolSlots', { pool: name })]);
+      this.cached = { version, pool, slots };
+    }
+    return this.cached;
+  }
+}
+
+/**
+ * Returns a text that differs once a handover of the pool has begun or ended, which needs no generation.
+ * @param {Api.ClusterStatus} status
+ * @param {Api.PoolStatus | undefined} pool
+ */
+function handovers({ nodes, answeredBy }, pool) {
+  return nodes.find(({ node }) => node === answeredBy)?.report?.pools.find(({ poolId }) => poolId === pool?.id)?.handoverRevision;
+}
+
+/**
+ * @param {Api.Service} service
+ * @returns {Parameters<typeof factsView>[0]}
+ */
+function serviceFacts(service) {
+  const { listener, vipOwned, vipOwner, nodes, serving, wanted, sinceMillis } = service;
+  const owner = vipOwner ? ['ARP/ND, by ', linkTo('node', vipOwner)] : 'ARP/ND, no owner';
+  const labels = labelTexts(listener.labels).flatMap((label) => [h('a', { class: 'label', href: `/?${new URLSearchParams({ label })}` }, label), ' ']);
+  return [
+    ['Address', listenerAddress(listener)],
+    ['Announced', vipOwned ? owner : `BGP, by ${nodes} ${nodes === 1 ? 'node' : 'nodes'}`],
+    ['Forwarding', forwardingMode(service)],
+    ['Members', `${formatInteger(serving)} of ${formatInteger(wanted)} serving${sinceMillis === '0' ? '' : ` since ${formatTime(Number(sinceMillis))}`}`],
+    ['Rate limit', listener.maxNewConnectionsPerSecond > 0 && `${formatInteger(listener.maxNewConnectionsPerSecond)} new connections/s per node`],
+    ['Load balancer', listener.loadBalancer],
+    ['Labels', labels],
+  ];
+}
+
+/**
+ * @param {Api.Listener} listener
+ * @param {Api.Pool | undefined} pool
+ * @returns {Parameters<typeof factsView>[0]}
+ */
+function poolFacts({ pool: name, whenEmpty, fallbackPool }, pool) {
+  const monitor = pool?.monitor;
+  return [
+    ['Pool', name],
+    ['Health check', monitor && `${enumLabel(monitor.type, 'MONITOR_TYPE_')} ${monitor.path} every ${monitor.intervalMillis / 1000} s`],
+    ['When empty', `${enumLabel(whenEmpty, 'EMPTY_POLICY_').replace('unspecified', 'drop')} ${fallbackPool}`],
+  ];
+}

@@ -1,0 +1,25 @@
+import { enumLabel } from './format.js';
+
+/** Formats the fields of a service. */
+
+/** @type {Record<string, import('./widgets.js').Tone>} */
+const TONES = { serving: 'good', degraded: 'warn', down: 'bad' };
+
+/** @param {Api.Service} service */
+export function serviceState({ state }) {
+  const text = enumLabel(state, 'SERVICE_STATE_');
+  return { text, tone: TONES[text] ?? 'idle' };
+}
+
+/** @param {Api.Service} service */
+export function forwardingMode({ forwarding }) {
+  return forwarding === 'FORWARDING_UNSPECIFIED' ? 'nat' : enumLabel(forwarding, 'FORWARDING_').replace(' ', '-');
+}
+
+/** @param {Api.Listener} listener */
+export function listenerAddress({ vip, protocol, port, portLast, allPorts }) {
+  const host = vip.includes(':') ? `[${vip}]` : vip;
+  if (protocol === 'PROTOCOL_ANY') return `any ${vip}`;
+  const ports = allPorts ? '*' : portLast ? `${port}-${portLast}` : port;
+  return `${enumLabel(protocol, 'PROTOCOL_')} ${host}:${ports}`;
+}

@@ -1,0 +1,55 @@
+package io.quorumlb.node.api;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.quorumlb.node.api.cluster.BriefStatus;
+import io.quorumlb.proto.v1.GetClusterStatusResponse;
+import io.quorumlb.proto.v1.InstallState;
+import io.quorumlb.proto.v1.LaggingPool;
+import io.quorumlb.proto.v1.NodeStatus;
+import io.quorumlb.proto.v1.PoolReport;
+import io.quorumlb.proto.v1.PoolStatus;
+import io.quorumlb.proto.v1.Vip;
+import io.quorumlb.proto.v1.VipState;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class BriefStatusTest {
+    /** Returns 1,000 pools and VIPs. On the node, pool 1 lags, pool 2 has an old generation and pools 901 to 1000 are being installed. */
+    private static GetClusterStatusResponse full() {
+        var full = GetClusterStatusResponse.newBuilder();
+        var report = full.addNodesBuilder().setNode("n1").getReportBuilder();
+        report.getDatapathBuilder()
+                .getVerifiedRevisionBuilder()
+                .addLaggingPools(LaggingPool.newBuilder().setPoolId(1));
+        for (int id = 1; id <= 1000; id++) {
+            full.addPools(PoolStatus.newBuilder().setId(id).setName("p" + id).setGeneration(2));
+            full.addVips(Vip.newBuilder()
+                    .setAddress("vip" + id)
+                    .setState(id == 7 ? VipState.VIP_STATE_UNANSWERED : VipState.VIP_STATE_ANSWERED));
+            report.addPools(PoolReport.newBuilder()
+                    .setPoolId(id)
+                    .setGeneration(id == 2 ? 1 : 2)
+                    .setState(id > 900 ? InstallState.INSTALL_STATE_INSTALLING : InstallState.INSTALL_STATE_CONVERGED));
+        }
+        return full.addNodes(NodeStatus.newBuilder().setNode("n2")).build();
+    }
+
+    @Test
+    void keepsCountsTheFirstProblemsAndTheRequestedPool() {
+        GetClusterStatusResponse brief = BriefStatus.of(full(), "p500");
+        List<Integer> kept = List.of(1, 2, 500, 901, 902, 903);
+        assertEquals(kept, brief.getPoolsList().stream().map(PoolStatus::getId).toList());
+        assertEquals(
+                kept,
+                brief.getNodes(0).getReport().getPoolsList().stream()
+                        .map(PoolReport::getPoolId)
+                        .toList());
+        assertEquals(List.of(898, 1000), List.of(brief.getNodes(0).getVerifiedPools(), brief.getPoolCount()));
+        assertEquals(
+                List.of("vip7"),
+                brief.getVipsList().stream().map(Vip::getAddress).toList());
+        assertFalse(brief.getNodes(1).hasReport());
+    }
+}
