@@ -122,6 +122,32 @@ tests:
               summary: "Node n1 has source NAT connections that another node lacks: a failover can break them. Run lbctl doctor."
               runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbconnectionsunprotected
 
+  - name: a lost or blind witness has its own alerts
+    external_url: http://prometheus.example.com:9090
+    interval: 1m
+    input_series:
+      - {series: 'quorumlb_role{job="quorumlb",instance="a",role="searching"}', values: "0+0x10"}
+      - {series: 'quorumlb_witness_up{job="quorumlb",instance="a",node="lost"}', values: "0+0x10"}
+      - {series: 'quorumlb_witness_up{job="quorumlb",instance="a",node="serviced"}', values: "0+0x10"}
+      - {series: 'quorumlb_node_maintenance{job="quorumlb",instance="a",node="serviced"}', values: "1+0x10"}
+      - {series: 'quorumlb_condition{job="quorumlb",instance="w",code="witness-blind",node="blind",object="web"}', values: "1+0x10"}
+    alert_rule_test:
+      - {eval_time: 8m, alertname: QuorumlbNodeOutOfService}
+      - eval_time: 8m
+        alertname: QuorumlbWitnessDown
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlb, node: lost}
+            exp_annotations:
+              summary: "Witness lost does not vote: the loss of another node can stop failovers."
+              runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbwitnessdown
+      - eval_time: 8m
+        alertname: QuorumlbWitnessBlind
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlb, node: blind}
+            exp_annotations:
+              summary: "Witness blind cannot check some members: they get no verdict once another node is lost. Run lbctl doctor."
+              runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbwitnessblind
+
   - name: a connection table raises its alert once it has stayed nearly full
     external_url: http://prometheus.example.com:9090
     interval: 15s

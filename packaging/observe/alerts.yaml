@@ -12,6 +12,8 @@ groups:
           quorumlb_role{role="searching"} unless on (job) (quorumlb_role{role="searching"} == 0)
       - record: quorumlb:node_serving
         expr: avg by (job, node) (quorumlb_node_serving and on (job, instance) quorumlb:informed) >= bool 0.5
+      - record: quorumlb:witness_up
+        expr: avg by (job, node) (quorumlb_witness_up and on (job, instance) quorumlb:informed) >= bool 0.5
       - record: quorumlb:clock_offset_seconds
         expr: quorumlb_clock_seconds - timestamp(quorumlb_clock_seconds)
 
@@ -125,6 +127,26 @@ groups:
             {{ with printf "quorumlb_node_reason{job=%q,node=%q} and on (job, instance) quorumlb:informed" $labels.job $labels.node | query }}{{ . | first | label "reason" }}{{ else }}see 'lbctl cluster status'{{ end }}.
             Its traffic goes to the remaining nodes.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbnodeoutofservice'
+
+      - alert: QuorumlbWitnessDown
+        expr: |
+          quorumlb:witness_up == 0
+          unless on (job, node) (quorumlb_node_maintenance and on (job, instance) quorumlb:informed) == 1
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Witness {{ $labels.node }} does not vote: the loss of another node can stop failovers.
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbwitnessdown'
+
+      - alert: QuorumlbWitnessBlind
+        expr: max by (job, node) (quorumlb_condition{code="witness-blind"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Witness {{ $labels.node }} cannot check some members: they get no verdict once another node is lost. Run lbctl doctor.
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbwitnessblind'
 
       # A node that stays out of traffic for it, or has no leader, raises another alert.
       - alert: QuorumlbConnectionTableIncomplete
@@ -241,7 +263,7 @@ groups:
           (
             up{job=~"quorumlb.*"} == 0 and on (job) (up{job=~"quorumlb.*"} == 1)
             unless on (job, instance) (
-              last_over_time(quorumlb_node_identity[1d]) and on (job, node) (quorumlb:node_serving == 0)
+              last_over_time(quorumlb_node_identity[1d]) and on (job, node) (quorumlb:node_serving == 0 or quorumlb:witness_up == 0)
             )
           )
           or absent(up{job=~"quorumlb.*"})

@@ -137,7 +137,7 @@ declare namespace Api {
     by: string;
   }
   /** The report is present once the node has sent a heartbeat. */
-  type NodeStatus = { node: string; ageMillis: number; voting: string; verifiedPools: number; maintenance?: NodeMaintenance } & (
+  type NodeStatus = { node: string; ageMillis: number; voting: string; witness: boolean; verifiedPools: number; maintenance?: NodeMaintenance } & (
     | { reachable: true; heard: true; report: NodeReport }
     | { reachable: false; heard: boolean; report?: NodeReport }
   );

@@ -170,7 +170,8 @@ public record ClusterBootstrap(String identity, SortedSet<NodeId> nodes) {
             members.forEach(node -> snapshot.addNodes(io.quorumlb.proto.v1.ClusterNode.newBuilder()
                     .setId(node.id().value())
                     .setAddress(node.address().toString())
-                    .setRole(VotingRole.VOTING_ROLE_VOTER)));
+                    .setRole(VotingRole.VOTING_ROLE_VOTER)
+                    .setWitness(node.witness() && snapshot.getFeatureLevel() >= ClusterNode.WITNESS_SINCE)));
         }
         if (snapshot.hasWebhooks()) {
             // The old cluster may have used the next message numbers, and receivers would discard them as duplicates.

@@ -32,6 +32,7 @@ public final class ServicesView implements View<ListServicesResponse> {
             page.table(table(response));
         }
         showReasons(response, page);
+        response.getWarningsList().forEach(warning -> page.line(new Cell("warning: " + warning, Cell.Tone.WARNING)));
         MaintenanceText.show(response.getMaintenanceList(), page);
         page.blankLine()
                 .line(new Cell(response.getVerdict(), response.getConverged() ? Cell.Tone.GOOD : Cell.Tone.WARNING));

@@ -41,8 +41,12 @@ final class JoinInvitation {
     }
 
     private void invite(String node, String address, Optional<NodeCredentials> credentials) {
-        Optional<Segment> shared = segmentOf(address);
-        if (credentials.isEmpty() && shared.isPresent()) {
+        ListNodesResponse nodes =
+                session.read(PagedList.single(stub -> stub.listNodes(ListNodesRequest.getDefaultInstance())));
+        boolean witness =
+                nodes.getNodesList().stream().anyMatch(listed -> listed.getId().equals(node) && listed.getWitness());
+        Optional<Segment> shared = witness ? Optional.empty() : segmentOf(address);
+        if (credentials.isEmpty() && (witness || shared.isPresent())) {
             session.report(
                     "next: repeat this command as root on the host that has the CA (in %s on the cluster's first host), to get the node's certificate and its join command"
                             .formatted(CertificateAuthority.NODE_DIRECTORY));
@@ -57,8 +61,6 @@ final class JoinInvitation {
         credentials.get().save();
         session.report("the node's certificate is saved in %s for 'lbctl ca renew'"
                 .formatted(credentials.get().certificate().file()));
-        ListNodesResponse nodes =
-                session.read(PagedList.single(stub -> stub.listNodes(ListNodesRequest.getDefaultInstance())));
         var status = session.read(
                 PagedList.single(stub -> stub.getClusterStatus(GetClusterStatusRequest.getDefaultInstance())));
         var offer = JoinOffer.newBuilder()
@@ -88,7 +90,10 @@ final class JoinInvitation {
         String port = stored.getPort() == 0 || stored.getPort() == DEFAULT_PORT ? "" : ":" + stored.getPort();
         session.report("next, run on the new host within %d minutes: lbnode join %s/%s%s"
                 .formatted(
-                        TimeUnit.SECONDS.toMinutes(stored.getSeconds()), server + port, token, options(node, shared)));
+                        TimeUnit.SECONDS.toMinutes(stored.getSeconds()),
+                        server + port,
+                        token,
+                        witness ? "" : options(node, shared)));
     }
 
     /** Returns the segment that contains a node's address. Only a shared interface can carry both. */

@@ -57,7 +57,7 @@ final class MaintenanceEntry extends MaintenanceProgress {
             reportOnce(response.getLeader() + " is the leader");
         }
         if (!response.hasPackets()) {
-            return false;
+            return response.getWitness() && pending.isEmpty();
         }
         idle.record(response.getPackets(), Duration.ofMillis(response.getPacketsAgeMillis()));
         boolean quiet = idle.idleTime().compareTo(QUIET_PERIOD) >= 0;

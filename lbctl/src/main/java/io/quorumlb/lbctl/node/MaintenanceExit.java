@@ -24,6 +24,9 @@ final class MaintenanceExit extends MaintenanceProgress {
             reportOnce("not ready: " + response.getUnproven());
             return false;
         }
+        if (response.getWitness()) {
+            return response.getServing();
+        }
         reportOnce("slot tables verified in the switch");
         if (!response.getServing()) {
             return false;
@@ -44,7 +47,7 @@ final class MaintenanceExit extends MaintenanceProgress {
     String summary(GetNodeMaintenanceResponse last) {
         String node = last.getNode();
         if (isDone()) {
-            return "%s is forwarding again".formatted(node);
+            return "%s is %s again".formatted(node, last.getWitness() ? "in service" : "forwarding");
         }
         if (last.hasMaintenance()) {
             return "%s is in maintenance".formatted(node);

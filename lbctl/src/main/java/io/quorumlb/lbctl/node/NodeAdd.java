@@ -3,6 +3,7 @@ package io.quorumlb.lbctl.node;
 import io.quorumlb.lbctl.ca.NodeCredentials;
 import io.quorumlb.lbctl.option.NodeIdConverter;
 import io.quorumlb.lbctl.output.Page;
+import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Parameters;
                     + " It takes over the gateway addresses of a removed node, so member routes need no change.",
             "Repeat the command to get a new token for a node that has not joined yet."
         },
-        footer = "lbctl node add n4 --address 192.0.2.14")
+        footer = {"lbctl node add n4 --address 192.0.2.14", "lbctl node add witness --address 198.51.100.5 --witness"})
 public final class NodeAdd implements SessionCommand {
     @Parameters(
             paramLabel = "ID",
@@ -46,15 +47,27 @@ public final class NodeAdd implements SessionCommand {
                     "Add a node that forwards, probes and reports but never votes. Three or five voters are enough for any cluster.")
     private boolean nonVoter;
 
+    @Option(
+            names = "--witness",
+            description =
+                    "Add a node that votes and probes but forwards nothing, so that two other nodes can fail over."
+                            + " It needs no Open vSwitch and may be in another subnet.")
+    private boolean witness;
+
     @Option(names = "--ca", paramLabel = "DIR", description = NodeCredentials.OPTION_HELP)
     private Optional<Path> caDirectory = Optional.empty();
 
     @Override
     public ExitCode run(Session session) {
+        if (witness && nonVoter) {
+            throw new CommandFailure(
+                    ExitCode.USAGE, "--witness and --non-voter cannot be combined: a witness exists to vote");
+        }
         Optional<NodeCredentials> credentials = NodeCredentials.issue(caDirectory, node, address);
         var request = AddNodeRequest.newBuilder()
                 .setId(node)
                 .setAddress(address)
+                .setWitness(witness)
                 .setRole(nonVoter ? VotingRole.VOTING_ROLE_NON_VOTER : VotingRole.VOTING_ROLE_JOINING)
                 .build();
         ExitCode done = session.readAndWrite(
@@ -76,6 +89,9 @@ public final class NodeAdd implements SessionCommand {
     }
 
     private String added() {
+        if (witness) {
+            return "witness %s added; it votes once it has caught up".formatted(node);
+        }
         return "node %s added%s"
                 .formatted(
                         node,

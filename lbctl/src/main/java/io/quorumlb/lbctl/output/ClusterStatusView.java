@@ -92,6 +92,9 @@ public final class ClusterStatusView implements View<GetClusterStatusResponse> {
         for (PoolStatus pool : status.getPoolsList()) {
             String algorithm = EnumNames.lower(HashAlgorithm.class, pool.getAlgorithmValue());
             for (NodeStatus node : status.getNodesList()) {
+                if (node.getWitness()) {
+                    continue;
+                }
                 Optional<PoolReport> report = node.getReport().getPoolsList().stream()
                         .filter(candidate -> candidate.getPoolId() == pool.getId())
                         .findFirst();

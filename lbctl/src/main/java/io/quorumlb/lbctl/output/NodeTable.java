@@ -78,7 +78,9 @@ public final class NodeTable {
         if (!node.getHeard()) {
             List<Cell> blanks = Collections.nCopies(COLUMNS - 3, Cell.of(""));
             return Stream.of(
-                            List.of(name, Cell.of(isVoter(node) ? "" : votingRole(node))),
+                            List.of(
+                                    name,
+                                    Cell.of(isVoter(node) ? (node.getWitness() ? "witness" : "") : votingRole(node))),
                             blanks,
                             List.of(new Cell("never", Cell.Tone.BAD)))
                     .flatMap(List::stream)
@@ -91,7 +93,7 @@ public final class NodeTable {
                 Cell.of(report.getTerm()),
                 Cell.of(report.getLeader()),
                 Cell.of(report.getAppliedIndex()),
-                brief("OVS on " + node.getNode(), ovs(report.getDatapath())),
+                node.getWitness() ? Cell.of("") : brief("OVS on " + node.getNode(), ovs(report.getDatapath())),
                 Cell.of(fingerprint(report.getDatapath().getFingerprint())),
                 brief((hasBgp(node) ? "route of " : "forwarding on ") + node.getNode(), traffic(node)),
                 Cell.of(peers(report)),
@@ -200,6 +202,9 @@ public final class NodeTable {
     private static Cell traffic(NodeStatus node) {
         NodeReport report = node.getReport();
         String active = hasBgp(node) ? "announced" : "ready";
+        if (node.getWitness() && !node.hasMaintenance()) {
+            return Cell.of("witness");
+        }
         if (node.hasMaintenance()) {
             return new Cell(
                     (report.getAnnounced() && node.getReachable() ? active + ", " : "")

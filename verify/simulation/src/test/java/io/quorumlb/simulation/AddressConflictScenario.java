@@ -55,7 +55,7 @@ final class AddressConflictScenario {
     }
 
     private void claim(Segment segment, IpAddress address) {
-        SimNode node = dice.pick(world.nodes());
+        SimNode node = dice.pick(world.forwarders());
         Message request = dice.percent(50)
                 ? CreateLoadBalancerRequest.newBuilder()
                         .setLoadBalancer(
@@ -92,7 +92,7 @@ final class AddressConflictScenario {
         world.note(() -> "FAULT another host answers for " + address);
         world.lan.intruders.put(address, INTRUDER);
         if (dice.percent(30)) {
-            SimNode node = dice.pick(world.nodes());
+            SimNode node = dice.pick(world.forwarders());
             node.stop();
             node.start();
         }
@@ -111,7 +111,7 @@ final class AddressConflictScenario {
     }
 
     private SortedSet<IpAddress> reported() {
-        return world.nodes().stream()
+        return world.forwarders().stream()
                 .flatMap(node -> node.state().gateways().vips().report().conflicts().stream())
                 .map(VipConflict::vip)
                 .collect(Collectors.toCollection(TreeSet::new));

@@ -75,7 +75,7 @@ final class AffinityChecks {
         if (covered) {
             traffic.count(ConnectionTraffic.AFFINITY);
             int pool = pool(world.checks.canon.latest()).id();
-            if (world.nodes().stream().anyMatch(node -> node.ovs.hasClientLease(pool))) {
+            if (world.forwarders().stream().anyMatch(node -> node.ovs.hasClientLease(pool))) {
                 traffic.count(ConnectionTraffic.AFFINITY_LEASE);
             }
         }

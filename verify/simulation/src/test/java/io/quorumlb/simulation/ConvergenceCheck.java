@@ -75,7 +75,7 @@ final class ConvergenceCheck {
                         .isEmpty())
                 .forEach(other -> gaps.add("a pool upgrade is pending: " + other.upgrade()));
         if (all()) {
-            gaps.addAll(GatewayChecks.gaps(latest, among));
+            gaps.addAll(GatewayChecks.gaps(latest, world.forwarders()));
             gaps.addAll(world.checks.vips.gaps(latest));
         }
         SortedSet<NodeId> leaders = new TreeSet<>();
@@ -137,6 +137,9 @@ final class ConvergenceCheck {
         ClusterView view = ClusterViews.of(node.state(), node.now());
         if (all() && !view.converged()) {
             return Optional.of("reports " + view.summary());
+        }
+        if (node.isWitness()) {
+            return Optional.empty();
         }
         boolean withdraws = latest.empty(pool) && world.settings.whenEmpty() instanceof EmptyPolicy.Withdraw;
         boolean bgp = node.state().settings().bgp();

@@ -192,7 +192,7 @@ final class Exclusions {
         return !since(
                 Condition.Cluster.UNSETTLED,
                 nanos
-                        - (world.nodes().stream().allMatch(node -> node.ovs.forwards()) ? RECOVERY : INSTALLATION)
+                        - (world.forwarders().stream().allMatch(node -> node.ovs.forwards()) ? RECOVERY : INSTALLATION)
                                 .toNanos());
     }
 
@@ -235,7 +235,8 @@ final class Exclusions {
         List<SimNode> voters = world.voters();
         boolean misdirected = sampleMac(host);
         for (SimNode node : world.nodes()) {
-            boolean blocked = !node.ovs.carriesOwnTraffic(world.topology.segmentOf(host)) || !node.ovs.forwards();
+            boolean blocked = !node.isWitness()
+                    && (!node.ovs.carriesOwnTraffic(world.topology.segmentOf(host)) || !node.ovs.forwards());
             var fails = new Condition.ProbeFails(node.id, host);
             var noResponse = new Condition.NoResponse(node.id, host);
             note(fails, blocked || misdirected || !world.hosts.sound(List.of(node.id), host, world.settings.monitor()));

@@ -53,7 +53,7 @@ final class ForwardingChanges {
     Command otherSources(Segment segment) {
         SortedMap<NodeId, SortedSet<IpAddress>> sources = new TreeMap<>();
         int host = 200;
-        for (SimNode node : world.nodes().stream().limit(15).toList()) {
+        for (SimNode node : world.forwarders().stream().limit(15).toList()) {
             for (int count = dice.below(3); count > 0; count--) {
                 sources.computeIfAbsent(node.id, _ -> new TreeSet<>()).add(SimTopology.address(segment.name(), host++));
             }

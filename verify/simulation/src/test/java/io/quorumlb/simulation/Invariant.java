@@ -102,6 +102,8 @@ enum Invariant {
     STATUS_MATCHES_REACHABILITY,
     /** A node in maintenance announces nothing after its withdrawal, even across restarts. */
     MAINTENANCE_LASTS,
+    /** A witness requests nothing of a switch or the network, and owns no address. */
+    WITNESS_FORWARDS_NOTHING,
     /** After all faults have healed, the cluster converges to the correct state within the bound. */
     CONVERGES_WITHIN_BOUND
 }

@@ -7,6 +7,7 @@ import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.FeatureLevel;
+import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.node.core.report.ReportBuilder;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -71,19 +72,19 @@ final class InvariantChecker {
 
     /** Nodes that could serve may leave, but not all. */
     void service() {
-        boolean allLeft =
-                !world.settings.network().ownedVip() && world.nodes().stream().noneMatch(SimNode::announced);
+        boolean allLeft = !world.settings.network().ownedVip()
+                && world.forwarders().stream().noneMatch(SimNode::announced);
         boolean withdrawn = world.settings.whenEmpty() instanceof EmptyPolicy.Withdraw
                 && !canon.latest().emptySince().isEmpty();
         if (withdrawn) {
             withdrawnAt = world.now();
         }
         boolean back = world.now() - withdrawnAt > ROUTES_BACK.toNanos();
-        if (setUp && allLeft && back && world.nodes().stream().allMatch(SimNode::couldServe)) {
+        if (setUp && allLeft && back && world.forwarders().stream().allMatch(SimNode::couldServe)) {
             throw new InvariantViolation(
                     Invariant.ONE_NODE_STAYS_IN_SERVICE,
                     "no node is announced: "
-                            + world.nodes().stream()
+                            + world.forwarders().stream()
                                     .map(node -> node.id + " "
                                             + ReportBuilder.report(node.state(), node.now())
                                                     .notAnnouncedReason())
@@ -116,7 +117,12 @@ final class InvariantChecker {
     void log(SimNode node, LogEvent event) {
         if (event instanceof LogEvent.Advanced(long index, ClusterState state)) {
             known(node, index, state);
-            boolean allOut = world.nodes().stream().noneMatch(other -> state.inService(other.id));
+            if (state.vipOwners().values().stream().map(VipOwner::node).anyMatch(state.nodes()::isWitness)
+                    || state.movedGateways().values().stream().anyMatch(state.nodes()::isWitness)) {
+                throw new InvariantViolation(
+                        Invariant.WITNESS_FORWARDS_NOTHING, "a witness owns an address at index " + index);
+            }
+            boolean allOut = world.forwarders().stream().noneMatch(other -> state.inService(other.id));
             if (allOut) {
                 throw new InvariantViolation(
                         Invariant.ONE_NODE_STAYS_IN_SERVICE, "all nodes are out of service: " + state.outOfService());
@@ -244,7 +250,7 @@ final class InvariantChecker {
                         || event instanceof NodeEvent.SwitchChanged
                         || event instanceof NodeEvent.LogAdvanced
                         || event instanceof NodeEvent.BarrierFinished);
-        if (mayClaim) {
+        if (mayClaim && !node.isWitness()) {
             switches.claims(node);
         }
         if (mayClaim || events.stream().anyMatch(InvariantChecker::changesReport)) {

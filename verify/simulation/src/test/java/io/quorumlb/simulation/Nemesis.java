@@ -148,7 +148,7 @@ final class Nemesis {
     private void blindObserver(FaultGenerator drawn, Duration faults) {
         SimNode blind = dice.pick(world.nodes());
         put(Duration.ZERO, drawn.blind(List.of(blind.id)), faults);
-        if (faults.compareTo(ConvergenceBound.blindLeaves(world.settings)) > 0) {
+        if (!blind.isWitness() && faults.compareTo(ConvergenceBound.blindLeaves(world.settings)) > 0) {
             world.scheduler.after(ConvergenceBound.blindLeaves(world.settings), () -> {
                 if (world.checks.canon.latest().inService(blind.id)) {
                     throw new InvariantViolation(

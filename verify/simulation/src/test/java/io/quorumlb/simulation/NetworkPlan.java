@@ -11,8 +11,15 @@ import java.util.List;
  * @param routedHosts true if every second host is behind the segment's router; only with source NAT and tunnels
  * @param modes the modes that operators give the pool; it starts with the first
  * @param connectionRate the listener's initial limit on new connections per second; 0 for none
+ * @param witness true if the last node is a witness
  */
-record NetworkPlan(boolean flat, boolean ownedVip, boolean routedHosts, List<Forwarding> modes, int connectionRate) {
+record NetworkPlan(
+        boolean flat,
+        boolean ownedVip,
+        boolean routedHosts,
+        List<Forwarding> modes,
+        int connectionRate,
+        boolean witness) {
     /** Dedicated links, BGP and NAT: the only plan that every feature level supports. */
     static final NetworkPlan DEDICATED_NAT = new NetworkPlan(false, false, false, List.of(Forwarding.NAT), 0);
 
@@ -28,6 +35,14 @@ record NetworkPlan(boolean flat, boolean ownedVip, boolean routedHosts, List<For
 
     NetworkPlan {
         modes = List.copyOf(modes);
+    }
+
+    NetworkPlan(boolean flat, boolean ownedVip, boolean routedHosts, List<Forwarding> modes, int connectionRate) {
+        this(flat, ownedVip, routedHosts, modes, connectionRate, false);
+    }
+
+    NetworkPlan withWitness() {
+        return new NetworkPlan(flat, ownedVip, routedHosts, modes, connectionRate, true);
     }
 
     static NetworkPlan drawn(SeededRandom dice) {

@@ -63,7 +63,7 @@ final class RequestObjects {
                 .setName(name)
                 .setPrefix("10.%d.1.0/24".formatted(network))
                 .putAllLabels(labels());
-        for (SimNode node : world.nodes()) {
+        for (SimNode node : world.forwarders()) {
             if (dice.percent(80)) {
                 segment.addGateways(Gateway.newBuilder()
                         .setNode(node.id.value())

@@ -28,7 +28,7 @@ final class SimBird {
      */
     static void planSessionLosses(World world, SeededRandom dice) {
         for (int i = dice.below(3); i > 0; i--) {
-            List<SimNode> nodes = dice.percent(30) ? world.nodes() : List.of(dice.pick(world.nodes()));
+            List<SimNode> nodes = dice.percent(30) ? world.forwarders() : List.of(dice.pick(world.forwarders()));
             Duration start = dice.between(Duration.ZERO, world.settings.faults());
             Duration end = start.plus(dice.millis(500, 20_000));
             for (SimNode node : nodes) {

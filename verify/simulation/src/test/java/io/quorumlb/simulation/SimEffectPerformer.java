@@ -28,15 +28,31 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Performs the core's effects in the simulated world. It is the only class that knows every event and effect. */
 final class SimEffectPerformer {
     private static final Duration CHECK_TIMEOUT = Duration.ofMillis(300);
+
+    private static final Set<Class<? extends NodeEffect>> WITNESS_EFFECTS = Set.of(
+            NodeEffect.Probe.class,
+            NodeEffect.Gossip.class,
+            NodeEffect.Propose.class,
+            NodeEffect.ReadBarrier.class,
+            NodeEffect.TransferLeadership.class,
+            NodeEffect.ComputeStateDigest.class,
+            NodeEffect.SendWebhook.class,
+            NodeEffect.ObserveStatus.class,
+            NodeEffect.ResolveName.class,
+            NodeEffect.ConnectNodes.class,
+            NodeEffect.ReadNetwork.class,
+            NodeEffect.LogEvent.class);
 
     private final World world;
     private final SimNode node;
@@ -57,7 +73,7 @@ final class SimEffectPerformer {
         topology.segments().forEach(name -> segments.put(name, topology.attachment(name)));
         SortedMap<NodeId, Ipv4Address> addresses = new TreeMap<>();
         nodes.forEach(node -> addresses.put(node, topology.clusterAddress(node)));
-        return new NodeSettings(
+        NodeSettings settings = new NodeSettings(
                         "sim",
                         self,
                         nodes,
@@ -66,12 +82,23 @@ final class SimEffectPerformer {
                         new TreeMap<>(Map.of(IpFamily.IPV4, topology.router())),
                         segments)
                 .withBgp(!world.settings.network().ownedVip())
-                .withMembership(ClusterMembership.configured(addresses))
+                .withMembership(ClusterMembership.configured(addresses)
+                        .withWitnesses(nodes.stream()
+                                .filter(topology::isWitness)
+                                .collect(Collectors.toCollection(TreeSet::new))))
                 .withDisk("folder of " + self)
                 .withRandomTag(new SeededRandom(world.settings.seed())
                         .fork("tag of " + self)
                         .between(1, Long.MAX_VALUE))
                 .withFeatureLevel(featureLevel);
+        return topology.isWitness(self)
+                ? settings.with()
+                        .uplink(Attachment.NONE)
+                        .nextHops(new TreeMap<>())
+                        .segments(new TreeMap<>())
+                        .bgp(false)
+                        .build()
+                : settings;
     }
 
     static NodeEvent event(LogEvent event) {
@@ -85,6 +112,10 @@ final class SimEffectPerformer {
     }
 
     void perform(NodeEffect effect) {
+        if (node.isWitness() && !WITNESS_EFFECTS.contains(effect.getClass())) {
+            throw new InvariantViolation(
+                    Invariant.WITNESS_FORWARDS_NOTHING, "witness %s requests %s".formatted(node.id, effect));
+        }
         switch (effect) {
             case NodeEffect.Probe(ProbeTarget target) -> probe(target);
             // A node that was added and never started receives nothing.
@@ -117,7 +148,11 @@ final class SimEffectPerformer {
                 // The model's switches forget nothing.
             }
             case NodeEffect.ProbePeerPath check -> probePath(check);
-            case NodeEffect.ReadNetwork _ -> later(dice.millis(1, 5), new NodeEvent.NetworkRead(network()));
+            case NodeEffect.ReadNetwork _ -> {
+                if (!node.isWitness()) {
+                    later(dice.millis(1, 5), new NodeEvent.NetworkRead(network()));
+                }
+            }
             case NodeEffect.ResolveNeighbours(var questions) -> ask(questions);
             case NodeEffect.RedirectAddresses(String _, var addresses) -> {
                 node.ovs.redirect(addresses);
@@ -162,7 +197,7 @@ final class SimEffectPerformer {
             return;
         }
         boolean carried = target.vips().isEmpty()
-                ? node.ovs.carriesOwnTraffic(world.topology.segmentOf(host))
+                ? node.isWitness() || node.ovs.carriesOwnTraffic(world.topology.segmentOf(host))
                 : vips.reachesMember();
         MemberHosts.Answer found =
                 carried ? world.hosts.probe(node.id, host, target.monitor()) : MemberHosts.timeout(target.monitor());

@@ -89,7 +89,7 @@ final class SimLan {
 
     /** Returns the nodes whose switches reply to a client's ARP request for an address on the uplink. */
     List<SimNode> answering(IpAddress vip) {
-        return world.nodes().stream().filter(node -> answers(node, vip)).toList();
+        return world.forwarders().stream().filter(node -> answers(node, vip)).toList();
     }
 
     boolean answers(SimNode node, IpAddress vip) {

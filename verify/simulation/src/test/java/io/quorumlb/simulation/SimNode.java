@@ -90,6 +90,10 @@ final class SimNode {
         return clock.at(world.scheduler.nowNanos());
     }
 
+    boolean isWitness() {
+        return world.topology.isWitness(id);
+    }
+
     Instant wallClock() {
         return Instant.EPOCH.plus(Duration.ofDays(20_000)).plusNanos(world.now() + wallClockOffset);
     }
@@ -139,6 +143,9 @@ final class SimNode {
                 world.log.freeze(this);
             }
             wake();
+            if (isWitness()) {
+                return;
+            }
             sourceNat = Optional.of(new SimSourceNat(world, this));
             if (world.mischief.sweeps()) {
                 new SimSweep(world, this).start();
@@ -182,7 +189,11 @@ final class SimNode {
 
     /** Hands an event to one life of the controller. */
     void deliver(int toLife, NodeEvent event) {
-        if (toLife != life || stopped > 0) {
+        // A fault may hit the switch that the model gives every node, but a witness is not connected to it.
+        if (toLife != life
+                || stopped > 0
+                || (isWitness()
+                        && (event instanceof NodeEvent.SwitchLost || event instanceof NodeEvent.FlowsModified))) {
             return;
         }
         if (event instanceof NodeEvent.GossipReceived

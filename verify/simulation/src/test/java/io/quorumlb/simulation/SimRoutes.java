@@ -22,7 +22,7 @@ final class SimRoutes {
         if (world.settings.network().ownedVip()) {
             return neighbour(world.topology.uplink(), vip).stream().toList();
         }
-        List<SimNode> routes = world.nodes().stream()
+        List<SimNode> routes = world.forwarders().stream()
                 .filter(node -> node.bird.advertises(vip) && node.ovs.hasForwardedFor(SESSION_SETUP))
                 .toList();
         // The watchdog prepends the AS path of a node whose controller is silent.
@@ -42,7 +42,7 @@ final class SimRoutes {
         return world.lan
                 .clientsSendTo(address)
                 .filter(node -> node.ovs.forwards())
-                .or(() -> world.nodes().stream()
+                .or(() -> world.forwarders().stream()
                         .filter(node -> world.lan.answers(node, network, address))
                         .findFirst());
     }

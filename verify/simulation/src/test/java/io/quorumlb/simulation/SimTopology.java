@@ -78,6 +78,10 @@ final class SimTopology {
         return Integer.parseInt(node.value().substring(1));
     }
 
+    boolean isWitness(NodeId node) {
+        return number(node) > settings.forwarders();
+    }
+
     static String hostName(int host) {
         return "be" + host;
     }
@@ -261,12 +265,12 @@ final class SimTopology {
 
     /** Returns a host's default gateway. The hosts are spread over the nodes' gateways. */
     Ipv4Address gatewayOf(int host) {
-        return address(segmentOf(host), 249 - host % settings.nodes());
+        return address(segmentOf(host), 249 - host % settings.forwarders());
     }
 
     private Segment segment(String name) {
         SortedMap<NodeId, IpAddress> gateways = new TreeMap<>();
-        nodes(settings.nodes()).forEach(node -> gateways.put(node, gateway(node, name)));
+        nodes(settings.forwarders()).forEach(node -> gateways.put(node, gateway(node, name)));
         var network =
                 new Segment.Network(new IpPrefix(address(name, 0), settings.nodes() <= LOW_NODES ? 24 : 22), gateways);
         return new Segment(0, name, List.of(plan.flat() ? network.withRouter(Optional.of(router())) : network));

@@ -86,7 +86,7 @@ final class SimVipProbe {
         Packet arp = Packet.arpRequest(
                 request.port(), member, target.key().ipv4().orElseThrow(), (Ipv4Address) sent.source());
         for (SimNode holder :
-                Stream.concat(Stream.of(node), world.nodes().stream()).toList()) {
+                Stream.concat(Stream.of(node), world.forwarders().stream()).toList()) {
             Optional<MacAddress> mac = send(holder, arp)
                     .filter(response -> response.port() == request.port())
                     .map(response -> response.packet().sourceMac());

@@ -60,7 +60,7 @@ final class Simulate {
             System.err.println("invalid arguments: " + e.getMessage());
         }
         System.err.println(
-                "usage: simulate (SEED [--clients api|dns|webhooks] [--transcript brief] | (--seeds COUNT | --minutes M) [--from SEED] [--reports N]) [--nodes N] [--profile any|connections|tunnels|power-loss|weights|checks|large] [--planted FAULT]");
+                "usage: simulate (SEED [--clients api|dns|webhooks] [--transcript brief] | (--seeds COUNT | --minutes M) [--from SEED] [--reports N]) [--nodes N] [--profile any|connections|tunnels|power-loss|weights|checks|witness|large] [--planted FAULT]");
         System.err.println("       simulate --load NODES,... [--voters N]");
         return 64;
     }
@@ -91,10 +91,11 @@ final class Simulate {
             case "power-loss" -> WorldSettings.withPowerLosses(seed, nodes);
             case "weights" -> WorldSettings.withReportedWeights(seed, nodes);
             case "checks" -> WorldSettings.withOtherChecks(seed, nodes);
+            case "witness" -> WorldSettings.withWitness(seed, nodes);
             case "large" -> WorldSettings.withNonVoters(seed, nodes);
             default ->
                 throw new IllegalArgumentException(
-                        "--profile must be any, connections, tunnels, power-loss, weights, checks or large");
+                        "--profile must be any, connections, tunnels, power-loss, weights, checks, witness or large");
         };
     }
 

@@ -289,7 +289,7 @@ final class Simulation {
             Duration took = bound.minus(Duration.ofNanos(end - world.now()))
                     .plus(convergeWithin(Duration.ofNanos(end - world.now())));
             world.run(STAYS);
-            Optional<String> astray = world.nodes().stream()
+            Optional<String> astray = world.forwarders().stream()
                     .flatMap(node -> world.checks.switches.astray(node, 0, PacketCorpus.SIZE).stream())
                     .findFirst();
             if (astray.isEmpty() && convergence.gaps().isEmpty()) {

@@ -31,7 +31,8 @@ final class SourceNatChecks {
             exclusions.refresh();
             connections.forEach(SourceNatConnection::check);
             if (exclusions.isUndisturbedSince(world.now()) && !exclusions.hasChangedMode()) {
-                world.nodes().forEach(node -> node.sourceNat().ifPresent(it -> check(node, it.replicator.status())));
+                world.forwarders()
+                        .forEach(node -> node.sourceNat().ifPresent(it -> check(node, it.replicator.status())));
             }
             watch(exclusions);
         });

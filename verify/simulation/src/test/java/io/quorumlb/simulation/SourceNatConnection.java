@@ -194,7 +194,7 @@ final class SourceNatConnection {
         } else if (world.now() >= copiedAt()
                 && traffic.exclusions.isUndisturbedSince(world.now())
                 && script.isCovered()) {
-            world.nodes().forEach(this::requireCopy);
+            world.forwarders().forEach(this::requireCopy);
         }
     }
 

@@ -100,7 +100,7 @@ final class StatusChecks {
         return switch (service.state()) {
             case SERVING ->
                 unreachable(listener)
-                        .or(() -> world.nodes().stream()
+                        .or(() -> world.forwarders().stream()
                                 .filter(node -> !isOwned(listener)
                                         && expected(observer, node)
                                         && !node.bird.advertises(listener.vip()))

@@ -39,7 +39,7 @@ final class VipMigrationScenario {
 
     VipMigrationScenario(World world) {
         this.world = world;
-        this.nodes = world.nodes();
+        this.nodes = world.forwarders();
         this.mode = world.checks
                 .canon
                 .latest()

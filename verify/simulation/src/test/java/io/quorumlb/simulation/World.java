@@ -77,6 +77,11 @@ final class World {
         return Collections.unmodifiableList(new ArrayList<>(nodes.values()));
     }
 
+    /** Returns the nodes that have a switch. */
+    List<SimNode> forwarders() {
+        return nodes().subList(0, settings.forwarders());
+    }
+
     List<SimNode> voters() {
         return SimTopology.nodes(settings.voters()).stream().map(this::node).toList();
     }

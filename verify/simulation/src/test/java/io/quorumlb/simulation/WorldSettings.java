@@ -273,6 +273,37 @@ record WorldSettings(
                 usual.syncMax);
     }
 
+    /** Returns a world whose last node is a witness: with connections for every third seed, else with any faults. */
+    static WorldSettings withWitness(long seed, int nodes) {
+        WorldSettings usual = seed % 3 == 0 ? withConnections(seed, nodes) : withPowerLosses(seed, nodes);
+        // No earlier release knows a witness.
+        return new WorldSettings(
+                seed,
+                nodes,
+                usual.members,
+                usual.algorithm,
+                usual.slots,
+                usual.monitor,
+                usual.guards,
+                usual.tick,
+                usual.electionMin,
+                usual.electionMax,
+                usual.faults,
+                usual.kind,
+                usual.whenEmpty,
+                usual.minEligible,
+                false,
+                usual.load,
+                usual.network.withWitness(),
+                nodes,
+                usual.syncMax);
+    }
+
+    /** Returns the number of nodes with a switch, from n1 on. */
+    int forwarders() {
+        return network.witness() ? nodes - 1 : nodes;
+    }
+
     /** Returns a world whose members report weights: with connections for odd seeds, else with any faults. */
     static WorldSettings withReportedWeights(long seed, int nodes) {
         WorldSettings usual =
@@ -352,6 +383,9 @@ record WorldSettings(
 
     /** Returns the value of {@code --profile} that draws this world. */
     String profile() {
+        if (network.witness()) {
+            return "witness";
+        }
         if (!(monitor.check() instanceof MonitorCheck.Http)) {
             return "checks";
         }

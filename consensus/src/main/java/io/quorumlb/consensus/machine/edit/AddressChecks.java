@@ -139,7 +139,11 @@ public final class AddressChecks {
         }
         return changed.stream()
                 .flatMap(id -> next.segments().find(id).stream())
-                .flatMap(segment -> checkNewSources(segment).flatMap(rejection -> toError(segment, rejection)).stream())
+                .flatMap(
+                        segment -> checkWitnesses(segment)
+                                .or(() -> checkNewSources(segment))
+                                .flatMap(rejection -> toError(segment, rejection))
+                                .stream())
                 .findFirst();
     }
 
@@ -157,6 +161,19 @@ public final class AddressChecks {
                 next.segments().containsKey(segment.id()) ? "segment.prefix" + suffix(vip) : "name",
                 "the %s network of segment '%s' is used by VIP %s of %s, which would no longer be announced by ARP/ND: remove that first"
                         .formatted(vip.family().label(), segment.name(), vip, describeVip(next, vip)));
+    }
+
+    /** A witness may keep the addresses of a removed forwarder with its ID, which the other nodes serve. */
+    private Optional<Rejected> checkWitnesses(Segment segment) {
+        Optional<Segment> old = before.model().segments().find(segment.id());
+        return segment.preferredOwners().stream()
+                .filter(node -> before.nodes().isWitness(node)
+                        && old.filter(it -> it.preferredOwners().contains(node)).isEmpty())
+                .findFirst()
+                .map(node -> Rejections.invalid(
+                        "segment.gateways",
+                        "node %s is a witness and can have no gateway or source address: list only %s"
+                                .formatted(node, before.nodes().forwarders())));
     }
 
     /** On a shared link the switch takes all packets for these addresses, which would cut off a host that has one. */

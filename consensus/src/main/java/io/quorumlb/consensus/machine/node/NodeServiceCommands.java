@@ -6,6 +6,7 @@ import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.Outcome.Cause;
 import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.machine.state.ApplyResults;
+import io.quorumlb.consensus.machine.state.ClusterNodes;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Maintenance;
 import io.quorumlb.consensus.model.NodeId;
@@ -51,7 +52,7 @@ public final class NodeServiceCommands {
         Maintenance before = next.remove(node);
         if (set.service() == Service.OUT) {
             List<NodeId> remaining = set.staying().stream()
-                    .filter(other -> !other.equals(node) && state.nodes().isForwarding(other))
+                    .filter(other -> !other.equals(node) && isAvailable(state.nodes(), other))
                     .toList();
             if (before == null && remaining.size() < set.stayingMin()) {
                 return ApplyResults.rejected(
@@ -60,6 +61,14 @@ public final class NodeServiceCommands {
                         "maintenance.node",
                         "without node %s only %s would be forwarding, but at least %d are required: another node was taken out in the meantime"
                                 .formatted(node, remaining, set.stayingMin()));
+            }
+            if (before == null && set.stayingMin() > 0 && isLastForwarder(state.nodes(), node, remaining)) {
+                return ApplyResults.rejected(
+                        state,
+                        Cause.LIMIT,
+                        "maintenance.node",
+                        "node %s is the last node that forwards traffic: another node was taken out in the meantime"
+                                .formatted(node));
             }
             // A repeated request only polls progress, so it changes nothing unless it gives a new reason.
             next.put(
@@ -72,5 +81,14 @@ public final class NodeServiceCommands {
         }
         return new ApplyResult(
                 state.withNodes(state.nodes().withMaintenance(next)), new Outcome.Done(0, state.revision()));
+    }
+
+    private static boolean isAvailable(ClusterNodes nodes, NodeId node) {
+        return nodes.isWitness(node) ? nodes.maintenance(node).isEmpty() : nodes.isForwarding(node);
+    }
+
+    private static boolean isLastForwarder(ClusterNodes nodes, NodeId node, List<NodeId> remaining) {
+        return remaining.stream().allMatch(nodes::isWitness)
+                && nodes.forwarders().stream().noneMatch(other -> !other.equals(node) && nodes.isForwarding(other));
     }
 }

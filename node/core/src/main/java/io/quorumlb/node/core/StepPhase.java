@@ -56,8 +56,8 @@ enum StepPhase {
             new Task("read barrier", RaftLogFollower::tick),
             new Task("state digest check", CommittedStateCheck::tick),
             new Task("network polling", NetworkPolling::tick),
-            new Task("address redirects", AddressRedirects::tick),
-            new Task("neighbour resolution", NeighbourResolution::tick),
+            Task.onForwarder("address redirects", AddressRedirects::tick),
+            Task.onForwarder("neighbour resolution", NeighbourResolution::tick),
             new Task("probe scheduling", ProbeScheduler::tick)),
 
     /**
@@ -96,12 +96,12 @@ enum StepPhase {
      * change that waited only for this switch is proposed last.
      */
     PROGRAM(
-            new Task("hash fingerprint", HashFingerprint::tick),
-            new Task("connection table", TableCompleteness::tick),
+            Task.onForwarder("hash fingerprint", HashFingerprint::tick),
+            Task.onForwarder("connection table", TableCompleteness::tick),
             new Task("flow installation", FlowReconciler::tick),
-            new Task("revision verification", RevisionVerifier::tick),
-            new Task("source NAT rules", NodeSourceNatRules::tick),
-            new Task("source NAT report", SourceNatProtection::tick),
+            Task.onForwarder("revision verification", RevisionVerifier::tick),
+            Task.onForwarder("source NAT rules", NodeSourceNatRules::tick),
+            Task.onForwarder("source NAT report", SourceNatProtection::tick),
             new Task("handover watch", HandoverWatch::tick),
             new Task("prepared changes", GenerationProposer::afterInstall)),
 
@@ -110,11 +110,11 @@ enum StepPhase {
      * verified flows.
      */
     ANNOUNCE(
-            new Task("VIP verification", VipVerification::tick),
-            new Task("gateway announcement", GatewayArp::tick),
-            new Task("address conflict detection", AddressConflicts::tick),
-            new Task("VIP claims", VipClaims::tick),
-            new Task("route announcement", RouteAnnouncement::tick)),
+            Task.onForwarder("VIP verification", VipVerification::tick),
+            Task.onForwarder("gateway announcement", GatewayArp::tick),
+            Task.onForwarder("address conflict detection", AddressConflicts::tick),
+            Task.onForwarder("VIP claims", VipClaims::tick),
+            Task.onForwarder("route announcement", RouteAnnouncement::tick)),
 
     /**
      * Gossips this node's record. It runs last, so that the report reflects every change of the step.
@@ -126,7 +126,16 @@ enum StepPhase {
      *
      * @param name identifies the task in defect reports
      */
-    private record Task(String name, Consumer<StepContext> work) {}
+    private record Task(String name, Consumer<StepContext> work) {
+        /** Returns a task that needs a switch, and that a witness therefore skips. */
+        static Task onForwarder(String name, Consumer<StepContext> work) {
+            return new Task(name, step -> {
+                if (!step.settings().isWitness()) {
+                    work.accept(step);
+                }
+            });
+        }
+    }
 
     @SuppressWarnings("ImmutableEnumChecker") // An unmodifiable list of static method references.
     private final List<Task> tasks;

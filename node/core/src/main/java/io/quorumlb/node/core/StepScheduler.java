@@ -136,7 +136,7 @@ final class StepScheduler {
                 || step.log().isLeaderless()
                 || !step.gateways().paths().isEmpty()
                 || step.gossip().peers().values().stream().anyMatch(PeerRecord::isBehind)
-                || step.datapath().verified().isEmpty()
+                || (step.datapath().verified().isEmpty() && !step.settings().isWitness())
                 || step.datapath().readAgainAt().isPresent()
                 || !step.probeSchedule().backlog().isEmpty()
                 || !step.defects().byTask().isEmpty();

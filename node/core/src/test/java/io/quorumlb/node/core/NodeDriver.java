@@ -288,7 +288,7 @@ public final class NodeDriver {
         var event = new NodeEvent.ProbeFinished(
                 member,
                 target.number(),
-                new ProbeResult(answers, "probe", !silent.contains(member))
+                new ProbeResult(answers, silent.contains(member) ? "timeout" : "probe", !silent.contains(member))
                         .withReportedWeight(weights.getOrDefault(member, OptionalInt.empty())));
         Duration takes =
                 silent.contains(member) ? target.monitor().timeout() : latency.getOrDefault(member, Duration.ZERO);

@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -37,7 +38,7 @@ final class DevCluster implements AutoCloseable {
     /** Completes when the last delayed kill has finished. */
     private CompletableFuture<Void> pendingStop = CompletableFuture.completedFuture(null);
 
-    private DevCluster(DevPorts ports) {
+    private DevCluster(DevPorts ports, SortedSet<NodeId> witnesses) {
         var ids = new TreeSet<NodeId>();
         for (int number = 1; number <= DevPorts.NODES; number++) {
             ids.add(new NodeId("n" + number));
@@ -46,7 +47,7 @@ final class DevCluster implements AutoCloseable {
                 ids,
                 // In-process messages have a negligible but non-zero delay.
                 (from, to) -> faults.partitioned(from, to) ? Optional.empty() : Optional.of(Duration.ofNanos(50_000)));
-        var shared = new DevNode.Shared(ids, ports, logs, faults);
+        var shared = new DevNode.Shared(ids, witnesses, ports, logs, faults);
         for (NodeId id : ids) {
             nodes.put(id, new DevNode(id, nodes.size() + 1, shared, self -> new DevEndpoint(self, this)));
         }
@@ -58,7 +59,12 @@ final class DevCluster implements AutoCloseable {
      * @throws IOException if a port cannot be opened; no node runs then
      */
     static DevCluster start(DevPorts ports) throws IOException, InterruptedException {
-        var cluster = new DevCluster(ports);
+        return start(ports, new TreeSet<>());
+    }
+
+    /** Starts all nodes, some of them as witnesses. */
+    static DevCluster start(DevPorts ports, SortedSet<NodeId> witnesses) throws IOException, InterruptedException {
+        var cluster = new DevCluster(ports, witnesses);
         List<Callable<Boolean>> starts = cluster.nodes.values().stream()
                 .<Callable<Boolean>>map(node -> () -> {
                     node.start();

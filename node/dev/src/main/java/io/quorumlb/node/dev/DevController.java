@@ -192,7 +192,7 @@ final class DevController implements AutoCloseable {
     }
 
     private void onLogEvent(LogEvent event) {
-        if (event instanceof LogEvent.Advanced(long _, var state)) {
+        if (event instanceof LogEvent.Advanced(long _, var state) && !settings.isWitness()) {
             // Attach to new segments first, so that the node can reach their members.
             node.network()
                     .update(state.model())
@@ -214,7 +214,7 @@ final class DevController implements AutoCloseable {
                 gossip -> links.send(gossip.to(), gossip.message()),
                 log,
                 node.devSwitch(),
-                () -> Optional.of(node.network().view()),
+                () -> Optional.of(node.network().view()).filter(_ -> !settings.isWitness()),
                 requests -> {
                     controller.deliver(
                             new NodeEvent.NeighbourUpdates(node.network().resolve(requests)));

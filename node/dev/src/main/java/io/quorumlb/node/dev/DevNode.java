@@ -2,6 +2,7 @@ package io.quorumlb.node.dev;
 
 import io.grpc.BindableService;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.state.StateWatch;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /** The simulated host of one node: its switch, its networks and, while it runs, its controller. */
@@ -27,11 +29,13 @@ final class DevNode {
      * The state that all nodes share.
      *
      * @param nodes all node IDs
+     * @param witnesses those that forward nothing
      * @param ports the nodes' ports
      * @param logs the simulated Raft log
      * @param faults the active faults
      */
-    record Shared(SortedSet<NodeId> nodes, DevPorts ports, LogThread logs, Faults faults) {}
+    record Shared(
+            SortedSet<NodeId> nodes, SortedSet<NodeId> witnesses, DevPorts ports, LogThread logs, Faults faults) {}
 
     /**
      * Creates a host without starting its controller.
@@ -65,6 +69,15 @@ final class DevNode {
                             DevNetwork.nextHops(),
                             network.attachments())
                     .withRandomTag(new SecureRandom().nextLong());
+            settings = settings.withMembership(settings.membership().withWitnesses(shared.witnesses()));
+            if (settings.isWitness()) {
+                settings = settings.with()
+                        .uplink(Attachment.NONE)
+                        .nextHops(new TreeMap<>())
+                        .segments(new TreeMap<>())
+                        .bgp(false)
+                        .build();
+            }
             process = Optional.of(DevController.start(this, settings));
         }
     }
@@ -93,8 +106,11 @@ final class DevNode {
         freezeGate.thaw();
     }
 
-    /** Disconnects the switch from the controller. */
+    /** Disconnects the switch from the controller. A witness has none. */
     void disconnectSwitch() {
+        if (shared.witnesses().contains(id)) {
+            return;
+        }
         devSwitch.disconnect();
         running().ifPresent(node -> node.deliver(new NodeEvent.SwitchLost("disconnected by an injected fault")));
     }

@@ -1,10 +1,14 @@
 package io.quorumlb.node.dev;
 
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.cli.DevMode;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalInt;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -17,13 +21,14 @@ public final class DevProgram implements DevMode {
     public void run(Options options, PrintStream out) throws IOException, InterruptedException {
         var ports = new DevPorts(options.port());
         requireFree(ports);
+        SortedSet<NodeId> witnesses = new TreeSet<>(options.witness() ? List.of(new NodeId("n3")) : List.of());
         out.println("starting three nodes ...");
-        try (DevCluster cluster = DevCluster.start(ports)) {
+        try (DevCluster cluster = DevCluster.start(ports, witnesses)) {
             Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "dev-end"));
             var wait = new StartupWait(out, NOTICE_INTERVAL);
             wait.until("the nodes", () -> cluster.await(DevCluster::isReady, Duration.ofSeconds(1)));
             if (options.example()) {
-                ExampleManifest.apply(ports.api(1), wait);
+                ExampleManifest.apply(ports.api(1), witnesses, wait);
             }
             out.println(welcome(ports, options));
             Thread.currentThread().join();

@@ -6,10 +6,13 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
+import io.quorumlb.proto.v1.Gateway;
 import io.quorumlb.proto.v1.ListServicesRequest;
+import io.quorumlb.proto.v1.Segment;
 import io.quorumlb.proto.v1.ServiceState;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,8 +20,11 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -33,18 +39,30 @@ final class ExampleManifest {
 
     private ExampleManifest() {}
 
+    /** Applies the manifest to a cluster without a witness. */
+    static void apply(int api, StartupWait wait) throws IOException, InterruptedException {
+        apply(api, new TreeSet<>(), wait);
+    }
+
     /**
      * Applies the manifest through the API and waits until its services are served.
      *
      * @param api a node's gRPC port
+     * @param witnesses the nodes that get no gateway addresses
      * @throws IOException if the cluster rejects the manifest
      */
-    static void apply(int api, StartupWait wait) throws IOException, InterruptedException {
+    static void apply(int api, SortedSet<NodeId> witnesses, StartupWait wait) throws IOException, InterruptedException {
         ManagedChannel channel = Grpc.newChannelBuilderForAddress("127.0.0.1", api, InsecureChannelCredentials.create())
                 .build();
         try {
             var request = ApplyRequest.newBuilder();
             read(request);
+            for (Segment.Builder segment : request.getSiteBuilder().getSegmentsBuilderList()) {
+                List<Gateway> gateways = segment.getGatewaysList().stream()
+                        .filter(gateway -> !witnesses.contains(new NodeId(gateway.getNode())))
+                        .toList();
+                segment.clearGateways().addAllGateways(gateways);
+            }
             wait.until(
                     "the example configuration to be committed",
                     () -> attempt(() -> node(channel).apply(request.build()).getRevision() > 0));

@@ -35,6 +35,11 @@ public record Systemctl(String program) {
         }
     }
 
+    /** Makes systemd read the unit files again. */
+    void reloadUnitFiles() throws IOException {
+        run(List.of("daemon-reload"));
+    }
+
     private void run(List<String> arguments) throws IOException {
         Process process = new ProcessBuilder(Stream.concat(Stream.of(program, "--no-ask-password"), arguments.stream())
                         .toList())

@@ -75,7 +75,8 @@ record StatusRpcs(
                     () -> ClusterViews.of(watch.current(), rpcs.now()),
                     () -> ServiceHealthEvaluator.of(watch.current(), rpcs.now()));
             return DiagnoseHandler.withMaintenance(
-                    found, watch.current().cluster().nodes());
+                    DiagnoseHandler.withAdvice(found, state.settings()),
+                    watch.current().cluster().nodes());
         });
     }
 }

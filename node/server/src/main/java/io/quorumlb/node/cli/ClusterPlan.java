@@ -123,7 +123,7 @@ record ClusterPlan(SequencedMap<NodeId, Ipv4Address> nodes, FlatLink link, Segme
     static void requireHostAddress(String flag, IpAddress address, IpPrefix subnet, FlatLink link) {
         if (!subnet.contains(address)) {
             throw new IllegalArgumentException(
-                    "%s: %s is outside %s, the subnet of %s; all nodes and their unused addresses must be in one subnet"
+                    "%s: %s is outside %s, the subnet of %s; all nodes and their unused addresses must be in one subnet, except a --witness"
                             .formatted(flag, address, subnet, link.name()));
         }
         boolean broadcast = address instanceof Ipv4Address(int bits) && (~bits << subnet.length()) == 0;
@@ -131,6 +131,23 @@ record ClusterPlan(SequencedMap<NodeId, Ipv4Address> nodes, FlatLink link, Segme
             throw new IllegalArgumentException("%s: %s is the %s address of %s; give a host address"
                     .formatted(flag, address, broadcast ? "broadcast" : "network", subnet));
         }
+    }
+
+    /** Requires that the cluster can have the witness as a further voter, at an address that no other part of it uses. */
+    void requireRoomFor(WitnessOption witness, HostFacts host) {
+        String problem;
+        if (witness.addTo(nodes).size() > NODES_MAX) {
+            problem =
+                    "a cluster has at most %d voters, and --nodes already lists %d".formatted(NODES_MAX, nodes.size());
+        } else if (unused(segment).contains(witness.address())) {
+            problem = "%s is in --unused too; give the address of the witness's host".formatted(witness.address());
+        } else if (host.addresses().contains(witness.address())) {
+            problem = "%s is an address of this host; the witness needs a host that fails independently"
+                    .formatted(witness.address());
+        } else {
+            return;
+        }
+        throw new IllegalArgumentException("%s: %s".formatted(WitnessOption.FLAG, problem));
     }
 
     NodeId self() {

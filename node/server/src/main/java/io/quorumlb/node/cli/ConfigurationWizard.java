@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
@@ -61,10 +62,12 @@ final class ConfigurationWizard {
      * Builds and validates a configuration without writing it.
      *
      * @param given the values of each flag on the command line
+     * @param complete adds what the flags do not describe
      * @throws IllegalArgumentException if flags are missing or invalid; names each
      * @throws IOException if the file exists
      */
-    PendingFile prepare(Path file, Map<InitFlag, List<String>> given) throws IOException {
+    PendingFile prepare(Path file, Map<InitFlag, List<String>> given, UnaryOperator<ConfigurationTemplate> complete)
+            throws IOException {
         InitAnswers answers = answers(given);
         requireUnused(file);
         if (terminal.isPresent()) {
@@ -72,7 +75,23 @@ final class ConfigurationWizard {
         } else {
             applyDefaults(answers);
         }
-        return prepare(file, answers.file());
+        return prepare(file, complete.apply(answers.file()));
+    }
+
+    /** Builds and validates the configuration of a witness, on its own host. It prompts for nothing. */
+    PendingFile prepareWitness(Path file, Map<InitFlag, List<String>> given, WitnessOption witness) throws IOException {
+        for (InitFlag flag : List.of(InitFlag.NODE, InitFlag.UPLINK, InitFlag.SEGMENT, InitFlag.NEXT_HOP)) {
+            if (given.containsKey(flag)) {
+                throw new IllegalArgumentException("%s does not apply: this host has %s, so it is the witness '%s'"
+                        .formatted(flag.flag(), witness.address(), witness.id()));
+            }
+        }
+        if (!given.containsKey(InitFlag.NODES)) {
+            throw new IllegalArgumentException("--nodes ID=ADDRESS,... is missing: the hosts that forward traffic");
+        }
+        InitAnswers answers = answers(given);
+        answers.set(InitFlag.NODE, witness.id().value());
+        return prepare(file, witness.addTo(answers.file()));
     }
 
     /** Validates a complete configuration without writing it. */

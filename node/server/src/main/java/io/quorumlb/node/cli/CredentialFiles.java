@@ -3,14 +3,17 @@ package io.quorumlb.node.cli;
 import io.quorumlb.disk.DurableFiles;
 import io.quorumlb.proto.v1.JoinOffer;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.List;
+import java.util.Set;
 
 /** The directory with a node's certificate, key and CA certificate, while {@code init} or {@code join} fills it. */
 record CredentialFiles(Path directory) {
@@ -35,7 +38,8 @@ record CredentialFiles(Path directory) {
             existing = existing.getParent();
         }
         if (!Files.isWritable(existing)) {
-            throw new IOException("cannot write to %s: run the command as root".formatted(existing));
+            throw new IOException("cannot write to %s: run the command as root, or for a witness pass --directory"
+                    .formatted(existing));
         }
         for (String name : List.of(CERTIFICATE, KEY, AUTHORITY)) {
             Path file = directory.resolve(name);
@@ -50,6 +54,11 @@ record CredentialFiles(Path directory) {
     /** Writes the files of an offer. They count as unfinished until {@link #finish}. */
     void write(JoinOffer offer) throws IOException {
         DurableFiles.createDirectories(directory);
+        // A witness has no capability that overrides the result of a strict umask.
+        Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(directory);
+        if (permissions.add(PosixFilePermission.GROUP_EXECUTE)) {
+            Files.setPosixFilePermissions(directory, permissions);
+        }
         DurableFiles.replace(directory.resolve(UNFINISHED), new byte[0]);
         write(CERTIFICATE, offer.getCertificate(), "rw-r--r--");
         write(KEY, offer.getKey(), "rw-r-----");
@@ -75,8 +84,8 @@ record CredentialFiles(Path directory) {
                         .getUserPrincipalLookupService()
                         .lookupPrincipalByGroupName(GROUP);
                 Files.getFileAttributeView(path, PosixFileAttributeView.class).setGroup(group);
-            } catch (UserPrincipalNotFoundException _) {
-                // Not installed from a package: the operator sets the permissions.
+            } catch (UserPrincipalNotFoundException | FileSystemException _) {
+                // Not installed from a package, or a witness that an ordinary user runs.
             }
         }
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));

@@ -24,12 +24,15 @@ final class DevCommand implements NodeCommand {
     @Option(names = "--empty", description = "Start without the example configuration.")
     private boolean empty;
 
+    @Option(names = "--witness", description = "Make n3 a witness, which votes and probes but forwards nothing.")
+    private boolean witness;
+
     @Option(names = "--log", description = "Print the nodes' log.")
     private boolean log;
 
     @Override
     public ExitCode run(Environment environment) throws IOException, InterruptedException {
-        var options = new DevMode.Options(port, !empty);
+        var options = new DevMode.Options(port, !empty, witness);
         if (log) {
             Logging.enable();
         } else {

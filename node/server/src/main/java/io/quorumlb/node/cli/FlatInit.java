@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +28,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Starts a cluster on a flat network, on its first host: creates the CA, configures and starts the node, and invites
@@ -38,9 +40,16 @@ final class FlatInit {
     private final Path file;
     private final Map<InitFlag, List<String>> given;
     private final List<IpAddress> unused;
+    private final Optional<WitnessOption> witness;
     private final HostAuthority authority;
 
-    FlatInit(Environment environment, Path file, Map<InitFlag, List<String>> given, List<IpAddress> unused) {
+    FlatInit(
+            Environment environment,
+            Path file,
+            Map<InitFlag, List<String>> given,
+            List<IpAddress> unused,
+            Optional<WitnessOption> witness) {
+        this.witness = witness;
         this.environment = environment;
         this.out = environment.out();
         this.file = file;
@@ -112,8 +121,13 @@ final class FlatInit {
         }
         var access =
                 new CredentialFiles(value(InitFlag.ACCESS, ValueParsers::path).orElse(InitAnswers.DEFAULT_ACCESS));
-        JoinOffer cluster =
-                offer(value(InitFlag.CLUSTER, ValueParsers::name).orElse("lb"), plan.nodes(), plan.segment());
+        witness.ifPresent(it -> plan.requireRoomFor(it, environment.host().get()));
+        SortedMap<NodeId, Ipv4Address> nodes = withWitness(plan.nodes());
+        JoinOffer cluster = offer(
+                value(InitFlag.CLUSTER, ValueParsers::name).orElse("lb"),
+                nodes,
+                witness.map(WitnessOption::id).stream().toList(),
+                plan.segment());
         ConfigurationWizard.PendingFile pending = FlatNode.prepare(
                 environment,
                 file,
@@ -122,7 +136,8 @@ final class FlatInit {
                 plan.link());
         access.requireWritable();
         AddressCheck.require(environment, plan.link(), plan.segment(), unused, plan.peers(), List.of());
-        for (Ipv4Address peer : plan.peers()) {
+        for (Ipv4Address peer : Stream.concat(plan.peers().stream(), witness.map(WitnessOption::address).stream())
+                .toList()) {
             if (environment
                             .control()
                             .connect(peer, pending.configuration().ports().peer())
@@ -135,7 +150,7 @@ final class FlatInit {
         describe(plan);
         // Created first, so that it does not get the permissions of the CA's directory.
         DurableFiles.createDirectories(file.toAbsolutePath().resolveSibling(""));
-        authority.issue(plan.nodes(), Instant.now());
+        authority.issue(nodes, Instant.now());
         out.printf("%s: the cluster's CA; back it up and keep it secret%n", authority.directory());
         return FlatNode.write(
                 environment,
@@ -164,16 +179,25 @@ final class FlatInit {
                                 plan.segment().gateways(id).stream()
                                         .map(IpAddress::toString)
                                         .toList())));
-        if (plan.nodes().size() < 3) {
-            out.println("warning: with fewer than three nodes, no VIP fails over when a node is lost");
-        }
+        witness.ifPresent(it -> out.printf(
+                "  node %s at %s is a witness: it votes and probes, but forwards nothing%n", it.id(), it.address()));
+        WitnessOption.warnIfMissing(withWitness(plan.nodes()).size(), out);
+    }
+
+    private SortedMap<NodeId, Ipv4Address> withWitness(Map<NodeId, Ipv4Address> forwarders) {
+        return witness.map(it -> it.addTo(forwarders)).orElseGet(() -> new TreeMap<>(forwarders));
     }
 
     /** Rejects arguments that differ from those of the first run, because they would be ignored. */
     private FlatNode requireSameCluster(FlatNode node) throws IOException {
         NodeConfiguration configuration = node.configuration();
         Optional<Segment> segment = node.pendingSegment();
-        boolean same = value(InitFlag.NODES, ClusterPlan::parseNodes).stream().allMatch(configuration.nodes()::equals)
+        SortedMap<NodeId, Ipv4Address> forwarders = new TreeMap<>(configuration.nodes());
+        forwarders.keySet().removeAll(configuration.witnesses());
+        boolean same = value(InitFlag.NODES, ClusterPlan::parseNodes).stream().allMatch(forwarders::equals)
+                && witness.stream()
+                        .allMatch(it -> configuration.witnesses().contains(it.id())
+                                && it.address().equals(configuration.nodes().get(it.id())))
                 && value(InitFlag.CLUSTER, ValueParsers::name).stream().allMatch(configuration.clusterId()::equals)
                 && value(InitFlag.NEXT_HOP, InitAnswers::nextHops).stream()
                         .flatMap(routers -> routers.values().stream())
@@ -201,11 +225,14 @@ final class FlatInit {
     }
 
     /** Returns the part of a join offer that is the same for all nodes. */
-    private static JoinOffer offer(String cluster, Map<NodeId, Ipv4Address> nodes, Segment segment) {
+    private static JoinOffer offer(
+            String cluster, Map<NodeId, Ipv4Address> nodes, Collection<NodeId> witnesses, Segment segment) {
         var offer =
                 JoinOffer.newBuilder().setClusterId(cluster).setBootstrap(true).setSegment(ModelCodec.toWire(segment));
-        nodes.forEach((id, address) ->
-                offer.addNodes(ClusterNode.newBuilder().setId(id.value()).setAddress(address.toString())));
+        nodes.forEach((id, address) -> offer.addNodes(ClusterNode.newBuilder()
+                .setId(id.value())
+                .setAddress(address.toString())
+                .setWitness(witnesses.contains(id))));
         return offer.build();
     }
 
@@ -213,7 +240,7 @@ final class FlatInit {
     private void invite(FlatNode node, Segment segment, SortedMap<NodeId, Port> absent, String hosts)
             throws IOException {
         NodeConfiguration configuration = node.configuration();
-        JoinOffer cluster = offer(configuration.clusterId(), configuration.nodes(), segment);
+        JoinOffer cluster = offer(configuration.clusterId(), configuration.nodes(), configuration.witnesses(), segment);
         JoinToken token = JoinToken.generate();
         OfferJoinResponse stored = OfferJoinResponse.getDefaultInstance();
         for (NodeId id : absent.keySet()) {

@@ -7,6 +7,7 @@ import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.access.AccessSettings;
+import io.quorumlb.node.config.ConfigurationTemplate;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.proto.v1.JoinOffer;
 import io.quorumlb.text.Pem;
@@ -20,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Joins a cluster on a flat network: checks this host against the offer's segment, then configures and starts the node.
+ * Joins a cluster on a flat network, or any cluster as a witness: checks this host against the offer's segment, then configures and starts the node.
  * A repeated command continues.
  *
  * @param inviter the node that the join command names
@@ -30,25 +31,42 @@ record FlatJoin(Environment environment, JoinClient inviter, List<IpAddress> unu
     /** Configures this host from an offer, and starts it. */
     ExitCode join(JoinOffer offer, Path file, CredentialFiles access) throws IOException, InterruptedException {
         Segment segment = ModelCodec.fromWire(offer.getSegment());
-        var self = new NodeId(offer.getNode());
-        Ipv4Address address = offer.getNodesList().stream()
-                .filter(node -> node.getId().equals(offer.getNode()))
-                .map(node -> Ipv4Address.parse(node.getAddress()))
-                .findFirst()
-                .orElseThrow(() -> new IOException("the join offer does not list node " + self));
-        FlatLink link = link(address, segment);
+        OfferedNodes nodes = OfferedNodes.of(offer);
+        NodeId self = nodes.self();
+        FlatLink link = link(nodes.address(), segment);
         requireValidNow(offer);
         ConfigurationWizard.PendingFile pending = FlatNode.prepare(environment, file, access.directory(), offer, link);
         if (offer.getBootstrap()) {
-            List<Ipv4Address> others = offer.getNodesList().stream()
-                    .map(node -> Ipv4Address.parse(node.getAddress()))
-                    .filter(other -> !other.equals(address))
-                    .toList();
-            AddressCheck.require(environment, link, segment, segment.gateways(self), List.of(), others);
+
+            AddressCheck.require(
+                    environment, link, segment, segment.gateways(self), List.of(), nodes.otherForwarders());
         }
         if (segment.gateways(self).isEmpty()) {
             requireUnused(link, segment);
         }
+        return start(FlatNode.write(environment, pending, access, offer));
+    }
+
+    /**
+     * Configures this host as the witness of an offer, and starts it. It may be in any network.
+     *
+     * @param home the directory of its data; empty for the system's directories
+     */
+    ExitCode joinAsWitness(JoinOffer offer, Path file, CredentialFiles access, Optional<Path> home)
+            throws IOException, InterruptedException {
+        OfferedNodes nodes = OfferedNodes.of(offer);
+        var _ = link(nodes.address());
+        requireValidNow(offer);
+        ConfigurationWizard.PendingFile pending = ConfigurationWizard.prepare(
+                file,
+                ConfigurationTemplate.witness(
+                        nodes.self(),
+                        offer.getClusterId(),
+                        nodes.addresses(),
+                        nodes.witnesses(),
+                        access.directory(),
+                        home));
+        FlatNode.requireNoEarlierLog(environment, pending, offer);
         return start(FlatNode.write(environment, pending, access, offer));
     }
 
@@ -70,12 +88,16 @@ record FlatJoin(Environment environment, JoinClient inviter, List<IpAddress> unu
         return start(node);
     }
 
-    private FlatLink link(Ipv4Address address, Segment segment) throws IOException {
+    private FlatLink link(Ipv4Address address) throws IOException {
         HostFacts host = environment.host().get();
-        FlatLink link = FlatLink.of(host, address)
+        return FlatLink.of(host, address)
                 .orElseThrow(
                         () -> new IOException("nothing was changed: the token is for the host %s, but this host has %s"
                                 .formatted(address, host.addresses())));
+    }
+
+    private FlatLink link(Ipv4Address address, Segment segment) throws IOException {
+        FlatLink link = link(address);
         for (Segment.Network network : segment.networks()) {
             IpPrefix prefix = network.prefix();
             if (!link.addressIn(prefix).flatMap(link::subnet).equals(Optional.of(prefix))) {
@@ -135,7 +157,9 @@ record FlatJoin(Environment environment, JoinClient inviter, List<IpAddress> unu
                 wait.requireOpen(address);
             }
         }
-        ensureGateways(node, wait);
+        if (!node.configuration().isWitness()) {
+            ensureGateways(node, wait);
+        }
         wait.report(wait.await());
         return ExitCode.OK;
     }

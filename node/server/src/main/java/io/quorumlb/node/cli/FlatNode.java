@@ -1,12 +1,10 @@
 package io.quorumlb.node.cli;
 
-import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.raft.StoppedLog;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
-import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.config.ConfigurationException;
 import io.quorumlb.node.config.ConfigurationFile;
 import io.quorumlb.node.config.ConfigurationTemplate;
@@ -22,13 +20,14 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A host that is configured as a node on a flat network. {@code init} and {@code join} both end with one. */
+/** A host that is configured as a node on a flat network, or as a witness. {@code init} and {@code join} both end with one. */
 record FlatNode(Environment environment, Path file, NodeConfiguration configuration) {
     /** Returns the node that an earlier command configured; empty if the file is missing or of another kind. */
     static Optional<FlatNode> existing(Environment environment, Path file) {
         try {
             return Optional.of(ConfigurationFile.load(file))
-                    .filter(configuration -> segmentOfUplink(configuration).isPresent())
+                    .filter(configuration -> configuration.isWitness()
+                            || segmentOfUplink(configuration).isPresent())
                     .map(configuration -> new FlatNode(environment, file, configuration));
         } catch (ConfigurationException _) {
             return Optional.empty();
@@ -53,32 +52,38 @@ record FlatNode(Environment environment, Path file, NodeConfiguration configurat
     static ConfigurationWizard.PendingFile prepare(
             Environment environment, Path file, Path access, JoinOffer offer, FlatLink link) throws IOException {
         Segment segment = ModelCodec.fromWire(offer.getSegment());
-        SortedMap<NodeId, Ipv4Address> nodes = new TreeMap<>();
-        offer.getNodesList().forEach(node -> nodes.put(new NodeId(node.getId()), Ipv4Address.parse(node.getAddress())));
+        OfferedNodes nodes = OfferedNodes.of(offer);
         SortedMap<IpFamily, IpAddress> routers = new TreeMap<>();
         segment.networks().forEach(it -> it.router().ifPresent(router -> routers.put(router.family(), router)));
         ConfigurationWizard.PendingFile pending = ConfigurationWizard.prepare(
                 file,
                 ConfigurationTemplate.shared(
-                        new NodeId(offer.getNode()),
-                        offer.getClusterId(),
-                        nodes,
-                        segment.name(),
-                        link.name(),
-                        routers,
-                        access,
-                        environment.host().get().joining(offer).kernelDatapath()));
+                                nodes.self(),
+                                offer.getClusterId(),
+                                nodes.addresses(),
+                                segment.name(),
+                                link.name(),
+                                routers,
+                                access,
+                                environment.host().get().joining(offer).kernelDatapath())
+                        .withWitnesses(nodes.witnesses()));
         Optional<String> obstacle = environment.control().obstacle(new SharedLink(segment.name(), link.name()));
         if (obstacle.isPresent()) {
             throw new IOException("nothing was changed: " + obstacle.get());
         }
+        requireNoEarlierLog(environment, pending, offer);
+        return pending;
+    }
+
+    /** Fails if the first nodes of a new cluster would start with the Raft log of another. */
+    static void requireNoEarlierLog(Environment environment, ConfigurationWizard.PendingFile pending, JoinOffer offer)
+            throws IOException {
         Path log = environment.resolve(pending.configuration().log());
         if (offer.getBootstrap() && StoppedLog.exists(log)) {
             throw new IOException(
                     "nothing was changed: %s holds the Raft log of an earlier cluster; stop that node and move the directory away"
                             .formatted(log));
         }
-        return pending;
     }
 
     /** Writes the node's files. The configuration comes last, so an interrupted command can be repeated. */
@@ -129,8 +134,8 @@ record FlatNode(Environment environment, Path file, NodeConfiguration configurat
         environment
                 .out()
                 .printf(
-                        "No systemd service runs this file. Next: run 'lbnode setup %1$s', start 'lbnode %1$s', and repeat this command.%n",
-                        file);
+                        "No systemd service runs this file. Next: %sstart 'lbnode %s', and repeat this command.%n",
+                        configuration.isWitness() ? "" : "run 'lbnode setup %s', ".formatted(file), file);
         return false;
     }
 }

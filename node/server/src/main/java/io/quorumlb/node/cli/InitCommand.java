@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Spec;
         name = "init",
         description = {
             "Start a new cluster, or write this host's first configuration file.",
-            "With --unused, run it once, on the first of three hosts that share a subnet. It detects the interface,"
+            "With --unused, run it once, on the first of the hosts that share a subnet: three, or two with --witness. It detects the interface,"
                     + " subnet and router, creates a CA, starts the node and prints the command for the other hosts."
                     + " Run it again to continue after an error, or for a new token.",
             "With --uplink and --segment, run it on each host that has dedicated interfaces and BGP. It only writes FILE,"
@@ -29,6 +30,7 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "  lbnode init --nodes 192.0.2.11,192.0.2.12,192.0.2.13 --unused 192.0.2.14,192.0.2.15,192.0.2.16",
+            "  lbnode init --nodes 192.0.2.11,192.0.2.12 --unused 192.0.2.14,192.0.2.15 --witness 198.51.100.5",
             "  lbnode init --nodes n1=172.30.0.11,n2=172.30.0.12,n3=172.30.0.13 \\",
             "    --uplink eno2=192.0.2.11/24 --segment servers=eno3=10.20.0.11/24 --next-hop 192.0.2.1"
         })
@@ -48,17 +50,34 @@ final class InitCommand implements NodeCommand {
                     + " address per node. The nodes connect to members from them. They are checked by ARP and NDP.")
     private List<String> unused = new ArrayList<>();
 
+    @Option(
+            names = WitnessOption.FLAG,
+            paramLabel = "[ID=]ADDRESS",
+            description = "A further host that votes and probes but forwards nothing, so that two nodes can fail over."
+                    + " It needs no Open vSwitch and may be in another subnet. Without --unused, give it on every host,"
+                    + " and on the witness only together with --nodes. Default ID: witness.")
+    private Optional<String> witness = Optional.empty();
+
     @Override
     public ExitCode run(Environment environment) throws IOException, InterruptedException {
-        var flat = new FlatInit(environment, file, InitFlag.given(spec), InitFlag.unused(unused));
+        Optional<WitnessOption> third = witness.map(WitnessOption::parse);
+        var flat = new FlatInit(environment, file, InitFlag.given(spec), InitFlag.unused(unused), third);
         if (flat.applies()) {
             return flat.run();
         }
         var wizard = new ConfigurationWizard(environment);
-        ConfigurationWizard.PendingFile pending = wizard.prepare(file, InitFlag.given(spec));
+        ConfigurationWizard.PendingFile pending =
+                third.filter(it -> environment.host().get().addresses().contains(it.address()))
+                                .isPresent()
+                        ? wizard.prepareWitness(file, InitFlag.given(spec), third.get())
+                        : wizard.prepare(
+                                file,
+                                InitFlag.given(spec),
+                                template -> third.map(it -> it.addTo(template)).orElse(template));
         wizard.write(pending);
         NodeConfiguration configuration = pending.configuration();
         PrintStream out = environment.out();
+        WitnessOption.warnIfMissing(configuration.nodes().size(), out);
         if (configuration.access() instanceof AccessSettings.Secured access && !Files.exists(access.certificate())) {
             out.printf(
                     "  next: issue a certificate with 'lbctl ca issue %s --for node --address %s' and copy node.crt, node.key and ca.crt to %s%n",

@@ -7,10 +7,7 @@ import io.quorumlb.node.runtime.LogDirectory;
 import io.quorumlb.proto.v1.JoinOffer;
 import io.quorumlb.text.JoinToken;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +32,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "  lbnode join 192.0.2.11/TOKEN",
             "  lbnode join 192.0.2.11/TOKEN --unused 192.0.2.18",
+            "  lbnode join 192.0.2.11/TOKEN --directory ~/witness",
             "  lbnode join 172.30.0.11/TOKEN \\",
             "    --uplink eno2=192.0.2.14/24 --segment servers=eno3=10.20.0.14/24 --next-hop 192.0.2.1"
         })
@@ -64,6 +62,13 @@ final class JoinCommand implements NodeCommand {
                     + " which it connects to members. They are checked by ARP and NDP.")
     private List<String> unused = new ArrayList<>();
 
+    @Option(
+            names = "--directory",
+            paramLabel = "DIR",
+            description = "For a witness that runs without root and systemd: keep node.yaml, the keys, the data and the"
+                    + " API socket in DIR.")
+    private Optional<Path> home = Optional.empty();
+
     @Override
     public ExitCode run(Environment environment) throws IOException, InterruptedException {
         if (!target.contains("/")) {
@@ -76,6 +81,12 @@ final class JoinCommand implements NodeCommand {
         var flat = new FlatJoin(environment, inviter, InitFlag.unused(unused));
         Map<InitFlag, List<String>> given = InitFlag.given(spec);
         boolean dedicated = given.containsKey(InitFlag.UPLINK) || given.containsKey(InitFlag.SEGMENT);
+        home = home.map(directory -> directory.toAbsolutePath().normalize());
+        home.ifPresent(directory -> {
+            file = file.equals(Path.of(DEFAULT_FILE)) ? directory.resolve("node.yaml") : file;
+            given.putIfAbsent(
+                    InitFlag.ACCESS, List.of(directory.resolve("access").toString()));
+        });
         Optional<FlatNode> existing = FlatNode.existing(environment, file);
         if (existing.isPresent() && !dedicated) {
             return flat.resume(existing.get());
@@ -86,16 +97,25 @@ final class JoinCommand implements NodeCommand {
                         .getLast()));
         access.requireWritable();
         JoinOffer offer = inviter.fetch(token, environment.host().get().addresses(), access.offer());
-        if (offer.getBootstrap() || (offer.hasSegment() && !dedicated)) {
+        boolean witness = OfferedNodes.of(offer).isWitness();
+        if (witness ? !unused.isEmpty() : home.isPresent()) {
+            throw new IllegalArgumentException(
+                    witness
+                            ? "--unused does not apply: node %s is a witness".formatted(offer.getNode())
+                            : "--directory applies only to a witness, and node %s forwards traffic"
+                                    .formatted(offer.getNode()));
+        }
+        if (witness || offer.getBootstrap() || (offer.hasSegment() && !dedicated)) {
             given.keySet().stream()
                     .filter(flag -> flag != InitFlag.ACCESS)
                     .findFirst()
                     .ifPresent(flag -> {
-                        throw new IllegalArgumentException(
-                                "%s does not apply: this cluster is on a flat network, and the token supplies the settings"
-                                        .formatted(flag.flag()));
+                        throw new IllegalArgumentException("%s does not apply: %s, and the token supplies the settings"
+                                .formatted(
+                                        flag.flag(),
+                                        witness ? "this node is a witness" : "this cluster is on a flat network"));
                     });
-            return flat.join(offer, file, access);
+            return witness ? flat.joinAsWitness(offer, file, access, home) : flat.join(offer, file, access);
         }
         if (!unused.isEmpty()) {
             throw new IllegalArgumentException(
@@ -116,7 +136,10 @@ final class JoinCommand implements NodeCommand {
         given.putIfAbsent(InitFlag.ACCESS, List.of(access.directory().toString()));
         var wizard =
                 new ConfigurationWizard(environment, environment.host().get().joining(offer));
-        ConfigurationWizard.PendingFile pending = wizard.prepare(file, given);
+        ConfigurationWizard.PendingFile pending = wizard.prepare(
+                file,
+                given,
+                template -> template.withWitnesses(OfferedNodes.of(offer).witnesses()));
         NodeConfiguration configuration = pending.configuration();
         prepareLog(environment, configuration);
         if (!offer.getCertificate().isEmpty()) {
@@ -137,20 +160,6 @@ final class JoinCommand implements NodeCommand {
     static void prepareLog(Environment environment, NodeConfiguration configuration) throws IOException {
         Path log = environment.resolve(configuration.log());
         LogDirectory.create(log, LogStart.JOIN);
-        copyParentOwner(log);
-    }
-
-    private static void copyParentOwner(Path directory) throws IOException {
-        Path parent = directory.toAbsolutePath().getParent();
-        if (parent != null) {
-            PosixFileAttributes owner = Files.readAttributes(parent, PosixFileAttributes.class);
-            try (var files = Files.walk(directory)) {
-                for (Path path : files.toList()) {
-                    var view = Files.getFileAttributeView(path, PosixFileAttributeView.class);
-                    view.setOwner(owner.owner());
-                    view.setGroup(owner.group());
-                }
-            }
-        }
+        DataOwner.restore(log);
     }
 }

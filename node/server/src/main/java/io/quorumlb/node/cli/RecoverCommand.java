@@ -101,12 +101,17 @@ final class RecoverCommand implements NodeCommand {
         ClusterBootstrap.recover(
                 configuration.log(),
                 backup(configuration, last),
-                new ClusterNode(configuration.self(), configuration.address(), VotingRole.VOTER, ""),
+                new ClusterNode(configuration.self(), configuration.address(), VotingRole.VOTER, "")
+                        .withWitness(configuration.isWitness()),
                 settings.groupId());
+        DataOwner.restore(configuration.log());
+        if (configuration.isWitness()) {
+            out.printf("%nThis node is a witness: the cluster forwards nothing until another node is added.%n");
+        }
         out.printf(
                 "%nNode %s will start as a single-node cluster; its old Raft log is kept next to %s."
                         + "%nnext: start it, for example with 'systemctl start quorumlb-node', and check 'lbctl status'"
-                        + "%nthen for each other node: run 'lbctl node add NODE --address ADDRESS' here, run 'lbnode reset' there, and start it%n",
+                        + "%nthen for each other node: run 'lbctl node add NODE --address ADDRESS' here (for a witness with --witness), run 'lbnode reset' there, and start it%n",
                 configuration.self(), configuration.log());
         return ExitCode.OK;
     }

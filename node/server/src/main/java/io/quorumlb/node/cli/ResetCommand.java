@@ -51,6 +51,7 @@ final class ResetCommand implements NodeCommand {
                         NODE,
                         node);
         Optional<Path> aside = StoppedLog.moveAside(configuration.log());
+        DataOwner.restore(configuration.log());
         out.printf(
                 "Node %s will start empty. Its old Raft log is kept in %s.%nTo rejoin the cluster, start the node and run 'lbctl node replace %s' on another node.%n",
                 configuration.self(), aside.map(Path::toString).orElse(""), configuration.self());

@@ -78,6 +78,7 @@ final class RestoreCommand implements NodeCommand {
                             .formatted(configuration.self(), configuration.log()));
         }
         ClusterBootstrap.restore(configuration.log(), backup);
+        DataOwner.restore(configuration.log());
         printSummary(out, configuration, backup.header(), state);
         return ExitCode.OK;
     }
@@ -148,11 +149,12 @@ final class RestoreCommand implements NodeCommand {
         }
         SortedSet<NodeId> unknownNodes = state.model().segments().values().stream()
                 .flatMap(segment -> segment.preferredOwners().stream())
-                .filter(node -> !configuration.nodes().containsKey(node))
+                .filter(node -> !configuration.nodes().containsKey(node)
+                        || configuration.witnesses().contains(node))
                 .collect(Collectors.toCollection(TreeSet::new));
         if (!unknownNodes.isEmpty()) {
             out.printf(
-                    "  segments have gateways for nodes that are not in this cluster: %s; reassign them with 'lbctl segment set'%n",
+                    "  segments have gateways for nodes that are not in this cluster, or are witnesses: %s; reassign them with 'lbctl segment set'%n",
                     unknownNodes);
         }
         SortedSet<NodeId> others = new TreeSet<>(configuration.nodes().keySet());

@@ -5,6 +5,7 @@ import io.quorumlb.node.config.ConfigurationFile;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.setup.NetworkSetup;
 import io.quorumlb.node.setup.SavedRuleset;
+import io.quorumlb.node.setup.WitnessUnit;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Create the bridge, ports, addresses, ingress guard and tc filters of the 'links' section.",
             "Run it as root, once and after every boot; the quorumlb-network unit does so. It is idempotent, and does"
-                    + " nothing without a 'links' section."
+                    + " nothing without a 'links' section. On a witness it only removes the capabilities of the quorumlb-node unit."
         },
         footer = {"  lbnode setup --check", "  lbnode setup", "  lbnode setup --undo"})
 final class SetupCommand implements NodeCommand {
@@ -44,6 +45,12 @@ final class SetupCommand implements NodeCommand {
         }
         PrintStream out = environment.out();
         NodeConfiguration configuration = ConfigurationFile.load(file);
+        if (configuration.isWitness()) {
+            return setUpWitness(out);
+        }
+        if (!check && SystemHost.isRunByUnit(file) && WitnessUnit.SYSTEM.remove()) {
+            out.printf("Deleted %s, because this node is no witness.%n", WitnessUnit.SYSTEM.file());
+        }
         var setup = new NetworkSetup(configuration.network(), out);
         SavedRuleset.copiesAtBoot().forEach(copy -> out.printf("warning: %s; delete it there%n", copy.describe()));
         if (undo) {
@@ -65,6 +72,24 @@ final class SetupCommand implements NodeCommand {
                     setup.apply() == 0
                             ? "The network is already set up; nothing was changed."
                             : "The network of node %s is ready.".formatted(configuration.self()));
+        }
+        return ExitCode.OK;
+    }
+
+    private ExitCode setUpWitness(PrintStream out) throws IOException {
+        WitnessUnit unit = WitnessUnit.SYSTEM;
+        if (!SystemHost.isRunByUnit(file)) {
+            out.println("A witness needs no setup.");
+        } else if (undo) {
+            out.println(unit.remove() ? "Deleted %s.".formatted(unit.file()) : "There was nothing to undo.");
+        } else if (check && !unit.isInstalled()) {
+            out.printf("The witness's unit still has capabilities; to drop them: lbnode setup %s%n", file);
+            return ExitCode.FAILED;
+        } else {
+            out.println(
+                    unit.install()
+                            ? "Wrote %s: from its next start, the witness has no capabilities.".formatted(unit.file())
+                            : "The witness is already set up; nothing was changed.");
         }
         return ExitCode.OK;
     }

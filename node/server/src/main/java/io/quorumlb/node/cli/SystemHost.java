@@ -8,6 +8,7 @@ import io.quorumlb.node.limits.ConntrackCapacity;
 import io.quorumlb.node.setup.NetworkSetup;
 import io.quorumlb.node.setup.SharedLink;
 import io.quorumlb.node.setup.Systemctl;
+import io.quorumlb.node.setup.WitnessUnit;
 import io.quorumlb.ovs.neighbour.AddressProbe;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -26,6 +27,10 @@ final class SystemHost implements HostControl {
     /** Exists if systemd is the host's service manager; see sd_booted(3). */
     private static final Path SYSTEMD = Path.of("/run/systemd/system");
 
+    /** One of these exists on a host with Open vSwitch, which the package only recommends. */
+    private static final List<String> SWITCH_FILES =
+            List.of("/run/openvswitch/db.sock", "/usr/bin/ovs-vsctl", "/usr/local/bin/ovs-vsctl");
+
     /** Long enough for one retransmitted SYN. */
     private static final int CONNECT_MILLIS = 1500;
 
@@ -37,6 +42,10 @@ final class SystemHost implements HostControl {
 
     @Override
     public Optional<String> obstacle(SharedLink link) throws IOException {
+        if (SWITCH_FILES.stream().map(Path::of).noneMatch(Files::exists)) {
+            return Optional.of(
+                    "a node that forwards traffic needs Open vSwitch: run 'apt install openvswitch-switch' and repeat this command");
+        }
         try {
             return link.device().obstacle();
         } catch (LinuxException e) {
@@ -61,14 +70,24 @@ final class SystemHost implements HostControl {
         }
     }
 
+    /** Returns true if the file is the one that the systemd unit runs. */
+    static boolean isRunByUnit(Path file) {
+        return Files.isDirectory(SYSTEMD)
+                && file.toAbsolutePath().normalize().equals(Path.of(NodeCommand.DEFAULT_FILE));
+    }
+
     @Override
     public boolean start(Path file, NodeConfiguration configuration, PrintStream out) throws IOException {
-        if (!Files.isDirectory(SYSTEMD)
-                || !file.toAbsolutePath().normalize().equals(Path.of(NodeCommand.DEFAULT_FILE))) {
+        if (!isRunByUnit(file)) {
             return false;
         }
         // The unit would do this too, but report a failure only in the journal.
-        var _ = new NetworkSetup(configuration.network(), out).apply();
+        if (configuration.isWitness()) {
+            var _ = WitnessUnit.SYSTEM.install();
+        } else {
+            var _ = WitnessUnit.SYSTEM.remove();
+            var _ = new NetworkSetup(configuration.network(), out).apply();
+        }
         try {
             Systemctl.SYSTEM.enableAndStart(List.of("quorumlb-network.service", "quorumlb-node.service"));
         } catch (IOException e) {

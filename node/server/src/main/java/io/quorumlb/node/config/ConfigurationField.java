@@ -41,6 +41,11 @@ record ConfigurationField<T>(String path, ValueType<T> type, Presence presence, 
             ValueType.IPV4,
             "172.30.0.11",
             "control address, at which the other nodes reach the node");
+    static final ConfigurationField<Boolean> NODES_WITNESS = withDefault(
+            "cluster.nodes[].witness",
+            ValueType.BOOLEAN,
+            "false",
+            "the node votes and probes but forwards nothing; its own file has no switch or network sections");
     static final ConfigurationField<Integer> PORTS_RAFT =
             withDefault("ports.raft", ValueType.PORT, "7401", "Raft port, for nodes only");
     static final ConfigurationField<Integer> PORTS_PEER =

@@ -19,6 +19,7 @@ import static io.quorumlb.node.config.ConfigurationField.NEXT_HOP_6;
 import static io.quorumlb.node.config.ConfigurationField.NODE;
 import static io.quorumlb.node.config.ConfigurationField.NODES_ADDRESS;
 import static io.quorumlb.node.config.ConfigurationField.NODES_ID;
+import static io.quorumlb.node.config.ConfigurationField.NODES_WITNESS;
 import static io.quorumlb.node.config.ConfigurationField.OVS_BRIDGE;
 import static io.quorumlb.node.config.ConfigurationField.OVS_RUNDIR;
 import static io.quorumlb.node.config.ConfigurationField.PEERS_CA;
@@ -55,8 +56,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Converts a parsed node.yaml to a {@link NodeConfiguration}, and runs the checks that span several fields. */
 final class ConfigurationReader {
@@ -84,11 +87,13 @@ final class ConfigurationReader {
         requireDistinct(announce, List.of(VIPS, VIPS_6, LEASE), "file");
         checkPortType(dataplane);
         checkElection(election);
-        SortedMap<IpFamily, IpAddress> nextHops = nextHops(uplink, root.has("announce"));
+        boolean witness = isWitness(root);
+        checkWitnesses(root, nodes);
+        SortedMap<IpFamily, IpAddress> nextHops = witness ? new TreeMap<>() : nextHops(uplink, root.has("announce"));
         SortedMap<IpFamily, Path> routeFiles = routeFiles(announce, nextHops);
         var links = new LinksReader(root);
-        Optional<Attachment> uplinkAttachment = links.uplink(nextHops);
-        SortedMap<String, Attachment> segments = links.segments();
+        Optional<Attachment> uplinkAttachment = witness ? Optional.of(Attachment.NONE) : links.uplink(nextHops);
+        SortedMap<String, Attachment> segments = witness ? new TreeMap<>() : links.segments();
         if (!root.problems().isEmpty()) {
             return Optional.empty();
         }
@@ -96,6 +101,7 @@ final class ConfigurationReader {
                 root.get(NODE),
                 cluster.get(CLUSTER_ID),
                 nodes,
+                witnesses(root),
                 new NodeConfiguration.Ports(
                         ports.get(PORTS_RAFT),
                         ports.get(PORTS_PEER),
@@ -104,7 +110,9 @@ final class ConfigurationReader {
                         ports.get(PORTS_HTTP)),
                 root.get(DATA),
                 root.get(PROBE_CERTIFICATES),
-                new NodeConfiguration.Ovs(ovs.get(OVS_BRIDGE), ovs.get(OVS_RUNDIR)),
+                witness
+                        ? NodeConfiguration.Ovs.NONE
+                        : new NodeConfiguration.Ovs(ovs.get(OVS_BRIDGE), ovs.get(OVS_RUNDIR)),
                 new NodeConfiguration.Dataplane(
                         dataplane.get(DATAPATH_TYPE),
                         dataplane.get(PORT_TYPE),
@@ -123,6 +131,31 @@ final class ConfigurationReader {
                 root.find(HOST_NAMES).orElseGet(TreeSet::new),
                 root.find(VIP_PREFIXES).orElse(List.of()),
                 root.get(SOCKET)));
+    }
+
+    /** Returns true if the file lists its own node as a witness. */
+    static boolean isWitness(YamlSection root) {
+        return root.find(NODE).filter(witnesses(root)::contains).isPresent();
+    }
+
+    private static SortedSet<NodeId> witnesses(YamlSection root) {
+        return root.section("cluster").entries("nodes").stream()
+                .filter(entry -> entry.find(NODES_WITNESS).orElse(false))
+                .flatMap(entry -> entry.find(NODES_ID).stream())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static void checkWitnesses(YamlSection root, SortedMap<NodeId, Ipv4Address> nodes) {
+        if (isWitness(root)) {
+            ConfigurationValidator.SWITCH_SECTIONS.stream()
+                    .filter(root::has)
+                    .forEach(name -> root.problem(
+                            name,
+                            "does not apply, because cluster.nodes lists this node as a witness; remove one of them"));
+        }
+        if (!nodes.isEmpty() && witnesses(root).containsAll(nodes.keySet())) {
+            root.section("cluster").problem("nodes", "lists only witnesses; add the nodes that forward traffic");
+        }
     }
 
     private static SortedMap<NodeId, Ipv4Address> nodes(YamlSection cluster) {

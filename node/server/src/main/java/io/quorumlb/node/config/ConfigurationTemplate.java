@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -27,6 +28,8 @@ import java.util.stream.Collectors;
  * @param nextHops the routers towards clients; may be empty if the link is shared
  * @param access the directory of the node's certificate
  * @param kernelDatapath whether to select the kernel datapath instead of the default
+ * @param witnesses those of the nodes that forward nothing
+ * @param home the directory of the data and the API socket; empty for the system's directories
  */
 public record ConfigurationTemplate(
         NodeId self,
@@ -35,7 +38,9 @@ public record ConfigurationTemplate(
         SortedMap<String, Link> links,
         SortedMap<IpFamily, IpAddress> nextHops,
         Path access,
-        boolean kernelDatapath) {
+        boolean kernelDatapath,
+        SortedSet<NodeId> witnesses,
+        Optional<Path> home) {
     private static final int COMMENT_COLUMN = 52;
     private static final String DEFAULT_ACCESS = "/etc/quorumlb/access";
 
@@ -46,6 +51,18 @@ public record ConfigurationTemplate(
             ConfigurationField.UPLINK_INTERFACE,
             ConfigurationField.SEGMENTS_PORT,
             ConfigurationField.SEGMENTS_INTERFACE);
+
+    /** Creates the file of a cluster without a witness. */
+    public ConfigurationTemplate(
+            NodeId self,
+            String cluster,
+            SortedMap<NodeId, Ipv4Address> nodes,
+            SortedMap<String, Link> links,
+            SortedMap<IpFamily, IpAddress> nextHops,
+            Path access,
+            boolean kernelDatapath) {
+        this(self, cluster, nodes, links, nextHops, access, kernelDatapath, new TreeSet<>(), Optional.empty());
+    }
 
     /**
      * A network that the node is attached to.
@@ -76,6 +93,29 @@ public record ConfigurationTemplate(
         return new ConfigurationTemplate(self, cluster, nodes, links, nextHops, access, kernelDatapath);
     }
 
+    /** Returns the file of a witness. */
+    public static ConfigurationTemplate witness(
+            NodeId self,
+            String cluster,
+            SortedMap<NodeId, Ipv4Address> nodes,
+            SortedSet<NodeId> witnesses,
+            Path access,
+            Optional<Path> home) {
+        return new ConfigurationTemplate(
+                self, cluster, nodes, new TreeMap<>(), new TreeMap<>(), access, false, witnesses, home);
+    }
+
+    /** Returns a copy that lists some of its nodes as witnesses. */
+    public ConfigurationTemplate withWitnesses(SortedSet<NodeId> others) {
+        return new ConfigurationTemplate(self, cluster, nodes, links, nextHops, access, kernelDatapath, others, home);
+    }
+
+    private boolean applies(ConfigurationField<?> field) {
+        return !witnesses.contains(self)
+                || ConfigurationValidator.SWITCH_SECTIONS.stream()
+                        .noneMatch(name -> field.path().startsWith(name + "."));
+    }
+
     /** Returns true if one shared link is the node's only network. */
     private boolean flat() {
         return links.size() == 1 && links.firstEntry().getValue().shared();
@@ -91,7 +131,9 @@ public record ConfigurationTemplate(
                 """);
         String section = "";
         for (ConfigurationField<?> field : ConfigurationField.all()) {
-            if (OMITTED.contains(field) || (field.equals(ConfigurationField.UPLINK_LINK) && !flat())) {
+            if (OMITTED.contains(field)
+                    || !applies(field)
+                    || (field.equals(ConfigurationField.UPLINK_LINK) && !flat())) {
                 continue;
             }
             if (!field.section().equals(section)) {
@@ -116,6 +158,11 @@ public record ConfigurationTemplate(
         values.put(ConfigurationField.CLUSTER_ID, cluster);
         // Written out, because a file without the field keeps the zones that earlier releases used.
         values.put(ConfigurationField.CONNTRACK_ZONES, ConfigurationField.CONNTRACK_ZONES.example());
+        home.ifPresent(directory -> {
+            values.put(ConfigurationField.DATA, quoted(directory.resolve("data")));
+            values.put(ConfigurationField.SOCKET, quoted(directory.resolve("api.sock")));
+            values.put(ConfigurationField.PROBE_CERTIFICATES, quoted(directory.resolve("probe-certificates")));
+        });
         if (kernelDatapath) {
             values.put(ConfigurationField.DATAPATH_TYPE, DatapathType.SYSTEM.ovsName());
         }
@@ -132,6 +179,10 @@ public record ConfigurationTemplate(
             values.keySet().removeIf(field -> field.section().equals("announce"));
         }
         return values;
+    }
+
+    private static String quoted(Path path) {
+        return "'%s'".formatted(path.toString().replace("'", "''"));
     }
 
     /** Returns true if the section has a value. Other sections are commented out entirely. */
@@ -161,7 +212,11 @@ public record ConfigurationTemplate(
     private String nodesText() {
         return withComment("  nodes:", "ID and control address of each node")
                 + nodes.entrySet().stream()
-                        .map(node -> "    - {id: %s, address: %s}\n".formatted(node.getKey(), node.getValue()))
+                        .map(node -> "    - {id: %s, address: %s%s}\n"
+                                .formatted(
+                                        node.getKey(),
+                                        node.getValue(),
+                                        witnesses.contains(node.getKey()) ? ", witness: true" : ""))
                         .collect(Collectors.joining());
     }
 

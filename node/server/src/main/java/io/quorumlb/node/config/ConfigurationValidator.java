@@ -9,7 +9,10 @@ import tools.jackson.databind.JsonNode;
 
 /** Checks the structure and the single values of a parsed node.yaml against the {@link ConfigurationField} table. */
 final class ConfigurationValidator {
-    /** The sections that every file must have. */
+    /** The sections that only a node with a switch has. */
+    static final List<String> SWITCH_SECTIONS = List.of("ovs", "dataplane", "uplink", "links", "segments", "announce");
+
+    /** The sections that every file must have, unless it is a witness's and they belong to the switch. */
     static final List<String> REQUIRED_SECTIONS = List.of("cluster", "ovs", "uplink");
 
     private static final String ANY_NAME = "*";
@@ -66,7 +69,8 @@ final class ConfigurationValidator {
             validateList(section, child.replace(LIST, ""), path + ".");
         } else if (section.has(child)) {
             validateMapping(section, child, section.node(child), path + ".");
-        } else if (REQUIRED_SECTIONS.contains(path)) {
+        } else if (REQUIRED_SECTIONS.contains(path)
+                && !(SWITCH_SECTIONS.contains(path) && ConfigurationReader.isWitness(section))) {
             section.missingSection(child);
         }
     }

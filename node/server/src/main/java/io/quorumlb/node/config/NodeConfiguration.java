@@ -39,6 +39,7 @@ import java.util.TreeSet;
  * @param self this node's ID, one of {@code nodes}
  * @param clusterId the same on all nodes
  * @param nodes the control address of every node
+ * @param witnesses those of the nodes that forward nothing
  * @param ports TCP ports, the same on all nodes
  * @param data the data directory, which holds the Raft log
  * @param probeCertificates the directory of the probes' client certificates
@@ -60,6 +61,7 @@ public record NodeConfiguration(
         NodeId self,
         String clusterId,
         SortedMap<NodeId, Ipv4Address> nodes,
+        SortedSet<NodeId> witnesses,
         Ports ports,
         Path data,
         Path probeCertificates,
@@ -82,6 +84,7 @@ public record NodeConfiguration(
     public NodeConfiguration {
         nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
         segments = Collections.unmodifiableSortedMap(new TreeMap<>(segments));
+        witnesses = Collections.unmodifiableSortedSet(new TreeSet<>(witnesses));
         links = List.copyOf(links);
         sharedLinks = List.copyOf(sharedLinks);
         hostNames = Collections.unmodifiableSortedSet(new TreeSet<>(hostNames));
@@ -97,7 +100,10 @@ public record NodeConfiguration(
      * @param bridge the bridge name
      * @param rundir the directory of the Open vSwitch sockets
      */
-    public record Ovs(String bridge, Path rundir) {}
+    public record Ovs(String bridge, Path rundir) {
+        /** The bridge of a witness, which has none. */
+        static final Ovs NONE = new Ovs("", Path.of(""));
+    }
 
     /** The datapath and port types. Setup creates the bridge with them; a running node only reports differences. */
     public record Dataplane(DatapathType datapathType, PortType portType, ConntrackZones conntrackZones) {
@@ -154,6 +160,11 @@ public record NodeConfiguration(
         return ports;
     }
 
+    /** Returns true if this node is a witness. It then has no bridge, uplink, segments or links. */
+    public boolean isWitness() {
+        return witnesses.contains(self);
+    }
+
     /** Returns this node's address in the control network. */
     public Ipv4Address address() {
         return Objects.requireNonNull(nodes.get(self), "the loader checks that the node is listed");
@@ -185,7 +196,7 @@ public record NodeConfiguration(
                         uplink.attachment(),
                         uplink.nextHops(),
                         segments)
-                .withMembership(ClusterMembership.configured(nodes))
+                .withMembership(ClusterMembership.configured(nodes).withWitnesses(witnesses))
                 .withBgp(announce.isPresent())
                 .withVipRules(new VipRules(vipPrefixes))
                 .withDatapath(dataplane.datapathType())
@@ -203,6 +214,7 @@ public record NodeConfiguration(
                 self,
                 clusterId,
                 initial,
+                witnesses,
                 ports,
                 data,
                 probeCertificates,

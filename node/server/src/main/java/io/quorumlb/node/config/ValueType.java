@@ -48,6 +48,12 @@ record ValueType<T>(String name, String limits, Function<String, T> parser, bool
             of("IPv6 address", "unicast, may be link-local", ValueParsers::hostAddress6);
     static final ValueType<MacAddress> MAC = of("MAC address", "unicast, not zero", MacAddress::parseUnicast);
     static final ValueType<Integer> PORT = of("TCP port", "1..65535", ValueParsers::port);
+    static final ValueType<Boolean> BOOLEAN = of(
+            "boolean",
+            "`true`, `false`",
+            text -> BooleanText.parse(text)
+                    .orElseThrow(() ->
+                            new IllegalArgumentException("'%s' is invalid: expected true or false".formatted(text))));
     static final ValueType<Path> PATH = of("path", "absolute", ValueParsers::path);
     static final ValueType<Path> SOCKET = of(
             "path",

@@ -86,6 +86,33 @@ public final class Doctor implements AutoCloseable {
             ports = Collections.unmodifiableSortedSet(new TreeSet<>(ports));
             packetPorts = Collections.unmodifiableSortedSet(new TreeSet<>(packetPorts));
         }
+
+        /** Returns the sources of a host without a switch and without BIRD. */
+        public static Sources ofWitness(
+                Path data,
+                Supplier<CertificateReport> certificates,
+                Supplier<List<AuditRecord>> rejectedPeers,
+                Supplier<List<Path>> readableSecrets,
+                String programVersion) {
+            SortedSet<String> none = new TreeSet<>();
+            return new Sources(
+                    none,
+                    none,
+                    none,
+                    data,
+                    List.of(),
+                    Optional.empty(),
+                    ConntrackSysctl.ROOT,
+                    List.of(),
+                    () -> false,
+                    List::of,
+                    List::of,
+                    Optional::empty,
+                    certificates,
+                    rejectedPeers,
+                    readableSecrets,
+                    programVersion);
+        }
     }
 
     /**
@@ -150,7 +177,9 @@ public final class Doctor implements AutoCloseable {
         var table = new ConnectionTableChecks(self);
         table.sysctls(host.conntrackSysctls(), RequiredTimeouts.of(now.cluster()));
         sources.zoneTimeoutError().get().ifPresent(table::zoneTimeouts);
-        if (now.cluster().handovers().tag() != 0 && now.settings().nodes().size() > 1) {
+        if (now.cluster().handovers().tag() != 0
+                && now.settings().forwarders().size() > 1
+                && !now.settings().isWitness()) {
             table.buffers(ConnectionTableChecks.readBuffers(sources.packetPorts()), sources.sysctl());
         }
         found.addAll(table.findings());

@@ -23,6 +23,7 @@ import io.quorumlb.node.announce.BirdExports;
 import io.quorumlb.node.announce.NoAnnouncer;
 import io.quorumlb.node.api.ApiServer;
 import io.quorumlb.node.api.write.FencedLog;
+import io.quorumlb.node.api.write.LinkProbe;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.core.forwarding.TunnelIntents;
 import io.quorumlb.node.core.health.state.ProbeAttempt;
@@ -79,6 +80,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -149,7 +151,21 @@ public final class Node {
                 .withIdentity(bootstrap.identity())
                 .withDisk(logDirectory.id())
                 .withRandomTag(new SecureRandom().nextLong());
-        new Node(effective, bootstrap, settings, logDirectory).run();
+        var node = new Node(effective, bootstrap, settings, logDirectory);
+        try {
+            if (effective.isWitness()) {
+                node.runWitness();
+            } else {
+                node.run();
+            }
+        } catch (RaftStartException e) {
+            throw new RaftLogFailedException(e.fault(), String.valueOf(e.getMessage()));
+        } catch (InterruptedException e) {
+            if (node.end.get().isPresent()) {
+                throw node.end.get().get();
+            }
+            throw e;
+        }
     }
 
     private static ClusterBootstrap bootstrap(NodeConfiguration configuration) throws RaftLogFailedException {
@@ -160,11 +176,9 @@ public final class Node {
         }
     }
 
-    private void run() throws IOException, InterruptedException {
+    private void run() throws IOException, InterruptedException, RaftStartException {
         var bridge =
                 new OvsBridge(configuration.ovs().rundir(), configuration.ovs().bridge());
-        RaftSettings raft =
-                configuration.raft(bootstrap).withStart(logDirectory.start()).withDisk(logDirectory.id());
         try (var limits = KernelLimits.start(
                         configuration.dataplane().datapathType(), () -> LimitDemands.of(controller.state()));
                 var reconciler = NetworkReconciler.start(
@@ -172,23 +186,10 @@ public final class Node {
                         configuration.dataplane().conntrackZones(),
                         () -> RequiredTimeouts.of(controller.state().cluster()),
                         () -> TunnelIntents.missingPorts(controller.state()));
-                var access = ClientAccess.open(
-                        configuration.access(),
-                        settings.self(),
-                        end -> updateCertificates(known -> known.withClients(end)));
+                var access = openAccess();
                 var peers = peers(access);
-                var log = RatisLog.open(
-                        raft,
-                        peers.raftTls(raft.peers()),
-                        controller.peerStatistics()::recordRejection,
-                        this::onLogEvent);
-                var links = new PeerLinks(
-                                settings,
-                                configuration.peerAddresses(settings.membership()),
-                                peers::channelCredentials,
-                                controller.peerStatistics(),
-                                BootTime::nanos)
-                        .installingWhile(this::isInstalling);
+                var log = openLog(peers);
+                var links = openLinks(peers);
                 var marks = slotMarks();
                 var datapath = new OvsDatapath(
                                 bridge,
@@ -230,14 +231,94 @@ public final class Node {
                     doctor,
                     limits,
                     () -> sweep.extend(datapath.trackedConnections()));
-        } catch (RaftStartException e) {
-            throw new RaftLogFailedException(e.fault(), String.valueOf(e.getMessage()));
-        } catch (InterruptedException e) {
-            if (end.get().isPresent()) {
-                throw end.get().get();
-            }
-            throw e;
         }
+    }
+
+    /** Runs without a switch, and without any call that needs a capability. */
+    private void runWitness() throws IOException, InterruptedException, RaftStartException {
+        var none = new NoSwitch();
+        var prober = new Prober(configuration.probeCertificates());
+        try (var access = openAccess();
+                var peers = peers(access);
+                var log = openLog(peers);
+                var links = openLinks(peers);
+                var doctor = Doctor.start(
+                        controller::state,
+                        Doctor.Sources.ofWitness(
+                                configuration.data(),
+                                certificates::get,
+                                access::rejectedPeers,
+                                () -> readableSecrets(access, peers),
+                                version().orElse("")),
+                        InstantSource.system(),
+                        BootTime::nanos);
+                var _ = new RemovalDetector(configuration, controller.watch(), peers, this::stopAsRemoved)) {
+            log.awaitReplay();
+            rejectReplacedHosts(peers);
+            var fenced = new FencedLog(log, controller::state);
+            Controller.Endpoints endpoints = controller.endpoints(
+                    fenced,
+                    links,
+                    access,
+                    none,
+                    SourceNatTable.NONE,
+                    (_, _) -> {
+                        throw NoSwitch.absent();
+                    },
+                    () -> MembershipFindings.extend(
+                            doctor.examine(), controller.state(), log.members(), controller.now()),
+                    _ -> true,
+                    LinkProbe.NONE);
+            try (var meters = controller.meters(
+                            configuration.data(),
+                            new Controller.AdapterCounters(
+                                    () -> 0, () -> 0, () -> new TrackedConnections(new TreeMap<>()), log::figures));
+                    var performer = controller.performer(new EffectPerformer.Ports(
+                            meters.instrument(prober::probe),
+                            _ -> new ProbeAttempt.NotSent<>("a witness cannot probe a switch"),
+                            gossip -> links.send(gossip.to(), gossip.message()),
+                            fenced,
+                            none,
+                            Optional::empty,
+                            requests -> requests,
+                            _ -> {},
+                            _ -> {},
+                            new NoAnnouncer(),
+                            _ -> connect(links, peers)))) {
+                serve(endpoints, fenced, access, peers, meters, performer, () -> {});
+            }
+        }
+    }
+
+    private ClientAccess openAccess() throws IOException {
+        return ClientAccess.open(
+                configuration.access(), settings.self(), end -> updateCertificates(known -> known.withClients(end)));
+    }
+
+    private RatisLog openLog(PeerAccess peers) throws IOException, RaftStartException {
+        RaftSettings raft =
+                configuration.raft(bootstrap).withStart(logDirectory.start()).withDisk(logDirectory.id());
+        return RatisLog.open(
+                raft, peers.raftTls(raft.peers()), controller.peerStatistics()::recordRejection, this::onLogEvent);
+    }
+
+    private PeerLinks openLinks(PeerAccess peers) {
+        return new PeerLinks(
+                        settings,
+                        configuration.peerAddresses(settings.membership()),
+                        peers::channelCredentials,
+                        controller.peerStatistics(),
+                        BootTime::nanos)
+                .installingWhile(this::isInstalling);
+    }
+
+    private void rejectReplacedHosts(PeerAccess peers) {
+        peers.rejectReplacedHosts(() -> {
+            NodeState state = controller.state();
+            return state.log().caughtUp() && !state.log().isLeaderless()
+                    ? state.cluster().nodes().members()
+                    : Map.of();
+        });
     }
 
     private void run(
@@ -255,12 +336,7 @@ public final class Node {
 
         List<String> interfaces =
                 settings.attachments().stream().map(Attachment::interfaceName).toList();
-        peers.rejectReplacedHosts(() -> {
-            NodeState state = controller.state();
-            return state.log().caughtUp() && !state.log().isLeaderless()
-                    ? state.cluster().nodes().members()
-                    : Map.of();
-        });
+        rejectReplacedHosts(peers);
         Supplier<Examination> examiner = () -> ConnectionTableFindings.extend(
                 MembershipFindings.extend(
                         examineHost(doctor, limits), controller.state(), log.members(), controller.now()),
@@ -277,7 +353,7 @@ public final class Node {
                 examiner,
                 _ -> true,
                 new KernelLinkProbe());
-        ServerServiceDefinition control = access.guarded(endpoints.control());
+
         try (var meters = controller
                         .meters(
                                 configuration.data(),
@@ -290,8 +366,23 @@ public final class Node {
                         sourceNat::onNeighbourMoved,
                         kernel::logWatchState);
                 var performer = controller.performer(
-                        ports(fenced, links, peers, datapath, sourceNat.table(), meters, kernel, limits, neighbours));
-                var api = ApiServer.start(
+                        ports(fenced, links, peers, datapath, sourceNat.table(), meters, kernel, limits, neighbours))) {
+            serve(endpoints, fenced, access, peers, meters, performer, sourceNat::onStep);
+        }
+    }
+
+    /** Opens the ports and runs the loop. */
+    private void serve(
+            Controller.Endpoints endpoints,
+            ReplicatedLog log,
+            ClientAccess access,
+            PeerAccess peers,
+            NodeMeters meters,
+            EffectPerformer performer,
+            Runnable onStep)
+            throws IOException, InterruptedException {
+        ServerServiceDefinition control = access.guarded(endpoints.control());
+        try (var api = ApiServer.start(
                         new ApiServer.Addresses(
                                 InetAddress.ofLiteral(configuration.address().toString()),
                                 configuration.ports().api(),
@@ -308,7 +399,7 @@ public final class Node {
                         endpoints.control().offers(),
                         meters::scrape,
                         controller.watch());
-                var _ = new InitialSegment(configuration.data(), controller::state, fenced);
+                var _ = new InitialSegment(configuration.data(), controller::state, log);
                 var service = SystemdNotifier.of(System.getenv())) {
 
             LOG.info("listening api={}:{} {}", configuration.address(), api.apiPort(), http);
@@ -316,7 +407,7 @@ public final class Node {
             service.ready();
             controller.run(performer, took -> {
                 meters.recordStep(took);
-                sourceNat.onStep();
+                onStep.run();
                 service.onStep(controller.now(), controller.state());
             });
         }
@@ -396,10 +487,14 @@ public final class Node {
                 reconciler::zoneTimeoutError,
                 certificates::get,
                 access::rejectedPeers,
-                () -> Stream.concat(access.readableSecrets().stream(), peers.readableSecrets().stream())
-                        .distinct()
-                        .toList(),
+                () -> readableSecrets(access, peers),
                 version().orElse(""));
+    }
+
+    private static List<Path> readableSecrets(ClientAccess access, PeerAccess peers) {
+        return Stream.concat(access.readableSecrets().stream(), peers.readableSecrets().stream())
+                .distinct()
+                .toList();
     }
 
     /** Returns the version from the jar's manifest; empty when not run from a jar. */

@@ -75,7 +75,8 @@ final class SystemdNotifier implements AutoCloseable {
             lastHeartbeatNanos = now.nanos();
             message.append("WATCHDOG=1\n");
         }
-        String status = state.ready() ? "forwarding" : "not forwarding: " + state.notReadyReason();
+        String task = state.settings().isWitness() ? "voting" : "forwarding";
+        String status = state.ready() ? task : "not %s: %s".formatted(task, state.notReadyReason());
         if (!status.equals(lastStatus)) {
             lastStatus = status;
             message.append("STATUS=").append(status.replace('\n', ' ')).append('\n');

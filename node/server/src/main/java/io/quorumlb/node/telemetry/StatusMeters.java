@@ -122,11 +122,19 @@ final class StatusMeters {
 
     private void update(NodeHealth node) {
         Tags tags = Tags.of("node", node.node().value());
-        meters.gauge(
-                "quorumlb.node.serving",
-                "1 if the node is forwarding its share of the traffic, as seen by the scraped node",
-                tags,
-                flag(node.serving()));
+        if (node.witness()) {
+            meters.gauge(
+                    "quorumlb.witness.up",
+                    "1 if the witness is reachable and follows the Raft log, as seen by the scraped node",
+                    tags,
+                    flag(node.serving()));
+        } else {
+            meters.gauge(
+                    "quorumlb.node.serving",
+                    "1 if the node is forwarding its share of the traffic, as seen by the scraped node",
+                    tags,
+                    flag(node.serving()));
+        }
         meters.gauge(
                 "quorumlb.node.maintenance",
                 "1 if an operator has put the node into maintenance",

@@ -61,6 +61,9 @@ public final class ReportCodec {
                 .addAllAnswering(report.gateways().responding().stream()
                         .map(NodeId::value)
                         .toList())
+                .addAllUnresponsive(report.gateways().unresponsive().stream()
+                        .map(NodeId::value)
+                        .toList())
                 .addAllAnswersFor(report.gateways().servedGateways().stream()
                         .map(IpAddress::toString)
                         .toList())
@@ -151,6 +154,9 @@ public final class ReportCodec {
         SortedSet<NodeId> answering = new TreeSet<>();
         message.getAnsweringList()
                 .forEach(node -> answering.add(WireField.parse("report.answering", node, NodeId::new)));
+        SortedSet<NodeId> unresponsive = new TreeSet<>();
+        message.getUnresponsiveList()
+                .forEach(node -> unresponsive.add(WireField.parse("report.unresponsive", node, NodeId::new)));
         SortedSet<IpAddress> answersFor = new TreeSet<>();
         message.getAnswersForList()
                 .forEach(address -> answersFor.add(WireField.parse("report.answers_for", address, IpAddress::parse)));
@@ -160,6 +166,7 @@ public final class ReportCodec {
         return new GatewayReport(
                 addresses,
                 answering,
+                unresponsive,
                 answersFor,
                 uplink,
                 OwnershipCodec.links("report.segment_links", message.getSegmentLinksList()),

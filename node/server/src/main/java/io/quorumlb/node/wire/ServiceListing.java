@@ -13,6 +13,7 @@ import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.LastCommit;
 import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.report.ServiceHealthEvaluator;
+import io.quorumlb.node.core.report.WitnessWarnings;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.proto.v1.ListServicesResponse;
@@ -30,7 +31,7 @@ public final class ServiceListing {
     public static ListServicesResponse of(NodeState state, MonotonicTime now) {
         ClusterView view = ClusterViews.of(state, now);
         var response = ListServicesResponse.newBuilder()
-                .setNodes(state.settings().nodes().size())
+                .setNodes(state.settings().forwarders().size())
                 .setConverged(view.converged())
                 .setVerdict(LastCommit.summary(state, view, now, System.currentTimeMillis()))
                 .setLastCommitMillis(LastCommit.millis(state.cluster()))
@@ -40,6 +41,8 @@ public final class ServiceListing {
                 .nodes()
                 .maintenance()
                 .forEach((node, maintenance) -> response.addMaintenance(NodesCodec.toWire(node, maintenance)));
+        response.addAllWarnings(WitnessWarnings.blind(state, now));
+        WitnessWarnings.missing(state.settings()).ifPresent(response::addWarnings);
         ServiceHealthEvaluator.of(state, now)
                 .forEach(service -> response.addServices(configured(state.cluster(), service.listener())
                         .setState(STATE.toWire(service.state()))

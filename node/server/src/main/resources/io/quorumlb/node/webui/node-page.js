@@ -35,7 +35,7 @@ export class NodePage {
         ['Role', nodeRole(node)],
         ['Maintenance', describeMaintenance(node.maintenance)],
         ['Verified', verifiedPools(node, status)],
-        ...(node.reachable ? reportFacts(node.report) : []),
+        ...(node.reachable && !node.witness ? reportFacts(node.report) : []),
       ]));
       showSimulated(services.traffic);
       showTraffic(services, this.history.points);

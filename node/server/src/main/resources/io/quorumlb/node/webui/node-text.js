@@ -11,6 +11,7 @@ export function nodeState(node, status) {
   if (node.maintenance) return { text: 'maintenance', tone: 'idle' };
   if (!node.reachable) return { text: 'unreachable', tone: 'bad' };
   const tone = nodeProblems(node, status).length > 0 ? 'warn' : 'good';
+  if (node.witness) return { text: 'witness', tone };
   return node.report.announced ? { text: 'forwarding', tone } : { text: 'not forwarding', tone: 'bad' };
 }
 
@@ -26,11 +27,11 @@ export function nodeRole({ reachable, report, voting }) {
  * @param {Api.NodeStatus} node
  * @param {Api.ClusterStatus} status
  */
-export function nodeProblems({ reachable, heard, ageMillis, report, maintenance }, { pools }) {
+export function nodeProblems({ reachable, heard, ageMillis, report, maintenance, witness }, { pools }) {
   if (!reachable) return maintenance ? [] : [heard ? `no report for ${duration(ageMillis)}` : 'never seen'];
   const table = report.datapath?.connectionTable;
   return [
-    ...(maintenance ? [] : [report.announced ? '' : report.notAnnouncedReason || 'it takes no traffic', ...poolProblems(report, pools)]),
+    ...(maintenance ? [] : [report.announced || witness ? '' : report.notAnnouncedReason || 'it takes no traffic', ...poolProblems(report, pools)]),
     table?.reason ? `connection table ${enumLabel(table.state, 'CONNECTION_TABLE_STATE_')} because ${table.reason}` : '',
     ...report.conditions.map(({ code, text }) => `${text} [${code}]`),
   ].filter(Boolean);

@@ -50,7 +50,7 @@ export function showNodes(nodes, status, traffic, pool) {
  * @param {Api.ClusterStatus} status
  */
 export function verifiedPools(node, { poolCount }) {
-  return node.reachable ? `${formatInteger(node.verifiedPools)}/${formatInteger(poolCount)} pools` : DASH;
+  return node.reachable && !node.witness ? `${formatInteger(node.verifiedPools)}/${formatInteger(poolCount)} pools` : DASH;
 }
 
 /**
@@ -58,7 +58,7 @@ export function verifiedPools(node, { poolCount }) {
  * @param {Api.PoolStatus} pool
  */
 function verifiedPool(node, pool) {
-  return node.reachable ? unverifiedReason(node.report, pool) || `generation ${pool.generation}` : DASH;
+  return node.reachable && !node.witness ? unverifiedReason(node.report, pool) || `generation ${pool.generation}` : DASH;
 }
 
 /**

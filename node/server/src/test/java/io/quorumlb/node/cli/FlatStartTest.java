@@ -13,6 +13,7 @@ import io.quorumlb.consensus.raft.LogStart;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
+import io.quorumlb.node.config.ConfigurationException;
 import io.quorumlb.node.config.ConfigurationFile;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.runtime.InitialSegment;
@@ -46,6 +47,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FlatStartTest {
     private static final String INIT =
             "init --nodes 192.0.2.11,192.0.2.12,192.0.2.13 --unused 192.0.2.16,192.0.2.15,192.0.2.14";
+    private static final String WITH_WITNESS =
+            "init --nodes 192.0.2.11,192.0.2.12 --unused 192.0.2.14,192.0.2.15 --witness 198.51.100.5";
     private static final String DUAL_STACK = INIT + ",2001:db8::14,2001:db8::15,2001:db8::16";
 
     @TempDir
@@ -156,6 +159,59 @@ class FlatStartTest {
     void mistakeIsRejectedBeforeAnyChange(String right, String wrong, int status, String message) {
         expect(first, DUAL_STACK.replace(right, wrong), status, message);
         assertFalse(Files.exists(first.path("")));
+    }
+
+    @Test
+    void witnessInAnotherSubnetJoinsWithTheSameTokenAndGetsNoNetwork() throws Exception {
+        FlatHost remote = host("198.51.100.5/24");
+        String join = invite(first, WITH_WITNESS, "192.0.2.12 and 198.51.100.5");
+        expect(remote, join + " --unused 192.0.2.16", 64, "node witness is a witness");
+        expect(remote, join, 0, "Node witness is running and waits for 192.0.2.12 to join");
+
+        NodeConfiguration witness = ConfigurationFile.load(remote.path("node.yaml"));
+        assertTrue(witness.settings(1).isWitness());
+        assertEquals(PeerTls.REQUIRE, witness.peers().orElseThrow().tls());
+        assertEquals(
+                witness.witnesses(),
+                ConfigurationFile.load(first.path("node.yaml")).witnesses());
+        assertEquals("[n1, n2]", segment(remote).preferredOwners().toString());
+        invite(first, WITH_WITNESS, "192.0.2.12");
+        expect(first, WITH_WITNESS.replace("100.5", "100.6"), 1, "already node n1");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        192.0.2.12      | is in --nodes too
+        n2=198.51.100.5 | n2 is in --nodes too
+        192.0.2.15      | is in --unused too
+        172.17.0.1      | is an address of this host
+        example.org     | --witness:
+        """)
+    void unsuitableWitnessIsRejectedBeforeAnyChange(String witness, String message) {
+        expect(first, WITH_WITNESS.replace("198.51.100.5", witness), 64, message);
+        assertFalse(Files.exists(first.path("")));
+    }
+
+    @Test
+    void clusterOfTwoIsToldAboutTheWitness() {
+        expect(first, WITH_WITNESS.replaceFirst(" --witness.*", ""), 0, "a witness on any third host is enough");
+    }
+
+    @Test
+    void witnessOfABgpClusterWritesItsOwnFile() throws Exception {
+        FlatHost remote = host("198.51.100.5/24");
+        expect(
+                remote,
+                "init --nodes n1=172.30.0.11,n2=172.30.0.12 --witness w=198.51.100.5",
+                0,
+                "node w of cluster lb");
+        assertTrue(ConfigurationFile.load(remote.path("node.yaml")).isWitness());
+
+        Files.writeString(remote.path("node.yaml"), "ovs: {bridge: br0, rundir: /run}\n", StandardOpenOption.APPEND);
+        String error = assertThrows(
+                        ConfigurationException.class, () -> ConfigurationFile.load(remote.path("node.yaml")))
+                .getMessage();
+        assertTrue(error.contains("ovs: does not apply"), error);
     }
 
     @Test

@@ -82,7 +82,8 @@ final class MeteredNode implements AutoCloseable {
                     poolHealth::get,
                     () -> List.of(
                             new NodeHealth(new NodeId("n1"), true, false, 0, ""),
-                            new NodeHealth(new NodeId("n2"), false, false, 2, "link down")),
+                            new NodeHealth(new NodeId("n2"), false, false, 2, "link down"),
+                            new NodeHealth(new NodeId("witness"), true, false, 0, "", true)),
                     () -> new TrackedConnections(
                                     new TreeMap<>(Map.of(new ConntrackZones.Unconfigured().clientSide(), 40L)))
                             .with(new TrackedConnections.Usage(1_000, 0.25))

@@ -281,6 +281,7 @@ public final class GossipMessages {
         return new GatewayReport(
                 addresses,
                 new TreeSet<>(List.of(new NodeId("n" + random.nextInt(1, 9)))),
+                new TreeSet<>(List.of(new NodeId("n9"))),
                 new TreeSet<>(List.of(IpAddress.parse("10.20.0." + random.nextInt(1, 255)))),
                 new TreeSet<>(List.of(IpAddress.parse("10.10.0." + random.nextInt(1, 255)))),
                 new TreeMap<>(),

@@ -41,6 +41,7 @@ final class StateOwners {
         owners("SuspicionHandler").write("setSuspicions");
         owners("ServiceReadiness").write("setService");
         owners("BlindObservers").write("setBlindObservers");
+        owners("WitnessCoverage").write("setWitnessGaps");
         owners("NetworkPolling").write("setNetwork");
         owners("AddressRedirects").write("setRedirects");
         owners("NeighbourResolution", "AddressClaims").write("setNeighbours");
@@ -56,6 +57,7 @@ final class StateOwners {
                 .write("setPlanning");
         owners("LeaderStepDown").write("setNoGossipQuorumSince", "setNextTransferAt");
         owners("LeaderlessFollowers").write("setLeaderless");
+        owners("WitnessSuccessor").write("setWitnessTransfers");
         owners("DnsDiscovery").write("setDnsNames");
         owners("ListenerMoves").write("setListenerMove");
         owners("PoolUpgrades").write("setNextUpgradeCheck");

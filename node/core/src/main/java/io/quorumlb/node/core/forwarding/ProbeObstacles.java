@@ -31,6 +31,9 @@ public final class ProbeObstacles {
         if (monitor == null) {
             return Optional.empty();
         }
+        if (state.settings().isWitness() && !monitor.sendsProbes()) {
+            return Optional.of("the check type none relies on ARP and ND, which a witness does not use");
+        }
         if (probe.slow()) {
             return Optional.of("this node does not vote, and probes healthy members only rarely");
         }

@@ -42,7 +42,7 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
      */
     public static Optional<ProbeRoute> to(StepContext step, Member member, IpAddress source) {
         Model model = step.log().cluster().model();
-        SortedSet<IpAddress> vips = vips(step.log().cluster(), member);
+        SortedSet<IpAddress> vips = vips(step, member);
         Optional<Segment> segment = model.segments().find(member.segmentId());
         Optional<MacAddress> mac =
                 vips.isEmpty() ? Optional.empty() : segment.flatMap(found -> VipProbePaths.mac(step, found, member));
@@ -65,7 +65,7 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
         Model model = step.log().cluster().model();
         return model.members()
                 .find(memberId)
-                .filter(member -> !vips(step.log().cluster(), member).isEmpty())
+                .filter(member -> !vips(step, member).isEmpty())
                 .flatMap(member -> model.segments()
                         .find(member.segmentId())
                         .filter(segment ->
@@ -73,12 +73,14 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
                 .isPresent();
     }
 
-    private static SortedSet<IpAddress> vips(ClusterState cluster, Member member) {
+    /** A witness has no path to a VIP on a member, and probes the member's own address instead. */
+    private static SortedSet<IpAddress> vips(StepContext step, Member member) {
+        ClusterState cluster = step.log().cluster();
         return cluster.model()
                 .pools()
                 .find(member.poolId())
                 // The switch has no paths to the VIPs of a deleted member.
-                .filter(_ -> !member.retired())
+                .filter(_ -> !member.retired() && !step.settings().isWitness())
                 .map(pool -> VipProbePaths.vips(cluster, pool))
                 .orElseGet(TreeSet::new);
     }

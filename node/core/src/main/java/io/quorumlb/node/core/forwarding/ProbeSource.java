@@ -33,6 +33,10 @@ public sealed interface ProbeSource {
         if (segment == null) {
             return new Unavailable("the member's segment was deleted");
         }
+        if (step.settings().isWitness()) {
+            // The unspecified address: the host's routes choose the source.
+            return new Found(IpAddress.ofBytes(new byte[member.key().address().bytes().length]));
+        }
         Attachment attachment = step.settings().segments().get(segment.name());
         if (attachment == null) {
             return new Unattached("node.yaml has no link to segment " + segment.name());

@@ -42,7 +42,8 @@ public final class GatewayAssignment {
                 .filter(node -> !old.handovers().failedNodes().contains(node))
                 .forEach(node -> stability.put(node, NodeStability.NONE));
         step.setStability(stability);
-        if (!old.movedGateways().equals(cluster.movedGateways())) {
+        if (!old.movedGateways().equals(cluster.movedGateways())
+                && !step.settings().isWitness()) {
             // Replies now arrive at a node whose switch may have restarted since.
             step.emit(new NodeEffect.ResendVipMarks());
         }
@@ -73,7 +74,7 @@ public final class GatewayAssignment {
     private static void assign(StepContext step) {
         SortedMap<NodeId, GatewayCandidate> fitness = new TreeMap<>();
         List<String> reasons = new ArrayList<>();
-        for (NodeId node : step.settings().nodes()) {
+        for (NodeId node : step.settings().forwarders()) {
             Optional<String> lost = NodeRatings.failure(step, node).map(NodeFailure::text);
             lost.ifPresent(why -> reasons.add(node + " " + why));
             fitness.put(node, lost.isPresent() ? GatewayCandidate.LOST : NodeRatings.candidacy(step, node));

@@ -74,7 +74,7 @@ public final class NodeRatings {
     /** Updates the stability of every node. */
     static void update(StepContext step) {
         SortedMap<NodeId, NodeStability> stability = new TreeMap<>();
-        for (NodeId node : step.settings().nodes()) {
+        for (NodeId node : step.settings().forwarders()) {
             NodeStability before = step.gateways().stability().getOrDefault(node, NodeStability.NONE);
             boolean steady = isSteady(step, node)
                     && !isFilling(step, node)
@@ -119,7 +119,7 @@ public final class NodeRatings {
 
     /** Returns true if a node no longer forwards the packets that are sent to it, whatever its service state. */
     public static boolean isGone(StepContext step, NodeId node) {
-        if (!step.settings().nodes().contains(node)) {
+        if (!step.settings().forwarders().contains(node)) {
             return true;
         }
         if (!PeerPathProbe.silent(step, node)) {

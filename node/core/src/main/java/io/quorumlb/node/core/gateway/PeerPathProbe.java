@@ -12,6 +12,8 @@ import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.NeighbourKey;
 import io.quorumlb.node.core.network.state.NetworkView;
+import io.quorumlb.node.core.report.state.GatewayReport;
+import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.state.Hubs;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeSettings;
@@ -26,6 +28,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Distinguishes a dead controller from a dead node. When a node's gossip stops, this node probes that node's datapath.
@@ -97,33 +100,56 @@ public final class PeerPathProbe {
         return step.gateways().paths().containsKey(node);
     }
 
-    /** Returns the combined result of all nodes' probes. A response to any node outweighs a timeout here. */
+    /**
+     * Returns the combined result of all nodes' probes. A response to any node outweighs a timeout here. A witness
+     * cannot probe, and adopts the result of the forwarders.
+     */
     public static PeerPathState.Result finding(StepContext step, NodeId node) {
-        boolean respondedElsewhere = step.settings().nodes().stream()
-                .filter(other -> !silent(step, other))
-                .flatMap(other -> Optional.ofNullable(step.gossip().peers().get(other)).stream())
-                .flatMap(held -> held.report().stream())
-                .anyMatch(report -> report.gateways().responding().contains(node));
-        if (respondedElsewhere) {
+        if (peerReports(step).anyMatch(report -> report.responding().contains(node))) {
             return PeerPathState.Result.ANSWERS;
+        }
+        if (step.settings().isWitness()
+                && peerReports(step).anyMatch(report -> report.unresponsive().contains(node))) {
+            return PeerPathState.Result.DEAD;
         }
         return Optional.ofNullable(step.gateways().paths().get(node))
                 .map(PeerPathState::result)
                 .orElse(PeerPathState.Result.UNDECIDED);
     }
 
+    private static Stream<GatewayReport> peerReports(StepContext step) {
+        return step.settings().forwarders().stream()
+                .filter(other -> !silent(step, other))
+                .flatMap(other -> Optional.ofNullable(step.gossip().peers().get(other)).stream())
+                .flatMap(held -> held.report().stream())
+                .map(NodeReport::gateways);
+    }
+
     /** Returns the silent nodes whose datapath responds to this node. A spoke reports none: its old result would delay a failover. */
     public static SortedSet<NodeId> answering(NodeState state) {
-        SortedSet<NodeId> answering = new TreeSet<>();
+        return withResult(state, PeerPathState.Result.ANSWERS);
+    }
+
+    /** Returns the silent nodes whose datapath does not respond to this node; none unless a witness needs them. */
+    public static SortedSet<NodeId> unresponsive(NodeState state) {
+        return hasWitness(state.settings()) ? withResult(state, PeerPathState.Result.DEAD) : new TreeSet<>();
+    }
+
+    private static boolean hasWitness(NodeSettings settings) {
+        return settings.forwarders().size() < settings.nodes().size();
+    }
+
+    private static SortedSet<NodeId> withResult(NodeState state, PeerPathState.Result result) {
+        SortedSet<NodeId> nodes = new TreeSet<>();
         if (Hubs.of(state.settings(), state.cluster()).isSpoke()) {
-            return answering;
+            return nodes;
         }
         state.gateways().paths().forEach((node, pathState) -> {
-            if (pathState.result() == PeerPathState.Result.ANSWERS) {
-                answering.add(node);
+            if (pathState.result() == result) {
+                nodes.add(node);
             }
         });
-        return answering;
+        return nodes;
     }
 
     /** Returns this node's local addresses by segment name. */
@@ -229,7 +255,7 @@ public final class PeerPathProbe {
                     new TreeMap<>(step.gateways().paths());
             paths.remove(node);
             step.setPeerPaths(paths);
-            step.markDirtyIf(pathState.result() == PeerPathState.Result.ANSWERS);
+            step.markDirtyIf(pathState.result() == PeerPathState.Result.ANSWERS || hasWitness(step.settings()));
         }
     }
 

@@ -62,7 +62,9 @@ final class BlindObservers {
     }
 
     private static boolean isReportedHere(StepContext step, NodeId node) {
-        return node.equals(step.settings().self()) || step.log().leadership() instanceof Leadership.Leading;
+        // WitnessCoverage reports a witness.
+        return !step.settings().membership().isWitness(node)
+                && (node.equals(step.settings().self()) || step.log().leadership() instanceof Leadership.Leading);
     }
 
     private static boolean isStillBlind(StepContext step, NodeId node, BlindObserver blind, Observations observations) {

@@ -14,8 +14,11 @@ import java.util.Optional;
 final class NeighbourCheck {
     private NeighbourCheck() {}
 
-    /** Returns a result from the node's neighbour table; empty while the first resolution is running. */
+    /** Returns a result from the node's neighbour table; empty while the first resolution is running, and on a witness. */
     static Optional<ProbeResult> result(StepContext step, Member member) {
+        if (step.settings().isWitness()) {
+            return Optional.empty();
+        }
         var passed = ProbeResult.weakSuccess("not probed");
         Optional<NeighbourKey> key = NeighbourResolution.key(step, member);
         if (key.isEmpty()) {

@@ -69,7 +69,12 @@ public final class ServiceReadiness {
         step.setService(step.service()
                 .withNextCheck(step.now.plus(PERIOD).plus(PERIOD_PER_THOUSAND_MEMBERS.multipliedBy(thousands))));
         BlindObservers.check(step);
-        if (step.log().caughtUp()) {
+        if (!step.log().caughtUp()) {
+            return;
+        }
+        if (step.settings().isWitness()) {
+            WitnessCoverage.check(step);
+        } else {
             check(step);
         }
     }

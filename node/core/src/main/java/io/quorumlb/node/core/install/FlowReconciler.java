@@ -205,6 +205,10 @@ public final class FlowReconciler {
     }
 
     public static void tick(StepContext step) {
+        if (step.settings().isWitness()) {
+            buildTables(step);
+            return;
+        }
         if (step.datapath().phase() != Phase.IDLE) {
             adoptRevisionWithoutChanges(step);
             return;
@@ -234,6 +238,20 @@ public final class FlowReconciler {
                                 .isPresent())) {
             requestFullDump(step);
         }
+    }
+
+    /** A witness installs nothing, but its digests decide between two forwarders that build different tables. */
+    private static void buildTables(StepContext step) {
+        SwitchState.ReconcileInputs inputs = inputs(step);
+        if (step.log().caughtUp() && !step.datapath().reconciledInputs().equals(Optional.of(inputs))) {
+            SwitchIntents.updateServedPools(step, scope(step, inputs));
+            step.setDatapath(step.datapath().withReconciledInputs(Optional.of(inputs)));
+        }
+    }
+
+    /** Returns the pools whose tables may have changed since the last inputs. */
+    private static SortedSet<Integer> scope(StepContext step, SwitchState.ReconcileInputs inputs) {
+        return step.datapath().reconciledInputs().flatMap(inputs::changedPools).orElseGet(() -> all(step));
     }
 
     /** Brings the switch to the desired state. Nearly every step finds the inputs unchanged and returns at once. */
@@ -269,8 +287,7 @@ public final class FlowReconciler {
     /** Updates the served pools and returns the desired state; empty while a port or interface is missing. */
     private static Optional<SwitchIntent> intent(
             StepContext step, SwitchSnapshot snapshot, SwitchState.ReconcileInputs inputs) {
-        SortedSet<Integer> scope =
-                step.datapath().reconciledInputs().flatMap(inputs::changedPools).orElseGet(() -> all(step));
+        SortedSet<Integer> scope = scope(step, inputs);
         if (!scope.isEmpty()) {
             SwitchIntents.updateServedPools(step, scope);
             step.setDatapath(step.datapath().withInstalled(InstalledDigests.withCurrentSets(step, snapshot, scope)));

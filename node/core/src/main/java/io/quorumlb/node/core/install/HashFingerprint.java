@@ -209,7 +209,7 @@ public final class HashFingerprint {
     /** Returns the reported fingerprint of each node whose switch supports the slot function. */
     static SortedMap<NodeId, Fingerprint> of(NodeState state, SlotFunction function) {
         SortedMap<NodeId, Fingerprint> fingerprints = new TreeMap<>();
-        for (NodeId node : state.settings().nodes()) {
+        for (NodeId node : state.settings().forwarders()) {
             known(state, node)
                     .filter(known -> known.supports(function))
                     .ifPresent(known -> fingerprints.put(node, known));
@@ -228,7 +228,7 @@ public final class HashFingerprint {
     /** Returns true if every node has reported a fingerprint. */
     public static boolean allKnown(NodeState state) {
         return of(state, SlotFunction.MULTIPATH).size()
-                == state.settings().nodes().size();
+                == state.settings().forwarders().size();
     }
 
     /**
@@ -237,7 +237,7 @@ public final class HashFingerprint {
      */
     public static Optional<String> changeBlocker(NodeState state, SlotFunction function, MonotonicTime now) {
         SortedMap<NodeId, Fingerprint> fingerprints = of(state, function);
-        for (NodeId node : state.settings().nodes()) {
+        for (NodeId node : state.settings().forwarders()) {
             if (!ClusterViews.view(state, node, now).reachable()) {
                 return Optional.of("node %s is unreachable, so its hash fingerprint is unknown".formatted(node));
             }
@@ -245,6 +245,9 @@ public final class HashFingerprint {
                 return Optional.of("node %s has not verified slot function %s%s"
                         .formatted(node, function, errorSuffix(state, node, function)));
             }
+        }
+        if (fingerprints.isEmpty()) {
+            return Optional.of("the cluster has no node with a switch");
         }
         Fingerprint first = fingerprints.firstEntry().getValue();
         return fingerprints.entrySet().stream()

@@ -12,10 +12,11 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The reachable peers, as sources of connection entries and as substitutes for this node. */
+/** The reachable forwarders, as sources of connection entries and as substitutes for this node. */
 final class TablePeers {
     /** The same limit as for node reachability in the cluster view. */
     private static final Duration REACHABLE_LIMIT = Duration.ofSeconds(2);
@@ -29,7 +30,7 @@ final class TablePeers {
     TablePeers(StepContext step) {
         this.step = step;
         step.gossip().peers().forEach((node, record) -> {
-            if (isReachable(record)) {
+            if (isReachable(record) && !step.settings().membership().isWitness(node)) {
                 record.report().ifPresent(report -> reports.put(node, report));
             }
         });
@@ -43,7 +44,7 @@ final class TablePeers {
 
     /** Returns true while a silent peer may just not have been heard since this node started, resumed or was offline. */
     boolean mayBeMore() {
-        return reports.size() + 1 < step.settings().nodes().size()
+        return reports.size() + 1 < step.settings().forwarders().size()
                 && (isRecent(step.gateways().observingSince())
                         || step.datapath()
                                 .table()
@@ -59,7 +60,11 @@ final class TablePeers {
     /** Returns true if a majority of the voters, which may go on without this node, is silent. */
     boolean isCutOff() {
         long present = step.settings().voters().stream()
-                .filter(node -> node.equals(step.settings().self()) || reports.containsKey(node))
+                .filter(node -> node.equals(step.settings().self())
+                        || Optional.ofNullable(step.gossip().peers().get(node))
+                                .filter(this::isReachable)
+                                .flatMap(PeerRecord::report)
+                                .isPresent())
                 .count();
         return present < step.settings().majority() && !isRecent(step.gateways().observingSince());
     }

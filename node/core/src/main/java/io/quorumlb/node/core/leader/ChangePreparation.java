@@ -112,7 +112,7 @@ final class ChangePreparation {
     /** Returns the forwarding nodes that do not report the pools' handovers as installed. */
     private static List<NodeView> unconfirmed(StepContext step, List<Pool> pools) {
         NodeState state = step.state();
-        return step.settings().nodes().stream()
+        return step.settings().forwarders().stream()
                 .filter(state.cluster().nodes()::isForwarding)
                 .map(node -> ClusterViews.view(state, node, step.now))
                 .filter(node -> !pools.stream().allMatch(pool -> hasInstalled(state.cluster(), node, pool.id())))

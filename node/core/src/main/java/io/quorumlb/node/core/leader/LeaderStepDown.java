@@ -33,10 +33,12 @@ import java.util.stream.Stream;
  *   <li>it is in maintenance;
  *   <li>its Raft log disk is stalled;
  *   <li>a node that gossips with it receives no Raft log from it;
- *   <li>it lacks fresh observations from a majority and therefore cannot reach health verdicts.
+ *   <li>it lacks fresh observations from a majority and therefore cannot reach health verdicts;
+ *   <li>it is a witness, and a forwarder can lead.
  * </ul>
  */
 public final class LeaderStepDown {
+    private static final String WITNESS = "leader-witness";
     private static final Duration FRESH_MIN = Duration.ofMillis(1500);
     private static final int DEAF_FRESHNESS_PERIODS = 3;
     private static final Duration TRANSFER_RETRY = Duration.ofSeconds(10);
@@ -95,6 +97,10 @@ public final class LeaderStepDown {
                                 Optional.of(successor),
                                 "node %s receives no Raft log from this leader".formatted(node))));
         checkGossipQuorum(step, state);
+        if (step.settings().isWitness() && step.now.reached(step.leaderTasks().nextTransferAt())) {
+            WitnessSuccessor.claim(step)
+                    .ifPresent(node -> transferLeadership(step, WITNESS, Optional.of(node), "this node is a witness"));
+        }
     }
 
     /** Returns a reachable voter that receives the Raft log. */
@@ -127,11 +133,13 @@ public final class LeaderStepDown {
         return otherVoters(state, now).findFirst();
     }
 
+    /** Returns the reachable voters outside maintenance, the witnesses last. */
     private static Stream<NodeId> otherVoters(NodeState state, MonotonicTime now) {
         return state.settings().voters().stream()
                 .filter(node -> !node.equals(state.settings().self())
                         && state.cluster().nodes().maintenance(node).isEmpty()
-                        && ClusterViews.view(state, node, now).reachable());
+                        && ClusterViews.view(state, node, now).reachable())
+                .sorted(Comparator.comparing(state.settings().membership()::isWitness));
     }
 
     private static void checkGossipQuorum(StepContext step, NodeState state) {
@@ -179,7 +187,7 @@ public final class LeaderStepDown {
             step.setNoGossipQuorumSince(Optional.empty());
             step.setNextTransferAt(step.now.plus(TRANSFER_RETRY));
             step.logEvent(
-                    inMaintenance(step) ? Severity.INFO : Severity.WARNING,
+                    inMaintenance(step) || code.equals(WITNESS) ? Severity.INFO : Severity.WARNING,
                     code,
                     "transferring leadership to %s reason=\"%s\"",
                     to.map(NodeId::value).orElse("any other voter"),
@@ -232,6 +240,7 @@ public final class LeaderStepDown {
         });
         return counts.entrySet().stream()
                 .max(Comparator.<Map.Entry<NodeId, Long>>comparingLong(Map.Entry::getValue)
+                        .thenComparing(entry -> state.settings().forwarders().contains(entry.getKey()))
                         .thenComparing(Map.Entry::getKey, Comparator.reverseOrder()))
                 .map(Map.Entry::getKey);
     }

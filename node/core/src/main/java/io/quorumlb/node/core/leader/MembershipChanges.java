@@ -10,6 +10,7 @@ import io.quorumlb.node.core.proposal.Proposals;
 import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.DataDirectoryIds;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -61,18 +62,23 @@ public final class MembershipChanges {
         for (NodeId node : state.settings().nodes()) {
             IpAddress address = state.settings().membership().addresses().get(node);
             String disk = DataDirectoryIds.of(state, node, now);
-            if (address == null || disk.isEmpty()) {
+            boolean witness = state.settings().membership().isWitness(node);
+            if (address == null
+                    || disk.isEmpty()
+                    || (witness && state.cluster().featureLevel() < ClusterNode.WITNESS_SINCE)) {
                 return Optional.empty();
             }
-            initialNodes.add(new ClusterNode(node, address, VotingRole.VOTER, disk));
+            initialNodes.add(new ClusterNode(node, address, VotingRole.VOTER, disk).withWitness(witness));
         }
         return Optional.of(new Command.BootstrapCluster(initialNodes));
     }
 
     private static boolean isReady(NodeState state, NodeId node, MonotonicTime now) {
         return ClusterViews.caughtUp(state, node, now)
-                .filter(report ->
-                        report.pools().size() == state.cluster().model().pools().size() && report.settled())
+                .filter(report -> report.pools().size()
+                                == state.cluster().model().pools().size()
+                        && report.settled()
+                        && report.condition(FindingCode.WITNESS_MISMATCH).isEmpty())
                 .isPresent();
     }
 }

@@ -117,7 +117,7 @@ public final class PoolUpgrades {
                 .max((one, other) -> Integer.compare(
                         Collections.frequency(built.values(), one), Collections.frequency(built.values(), other)));
         List<NodeProgress> nodes = new ArrayList<>();
-        for (NodeId node : state.settings().nodes()) {
+        for (NodeId node : state.settings().forwarders()) {
             if (state.cluster().inService(node)) {
                 Optional<String> reason = impossible.or(() -> blocker(state, pool, node, built, most, now));
                 nodes.add(new NodeProgress(node, reason.isEmpty(), reason.orElse("")));
@@ -154,7 +154,7 @@ public final class PoolUpgrades {
     private static SortedMap<NodeId, Digest> built(NodeState state, Pool pool, MonotonicTime now) {
         long generation = state.cluster().generationNumber(pool.id());
         SortedMap<NodeId, Digest> built = new TreeMap<>();
-        for (NodeId node : state.settings().nodes()) {
+        for (NodeId node : state.settings().forwarders()) {
             NodeView view = ClusterViews.view(state, node, now);
             if (view.reachable() && state.cluster().inService(node)) {
                 ClusterViews.report(view, pool.id())

@@ -53,7 +53,7 @@ public final class ServiceGrants {
         if (!Proposals.mayPropose(step, ProposalTopic.SERVICE.key()) || noRequests(step)) {
             return;
         }
-        List<NodeView> nodes = step.settings().nodes().stream()
+        List<NodeView> nodes = step.settings().forwarders().stream()
                 .map(node -> ClusterViews.view(step.state(), node, step.now))
                 .toList();
         trackAnnouncers(step, nodes);

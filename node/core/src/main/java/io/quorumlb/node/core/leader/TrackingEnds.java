@@ -77,7 +77,7 @@ public final class TrackingEnds {
             return;
         }
         NodeState state = step.state();
-        List<NodeView> nodes = step.settings().nodes().stream()
+        List<NodeView> nodes = step.settings().forwarders().stream()
                 .map(node -> ClusterViews.view(state, node, step.now))
                 .toList();
         SortedSet<Integer> ending = new TreeSet<>();

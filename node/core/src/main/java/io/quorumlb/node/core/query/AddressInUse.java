@@ -41,6 +41,7 @@ public final class AddressInUse {
     /** Returns the other nodes that report a link. */
     public static List<NodeId> attachedPeers(NodeState state, String segment) {
         return state.gossip().peers().entrySet().stream()
+                .filter(peer -> !state.settings().membership().isWitness(peer.getKey()))
                 .filter(peer -> peer.getValue()
                         .report()
                         .filter(report ->

@@ -78,7 +78,7 @@ public final class GenerationVerifications {
             NodeState state, long generation, MonotonicTime now, Function<Progress, Optional<String>> gap) {
         List<NodeId> verifiedBy = new ArrayList<>();
         List<Missing> missing = new ArrayList<>();
-        List<NodeId> serving = state.settings().nodes().stream()
+        List<NodeId> serving = state.settings().forwarders().stream()
                 .filter(state.cluster().nodes()::isForwarding)
                 .toList();
         for (NodeId id : serving) {
@@ -92,7 +92,7 @@ public final class GenerationVerifications {
                                     id, false, ClusterViews.describeUnreachable(ClusterViews.view(state, id, now)))));
         }
         boolean complete =
-                verifiedBy.size() >= Math.min(serving.size(), state.settings().majority())
+                verifiedBy.size() >= Math.min(serving.size(), state.settings().forwardersInMajority())
                         && !verifiedBy.isEmpty()
                         && missing.stream().noneMatch(Missing::reachable);
         return new GenerationVerification(complete, generation, verifiedBy, missing);

@@ -48,7 +48,9 @@ public final class LinkCheck {
     /** Returns false if no new member can conflict, so that its creation need not be simulated. */
     public static boolean restrictsMembers(NodeState state) {
         Model model = state.cluster().model();
-        return state.settings().segments().keySet().stream()
+        return Stream.concat(
+                                state.settings().segments().keySet().stream(),
+                                model.segments().values().stream().map(Segment::name))
                         .anyMatch(segment -> KnownHosts.sharing(state, segment).isPresent())
                 || model.pools().values().stream()
                         .anyMatch(pool -> pool.forwarding().returnsDirectly());

@@ -25,8 +25,10 @@ import java.util.stream.Stream;
  * @param required the number of voters required for quorum
  * @param voters the number of voters on which that quorum is based
  * @param missing one message for each other node that does not count
+ * @param takesTraffic false if only witnesses would remain to take the node's traffic
  */
-public record RemainingNodes(SortedSet<NodeId> staying, int required, int voters, List<String> missing) {
+public record RemainingNodes(
+        SortedSet<NodeId> staying, int required, int voters, List<String> missing, boolean takesTraffic) {
     public RemainingNodes {
         staying = Collections.unmodifiableSortedSet(new TreeSet<>(staying));
         missing = List.copyOf(missing);
@@ -34,27 +36,41 @@ public record RemainingNodes(SortedSet<NodeId> staying, int required, int voters
 
     /**
      * Returns the voters that forward traffic without the node. The node keeps its vote, so a majority of all voters is
-     * required. A voter counts only if it forwards every listener that the node forwards.
+     * required. A voter counts only if it forwards every listener that the node forwards, or is a witness that
+     * votes.
      */
     public static RemainingNodes without(NodeState state, NodeId node, MonotonicTime now) {
         SortedSet<NodeId> staying = new TreeSet<>();
         List<String> missing = new ArrayList<>();
         ForwardingNodes forwarding = ForwardingNodes.of(state, now);
+        boolean takesTraffic = state.settings().membership().isWitness(node);
         for (NodeHealth status : NodeHealthEvaluator.of(state, now)) {
-            if (!status.node().equals(node)) {
+            if (status.node().equals(node)) {
+                continue;
+            }
+            if (status.witness()) {
+                if (!status.serving()) {
+                    missing.add("witness %s is unavailable (%s)".formatted(status.node(), status.reason()));
+                } else if (state.settings().voters().contains(status.node())) {
+                    staying.add(status.node());
+                }
+            } else {
                 Optional<String> missingListener =
                         forwarding.missingListener(status.node(), new TreeSet<>(List.of(node)));
                 if (!status.serving()) {
                     missing.add("%s is not forwarding (%s)".formatted(status.node(), status.reason()));
                 } else if (missingListener.isPresent()) {
                     missing.add(missingListener.get());
-                } else if (state.settings().voters().contains(status.node())) {
-                    staying.add(status.node());
+                } else {
+                    takesTraffic = true;
+                    if (state.settings().voters().contains(status.node())) {
+                        staying.add(status.node());
+                    }
                 }
             }
         }
         return new RemainingNodes(
-                staying, state.settings().majority(), state.settings().voters().size(), missing);
+                staying, state.settings().majority(), state.settings().voters().size(), missing, takesTraffic);
     }
 
     /**
@@ -77,7 +93,7 @@ public record RemainingNodes(SortedSet<NodeId> staying, int required, int voters
                         "%s %s".formatted(voter, reachable ? "has not caught up with the Raft log" : "is unreachable"));
             }
         }
-        return new RemainingNodes(staying, voters.size() / 2 + 1, voters.size(), missing);
+        return new RemainingNodes(staying, voters.size() / 2 + 1, voters.size(), missing, true);
     }
 
     /**
@@ -95,20 +111,24 @@ public record RemainingNodes(SortedSet<NodeId> staying, int required, int voters
                         .flatMap(report -> report.datapath().table().describeGap())
                         .map(gap -> view.node() + " " + gap)
                         .stream());
-        return Stream.concat(tables, SourceNatGaps.without(state, node, now).stream())
-                .toList();
+        return state.settings().membership().isWitness(node)
+                ? List.of()
+                : Stream.concat(tables, SourceNatGaps.without(state, node, now).stream())
+                        .toList();
     }
 
-    /** Returns a message if the remaining nodes would not form a quorum; empty if they would. */
+    /** Returns a message if the remaining nodes would not form a quorum or forward nothing; empty otherwise. */
     public Optional<String> quorumProblem(NodeId node) {
-        if (staying.size() >= required) {
+        if (staying.size() >= required && takesTraffic) {
             return Optional.empty();
         }
         String remaining = staying.isEmpty()
                 ? "no other node"
                 : "only " + staying.stream().map(NodeId::value).collect(Collectors.joining(" and "));
-        String problem = "this would lose quorum (%d of %d required): without %s, %s would remain"
-                .formatted(required, voters, node, remaining);
+        String problem = staying.size() >= required
+                ? "%s is the last node that forwards traffic".formatted(node)
+                : "this would lose quorum (%d of %d required): without %s, %s would remain"
+                        .formatted(required, voters, node, remaining);
         return Optional.of(missing.isEmpty() ? problem : problem + "; " + String.join("; ", missing));
     }
 }

@@ -134,7 +134,7 @@ public final class StateFindings {
     private void checkSlotFunction(MonotonicTime now) {
         if (state.cluster().slotFunction() == SlotFunction.DP_HASH
                 && state.settings().datapath() == DatapathType.SYSTEM
-                && state.settings().nodes().size() > 1) {
+                && state.settings().forwarders().size() > 1) {
             add(
                     FindingCode.MIXED_SLOTS,
                     "slot function DP_HASH differs on every kernel datapath; choose another with 'lbctl cluster slot-function'");

@@ -11,7 +11,7 @@ import java.util.Optional;
  * The cluster as seen from one node's gossip records.
  *
  * @param converged true if every node is reachable and has verified the current revision and every pool's current
- *     generation; nodes in maintenance do not count
+ *     generation; nodes in maintenance do not count, and a witness only has to follow the Raft log
  * @param summary a one-line summary, for example {@code CONVERGED 3/3}
  * @param nodes every node of the cluster, by ID
  * @param voters the nodes that vote

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.report;
 
+import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
@@ -41,9 +42,15 @@ public final class ClusterViews {
         List<String> gaps = new ArrayList<>();
         int converged = 0;
         List<String> inMaintenance = new ArrayList<>();
+        List<String> witnesses = new ArrayList<>();
         for (NodeView node : nodes) {
             if (state.cluster().nodes().maintenance(node.node()).isPresent()) {
                 inMaintenance.add(node.node().value());
+                continue;
+            }
+            if (state.settings().membership().isWitness(node.node())) {
+                witnesses.add(node.node().value());
+                witnessGap(state, node).ifPresent(text -> gaps.add("witness " + node.node() + " " + text));
                 continue;
             }
             Optional<String> gap = convergenceGap(state, node);
@@ -51,7 +58,8 @@ public final class ClusterViews {
             converged += gap.isEmpty() ? 1 : 0;
         }
         unassignedVip(state.cluster()).ifPresent(vip -> gaps.add("VIP %s has no owner".formatted(vip)));
-        String count = converged + "/" + (nodes.size() - inMaintenance.size());
+        String count = converged + "/" + (nodes.size() - inMaintenance.size() - witnesses.size())
+                + (witnesses.isEmpty() ? "" : ", witness: " + String.join(", ", witnesses));
         String maintenanceNote = inMaintenance.isEmpty() ? "" : ", in maintenance: " + String.join(", ", inMaintenance);
         List<NodeId> voters = List.copyOf(state.settings().voters());
         return gaps.isEmpty()
@@ -113,6 +121,21 @@ public final class ClusterViews {
                 .flatMap(report -> revisionGap(state.cluster(), report)
                         .or(() -> unansweredVip(state.cluster(), node.node(), report))
                         .or(report.datapath().table()::describeGap));
+    }
+
+    /** A witness has nothing to verify, but the next loss of a voter is safe only while it votes. */
+    private static Optional<String> witnessGap(NodeState state, NodeView node) {
+        return JoinProgress.blocker(state, node)
+                .or(() -> node.freshReport()
+                        .map(report -> describeMissingVote(state, report))
+                        .orElseGet(() -> Optional.of(describeUnreachable(node))));
+    }
+
+    /** Returns the reason why a reachable node does not help to commit entries, as a predicate; empty if it does. */
+    public static Optional<String> describeMissingVote(NodeState state, NodeReport report) {
+        return report.leadership() instanceof Leadership.Searching || isBehind(state, report)
+                ? Optional.of("has not caught up with the Raft log")
+                : Optional.empty();
     }
 
     /** Returns the reason why a node has not verified the current revision; empty if it has, or reports none. */

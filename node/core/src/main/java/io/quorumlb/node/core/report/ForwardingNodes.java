@@ -53,7 +53,8 @@ public final class ForwardingNodes {
     /** Returns the forwarding nodes as this node sees them. */
     public static ForwardingNodes of(NodeState state, MonotonicTime now) {
         var forwarding = new ForwardingNodes(state.cluster());
-        for (NodeView node : ClusterViews.of(state, now).nodes()) {
+        for (NodeId id : state.settings().forwarders()) {
+            NodeView node = ClusterViews.view(state, id, now);
             node.freshReport()
                     .ifPresentOrElse(
                             report -> forwarding.add(node.node(), report), () -> forwarding.silent.add(node.node()));

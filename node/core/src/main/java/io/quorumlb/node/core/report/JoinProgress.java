@@ -4,6 +4,8 @@ import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
+import io.quorumlb.node.core.report.state.Condition;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.state.NodeState;
@@ -69,6 +71,10 @@ public final class JoinProgress {
         if (report.leadership() instanceof Leadership.Searching) {
             return Optional.of("it receives no Raft log; check that the leader reaches the Raft port of %s"
                     .formatted(node.address()));
+        }
+        Optional<Condition> mismatch = report.condition(FindingCode.WITNESS_MISMATCH);
+        if (mismatch.isPresent()) {
+            return mismatch.map(Condition::text);
         }
         if (ClusterViews.isBehind(state, report)
                 || report.pools().size() != state.cluster().model().pools().size()) {

@@ -65,6 +65,9 @@ public final class MissingObservations {
 
     /** A node that has just started reports no address at all, which shows nothing. */
     private static boolean lacksLink(NodeState state, NodeId node, String segment, MonotonicTime now) {
+        if (state.settings().membership().isWitness(node)) {
+            return false;
+        }
         Optional<Set<String>> attached = node.equals(state.settings().self())
                 ? state.network()
                         .view()

@@ -16,6 +16,7 @@ import io.quorumlb.node.core.raft.state.LogHealth;
 import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.Condition.Kind;
 import io.quorumlb.node.core.report.state.FindingCode;
+import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import java.util.ArrayList;
@@ -40,9 +41,17 @@ public final class NodeConditions {
         var conditions = new NodeConditions(state);
         conditions.checkRaftLog();
         conditions.checkPools();
-        conditions.checkSwitch();
-        conditions.checkNetwork();
-        conditions.checkService();
+        if (state.settings().isWitness()) {
+            conditions.checkWitness();
+        } else {
+            conditions.checkSwitch();
+            conditions.checkNetwork();
+        }
+        conditions.checkProbesAndCertificates();
+        if (!state.settings().isWitness()) {
+            conditions.checkService();
+        }
+        conditions.checkObservers();
         return List.copyOf(conditions.found);
     }
 
@@ -65,6 +74,23 @@ public final class NodeConditions {
     private void checkPools() {
         found.addAll(Defects.conditions(state));
         found.addAll(UnservedListeners.of(state.cluster()));
+    }
+
+    private void checkWitness() {
+        if (state.log().caughtUp() && state.settings().hasWitnessMismatch()) {
+            add(FindingCode.WITNESS_MISMATCH, witnessMismatch(state.settings()));
+        }
+        state.service()
+                .witnessGaps()
+                .messages()
+                .forEach((pool, message) ->
+                        found.add(local(FindingCode.WITNESS_BLIND, message).about(Kind.POOL, pool)));
+    }
+
+    static String witnessMismatch(NodeSettings settings) {
+        return settings.hasSwitch()
+                ? "the cluster lists this node as a witness, but its node.yaml does not"
+                : "its node.yaml makes this node a witness, but the cluster lists it as a forwarder";
     }
 
     private void checkSwitch() {
@@ -133,6 +159,9 @@ public final class NodeConditions {
                     "this host has more than %d routes, so replies ignore them and go to the next hop"
                             .formatted(HostRoutes.ROUTES_MAX));
         }
+    }
+
+    private void checkProbesAndCertificates() {
         NetworkPolling.sendFailure(state).ifPresent(message -> add(FindingCode.CANNOT_ASK, message));
         found.addAll(state.certificates().conditions());
     }
@@ -157,6 +186,9 @@ public final class NodeConditions {
                     : local(FindingCode.ADDRESS_CONFLICT, conflict.describeForSource());
             found.add(condition.about(Kind.ADDRESS, conflict.vip().toString()));
         });
+    }
+
+    private void checkObservers() {
         state.service()
                 .blind()
                 .forEach((node, blind) ->

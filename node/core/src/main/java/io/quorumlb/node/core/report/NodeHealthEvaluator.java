@@ -15,15 +15,17 @@ import java.util.List;
 
 /** Evaluates the status of every node from the committed state and the nodes' reports. */
 public final class NodeHealthEvaluator {
+    private final NodeState state;
     private final ClusterState cluster;
 
-    private NodeHealthEvaluator(ClusterState cluster) {
-        this.cluster = cluster;
+    private NodeHealthEvaluator(NodeState state) {
+        this.state = state;
+        this.cluster = state.cluster();
     }
 
     /** Returns the status of every node, by ID. */
     public static List<NodeHealth> of(NodeState state, MonotonicTime now) {
-        var evaluator = new NodeHealthEvaluator(state.cluster());
+        var evaluator = new NodeHealthEvaluator(state);
         return ClusterViews.of(state, now).nodes().stream().map(evaluator::of).toList();
     }
 
@@ -41,7 +43,8 @@ public final class NodeHealthEvaluator {
                                 .orElseGet(() -> "unreachable from the other nodes"
                                         + ClusterViews.exitReason(view)
                                                 .map(reason -> ", it " + reason)
-                                                .orElse(""))));
+                                                .orElse("")),
+                        isWitness(view.node())));
     }
 
     private NodeHealth of(NodeId node, NodeReport report) {
@@ -50,9 +53,12 @@ public final class NodeHealthEvaluator {
                 .flatMap(pool -> cluster.model().pools().find(pool.poolId()).stream())
                 .map(Pool::name)
                 .toList();
-        boolean serving = cluster.nodes().isForwarding(node)
-                && !report.datapath().failed()
-                && (report.announced() || !anythingToAnnounce());
+        boolean serving = isWitness(node)
+                ? !inMaintenance(node)
+                        && ClusterViews.describeMissingVote(state, report).isEmpty()
+                : cluster.nodes().isForwarding(node)
+                        && !report.datapath().failed()
+                        && (report.announced() || !anythingToAnnounce());
         return new NodeHealth(
                 node,
                 serving,
@@ -61,7 +67,12 @@ public final class NodeHealthEvaluator {
                 cluster.nodes()
                         .maintenance(node)
                         .map(Maintenance::describe)
-                        .orElseGet(() -> reason(node, report, serving, mismatchedPools)));
+                        .orElseGet(() -> reason(node, report, serving, mismatchedPools)),
+                isWitness(node));
+    }
+
+    private boolean isWitness(NodeId node) {
+        return state.settings().membership().isWitness(node);
     }
 
     private boolean inMaintenance(NodeId node) {
@@ -78,6 +89,9 @@ public final class NodeHealthEvaluator {
         }
         if (serving) {
             return "";
+        }
+        if (isWitness(node)) {
+            return "it " + ClusterViews.describeMissingVote(state, report).orElseThrow();
         }
         return report.datapath().failed() ? report.datapath().detail() : report.notAnnouncedReason();
     }

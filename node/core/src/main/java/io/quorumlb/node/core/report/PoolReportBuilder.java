@@ -73,19 +73,23 @@ public final class PoolReportBuilder {
             Optional<BuiltTable> built,
             Optional<Digest> installed) {
         SwitchState datapath = state.datapath();
-        if (datapath.snapshot().isEmpty()) {
+        boolean witness = state.settings().isWitness();
+        if (datapath.snapshot().isEmpty() && !witness) {
             return InstallState.NO_SWITCH;
         }
         if (!state.log().caughtUp()) {
             return InstallState.LAGGING;
         }
         if (generation.isEmpty()) {
-            return datapath.verified().isPresent() ? InstallState.CONVERGED : InstallState.INSTALLING;
+            return witness || datapath.verified().isPresent() ? InstallState.CONVERGED : InstallState.INSTALLING;
         }
         if (built.isPresent() && !built.get().asExpected()) {
             return DigestAgreement.diverged(state, pool, generation.get()).isPresent()
                     ? InstallState.DIVERGED
                     : InstallState.MISMATCH;
+        }
+        if (witness) {
+            return built.isPresent() ? InstallState.CONVERGED : InstallState.LAGGING;
         }
         if (verified.map(ServedPool::generation)
                         .equals(Optional.of(generation.get().number()))

@@ -34,7 +34,8 @@ public final class ReportBuilder {
     public static NodeReport report(NodeState state, MonotonicTime now) {
         SortedMap<NodeId, Duration> peers = new TreeMap<>();
         state.gossip().peers().forEach((node, held) -> held.age(now).ifPresent(age -> peers.put(node, age)));
-        RouteState announcement = state.announcement();
+        RouteState announcement =
+                state.settings().isWitness() ? state.announcement().ofWitness() : state.announcement();
         return new NodeReport(
                         state.leadership(),
                         state.appliedIndex(),
@@ -71,6 +72,7 @@ public final class ReportBuilder {
         return new GatewayReport(
                 PeerPathProbe.localAddresses(state.settings(), state.network().view()),
                 PeerPathProbe.answering(state),
+                PeerPathProbe.unresponsive(state),
                 answersFor,
                 uplinkAddresses(state),
                 links(state),
@@ -107,10 +109,14 @@ public final class ReportBuilder {
 
     private static SwitchReport datapath(NodeState state, MonotonicTime now) {
         SwitchState datapath = state.datapath();
+        // The other nodes then treat the switch as lost, and move its addresses.
+        boolean mismatch = state.settings().hasWitnessMismatch();
         return new SwitchReport(
                 datapath.snapshot().isPresent(),
-                datapath.dump().isUntried(),
-                datapath.dump().failure(),
+                datapath.dump().isUntried() && !mismatch,
+                mismatch
+                        ? NodeConditions.witnessMismatch(state.settings())
+                        : datapath.dump().failure(),
                 datapath.setup().database().map(SwitchDatabase::version).orElse(""),
                 datapath.setup().database().map(SwitchSetup::datapath).orElse(""),
                 datapath.snapshot().map(snapshot -> snapshot.foreign().size()).orElse(0),

@@ -140,7 +140,7 @@ public final class ServiceHealthEvaluator {
             vip.conflicts().forEach(conflict -> reasons.add(conflict.describe()));
         });
         reasons.addAll(vips.otherConflicts(listener));
-        List<String> missing = state.settings().nodes().stream()
+        List<String> missing = state.settings().forwarders().stream()
                 .filter(node -> !nodes.contains(node)
                         && !JoinProgress.isJoining(state, node)
                         && cluster.nodes().maintenance(node).isEmpty())

@@ -65,7 +65,7 @@ public final class UnobservedMembers {
     }
 
     /** Returns the time that a healthy node needs for its first observation. */
-    private static Duration grace(HealthMonitor monitor) {
+    public static Duration grace(HealthMonitor monitor) {
         return monitor.interval()
                 .multipliedBy(Math.max(monitor.rise(), monitor.fall()))
                 .plus(monitor.timeout())

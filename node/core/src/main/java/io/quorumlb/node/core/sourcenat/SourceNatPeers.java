@@ -23,7 +23,7 @@ final class SourceNatPeers {
     /** Returns the other nodes by name. */
     static SortedMap<String, Peer> of(StepContext step) {
         SortedMap<String, Peer> peers = new TreeMap<>();
-        for (NodeId node : step.settings().nodes()) {
+        for (NodeId node : step.settings().forwarders()) {
             if (!node.equals(step.settings().self())) {
                 peers.put(node.value(), rate(step, node));
             }
@@ -33,7 +33,7 @@ final class SourceNatPeers {
 
     /** Returns the reports of the peers that are not silent. */
     static Stream<NodeReport> reports(StepContext step) {
-        return step.settings().nodes().stream().flatMap(node -> report(step, node).stream());
+        return step.settings().forwarders().stream().flatMap(node -> report(step, node).stream());
     }
 
     private static Peer rate(StepContext step, NodeId node) {

@@ -63,7 +63,7 @@ public final class SourceNatProtection {
         // A controller that has no open table lists no peers. A missing switch has its own condition.
         boolean stopped = known.rules().isPresent()
                 && protection.status().filter(last -> last.peers().isEmpty()).isPresent();
-        boolean exposed = step.settings().nodes().size() > 1
+        boolean exposed = step.settings().forwarders().size() > 1
                 && status.filter(last -> stopped || last.unprotected() > 0).isPresent();
         Optional<MonotonicTime> since =
                 exposed ? protection.exposedSince().or(() -> Optional.of(step.now)) : Optional.empty();

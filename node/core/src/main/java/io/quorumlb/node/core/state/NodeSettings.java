@@ -25,7 +25,8 @@ import java.util.stream.Stream;
  * @param self this node
  * @param membership the cluster membership
  * @param incarnation higher than at any earlier start of this node
- * @param uplink the attachment towards clients; a shared link may be one of the segments too
+ * @param uplink the attachment towards clients; a shared link may be one of the segments too; {@link Attachment#NONE} if
+ *     the node is configured as a witness
  * @param nextHops the router on the uplink for each address family; may be empty if the uplink is a segment too
  * @param segments the attachments by segment name
  * @param featureLevel the highest supported feature level: {@link FeatureLevel#known}, or less to emulate an older
@@ -60,7 +61,7 @@ public record NodeSettings(
     public NodeSettings {
         nextHops = Collections.unmodifiableSortedMap(new TreeMap<>(nextHops));
         segments = Collections.unmodifiableSortedMap(new TreeMap<>(segments));
-        if (nextHops.isEmpty() && !segments.containsValue(uplink)) {
+        if (nextHops.isEmpty() && !segments.containsValue(uplink) && !uplink.equals(Attachment.NONE)) {
             throw new IllegalArgumentException(
                     "node '%s' has no next hop; at least one is required unless the uplink is a segment too"
                             .formatted(self));
@@ -116,6 +117,7 @@ public record NodeSettings(
     /** Returns the distinct attachments, the uplink first. */
     public List<Attachment> attachments() {
         return Stream.concat(Stream.of(uplink), segments.values().stream())
+                .filter(attachment -> !attachment.equals(Attachment.NONE))
                 .distinct()
                 .toList();
     }
@@ -135,9 +137,25 @@ public record NodeSettings(
         return membership.forwarders();
     }
 
-    /** Returns true if this node is a witness. */
+    /** Returns true if this node acts as a witness, because its configuration or the membership makes it one. */
     public boolean isWitness() {
-        return membership.isWitness(self);
+        return !hasSwitch() || membership.isWitness(self);
+    }
+
+    /** Returns true unless this node is configured as a witness. */
+    public boolean hasSwitch() {
+        return !uplink.equals(Attachment.NONE);
+    }
+
+    /** Returns true if the configuration and the membership disagree on whether this node is a witness. */
+    public boolean hasWitnessMismatch() {
+        return nodes().contains(self) && hasSwitch() == membership.isWitness(self);
+    }
+
+    /** Returns the fewest forwarders that a majority of the voters contains, and at least 1. */
+    public int forwardersInMajority() {
+        long witnesses = voters().stream().filter(membership::isWitness).count();
+        return Math.max(1, majority() - Math.toIntExact(witnesses));
     }
 
     /** Returns the quorum size: more than half of the voters. */

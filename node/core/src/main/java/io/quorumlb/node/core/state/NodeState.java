@@ -127,12 +127,14 @@ public record NodeState(
 
     /**
      * Returns true if the node may receive traffic: it announces its VIPs and is not withdrawing them, can forward an
-     * owned VIP, or has nothing
-     * to announce.
+     * owned VIP, or has nothing to announce. A witness is ready once it has caught up with the Raft log.
      */
     public boolean ready() {
         if (!log.health().failure().isEmpty()) {
             return false;
+        }
+        if (settings.isWitness()) {
+            return log.caughtUp();
         }
         boolean nothingToAnnounce = datapath.verified()
                 .filter(intent -> intent.listeners().isEmpty())
@@ -150,6 +152,9 @@ public record NodeState(
     public String notReadyReason() {
         if (!log.health().failure().isEmpty()) {
             return log.health().failure();
+        }
+        if (settings.isWitness() && !ready()) {
+            return "has not caught up with the Raft log yet";
         }
         return ready()
                 ? ""

@@ -22,6 +22,7 @@ import io.quorumlb.node.core.health.state.ProbeSchedule;
 import io.quorumlb.node.core.health.state.RecheckBudget;
 import io.quorumlb.node.core.health.state.ServiceState;
 import io.quorumlb.node.core.health.state.Suspicions;
+import io.quorumlb.node.core.health.state.WitnessGaps;
 import io.quorumlb.node.core.install.state.BuiltTable;
 import io.quorumlb.node.core.install.state.CounterState;
 import io.quorumlb.node.core.install.state.FingerprintState;
@@ -324,6 +325,10 @@ public final class StepContext {
         service = service.with(next);
     }
 
+    public void setWitnessGaps(WitnessGaps next) {
+        service = service.with(next);
+    }
+
     public LeaderTaskState leaderTasks() {
         return leaderTasks;
     }
@@ -339,6 +344,10 @@ public final class StepContext {
 
     public void setNextTransferAt(MonotonicTime next) {
         leaderTasks = leaderTasks.withNextTransferAt(next);
+    }
+
+    public void setWitnessTransfers(SortedMap<NodeId, LeaderTaskState.Transfer> next) {
+        leaderTasks = leaderTasks.withWitnessTransfers(next);
     }
 
     public void setNoneServingSince(Optional<MonotonicTime> next) {

@@ -29,10 +29,10 @@ record VipCandidate(Optional<NodeFailure> failure, boolean gone, boolean heard, 
     static final VipCandidate REMOVED =
             new VipCandidate(Optional.of(NodeFailure.of("is not in the cluster")), true, false, Optional.empty());
 
-    /** Rates every node of the cluster. */
+    /** Rates every forwarder. */
     static SortedMap<NodeId, VipCandidate> all(StepContext step) {
         SortedMap<NodeId, VipCandidate> candidates = new TreeMap<>();
-        for (NodeId node : step.settings().nodes()) {
+        for (NodeId node : step.settings().forwarders()) {
             candidates.put(
                     node,
                     new VipCandidate(

@@ -89,7 +89,8 @@ public final class ClusterStatusHandler {
                 .setReachable(node.reachable())
                 .setHeard(node.record().isPresent())
                 .setAgeMillis(ObservationCodec.millis(node.age()))
-                .setVoting(voting(state, node.node()));
+                .setVoting(voting(state, node.node()))
+                .setWitness(state.settings().membership().isWitness(node.node()));
         node.record().ifPresent(record -> status.setReport(ReportCodec.toWire(record.report())));
         state.cluster()
                 .nodes()

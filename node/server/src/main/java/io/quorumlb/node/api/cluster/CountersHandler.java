@@ -40,7 +40,7 @@ public final class CountersHandler {
         }
         NodeId self = state.settings().self();
         SortedMap<NodeId, CompletableFuture<NodeCounters>> pending = new TreeMap<>();
-        for (NodeId node : state.settings().nodes()) {
+        for (NodeId node : state.settings().forwarders()) {
             pending.put(
                     node,
                     node.equals(self)

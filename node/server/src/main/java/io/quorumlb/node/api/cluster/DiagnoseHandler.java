@@ -5,6 +5,8 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.NodesCodec;
 import io.quorumlb.node.core.report.ClusterView;
 import io.quorumlb.node.core.report.ServiceHealth;
+import io.quorumlb.node.core.report.WitnessWarnings;
+import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.doctor.Diagnosis;
 import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.peer.PeerRequest;
@@ -23,6 +25,16 @@ public final class DiagnoseHandler {
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(3);
 
     private DiagnoseHandler() {}
+
+    /** Adds the note that a cluster of two nodes needs a witness. It is no finding, because nothing is broken. */
+    public static DiagnoseResponse withAdvice(DiagnoseResponse diagnosis, NodeSettings settings) {
+        var response = diagnosis.toBuilder();
+        WitnessWarnings.missing(settings)
+                .ifPresent(advice -> response.addNotesBuilder()
+                        .setNode(settings.self().value())
+                        .setText(advice));
+        return response.build();
+    }
 
     /** Adds the nodes in maintenance to the response, and removes them from the unexamined nodes. */
     public static DiagnoseResponse withMaintenance(DiagnoseResponse diagnosis, ClusterNodes nodes) {

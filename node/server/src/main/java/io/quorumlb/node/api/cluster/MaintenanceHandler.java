@@ -21,6 +21,7 @@ import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.ForwardingNodes;
 import io.quorumlb.node.core.report.NodeHealthEvaluator;
 import io.quorumlb.node.core.report.SourceNatGaps;
+import io.quorumlb.node.core.report.WitnessWarnings;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -69,6 +70,9 @@ public final class MaintenanceHandler {
         var response = SetNodeMaintenanceResponse.newBuilder();
         if (request.getMaintenance()) {
             SourceNatGaps.mixedVersions(state).ifPresent(response::addWarnings);
+            if (state.settings().forwarders().contains(node)) {
+                response.addAllWarnings(WitnessWarnings.blind(state, now()));
+            }
         }
         return WritePlan.of(command(state, node, request, origin), response.build());
     }
@@ -115,12 +119,16 @@ public final class MaintenanceHandler {
         NodeState state = watch.current();
         NodeId node = NodeNames.find("node", request.getNode(), state.settings().nodes());
         NodeView view = ClusterViews.view(state, node, now());
-        Optional<String> gap = ForwardingNodes.of(state, now())
-                .missingListener(node, state.settings().nodes());
+        boolean witness = state.settings().membership().isWitness(node);
+        Optional<String> gap = witness
+                ? Optional.empty()
+                : ForwardingNodes.of(state, now())
+                        .missingListener(node, state.settings().forwarders());
         var response = GetNodeMaintenanceResponse.newBuilder()
                 .setAnsweredBy(state.settings().self().value())
                 .setNode(node.value())
                 .setReachable(view.reachable())
+                .setWitness(witness)
                 .setUnproven(
                         Stream.concat(Stream.of(unverified(state, view)), SourceNatGaps.of(state, node, now()).stream())
                                 .filter(text -> !text.isEmpty())
@@ -143,7 +151,7 @@ public final class MaintenanceHandler {
         gateways(state, node).forEach(response::addGateways);
         response.addAllIncompleteTables(RemainingNodes.incompleteTables(state, node, now()));
         response.addAllVips(VipListing.involving(state, node, now()));
-        if (view.reachable()) {
+        if (view.reachable() && !witness) {
             NodeCounters counters = node.equals(state.settings().self())
                     ? CountersCodec.toWire(state, LISTENERS, now())
                     : links.call(node, PeerRequest.counters(LISTENERS), PEER_TIMEOUT)
@@ -162,6 +170,12 @@ public final class MaintenanceHandler {
     private static String unverified(NodeState state, NodeView view) {
         if (!view.reachable()) {
             return ClusterViews.describeUnreachable(view);
+        }
+        if (state.settings().membership().isWitness(view.node())) {
+            return view.freshReport()
+                    .flatMap(report -> ClusterViews.describeMissingVote(state, report))
+                    .map("it "::concat)
+                    .orElse("");
         }
         return Stream.concat(
                         state.cluster().model().pools().values().stream()

@@ -43,7 +43,8 @@ public final class MembershipHandler {
                     .membership()
                     .addresses()
                     .forEach((id, address) ->
-                            response.addNodes(NodesCodec.toWire(new ClusterNode(id, address, VotingRole.VOTER, ""))));
+                            response.addNodes(NodesCodec.toWire(new ClusterNode(id, address, VotingRole.VOTER, "")
+                                    .withWitness(state.settings().membership().isWitness(id)))));
         }
         state.leader().ifPresent(leader -> response.setLeader(leader.value()));
         return response.build();
@@ -60,7 +61,8 @@ public final class MembershipHandler {
                 address(request.getAddress()),
                 role(request.getRole(), VotingRole.JOINING),
                 "",
-                newEnrollment(state));
+                newEnrollment(state),
+                request.getWitness());
         Optional<ClusterNode> expected = Optional.ofNullable(
                         state.cluster().nodes().members().get(added.id()))
                 .filter(ClusterNode::isAwaited);
@@ -73,7 +75,9 @@ public final class MembershipHandler {
         });
         // The host may already have adopted the enrollment of the first request.
         return new Command.SetNode(
-                expected, expected.map(node -> node.with(added.role())).orElse(added));
+                expected,
+                expected.map(node -> node.with(added.role()).withWitness(added.witness()))
+                        .orElse(added));
     }
 
     public static Command.SetNode of(SetNodeRoleRequest request, NodeState state, MonotonicTime now) {
@@ -108,7 +112,8 @@ public final class MembershipHandler {
         }
         boolean repeated = node.isAwaited() && !moves && !node.enrollment().isNone();
         Enrollment enrollment = repeated ? node.enrollment() : newEnrollment(state);
-        return new Command.SetNode(Optional.of(node), new ClusterNode(node.id(), address, role, "", enrollment));
+        return new Command.SetNode(
+                Optional.of(node), new ClusterNode(node.id(), address, role, "", enrollment, node.witness()));
     }
 
     private static Enrollment newEnrollment(NodeState state) {
@@ -151,6 +156,12 @@ public final class MembershipHandler {
                     "to",
                     "node '%s' is not a voter and cannot become leader: choose one of %s"
                             .formatted(node, state.settings().voters()));
+        }
+        if (state.settings().membership().isWitness(node)) {
+            throw ApiErrors.invalid(
+                    "to",
+                    "node '%s' is a witness and would transfer leadership again: choose one of %s"
+                            .formatted(node, state.settings().forwarders()));
         }
         if (state.cluster().nodes().maintenance(node).isPresent()) {
             throw ApiErrors.rejected(new Outcome.Rejected(

@@ -43,13 +43,15 @@ public final class TraceHandler {
             throw ApiErrors.invalid("packet", String.valueOf(e.getMessage()));
         }
         SortedMap<NodeId, CompletableFuture<NodeTrace>> pending = new TreeMap<>();
-        for (NodeId node : settings.nodes()) {
+        for (NodeId node : settings.forwarders()) {
             if (!node.equals(settings.self())) {
                 pending.put(node, links.call(node, PeerRequest.trace(packet), PEER_TIMEOUT));
             }
         }
         // The local trace runs last because it blocks.
-        pending.put(settings.self(), CompletableFuture.completedFuture(localTracer.apply(packet)));
+        if (!settings.isWitness()) {
+            pending.put(settings.self(), CompletableFuture.completedFuture(localTracer.apply(packet)));
+        }
         var response =
                 TracePacketResponse.newBuilder().setAnsweredBy(settings.self().value());
         // Each future completes by its deadline.

@@ -47,6 +47,12 @@ public final class VipMoveHandler {
                 ? Optional.empty()
                 : Optional.of(NodeNames.find(
                         "node", request.getNode(), watch.current().settings().nodes()));
+        if (named.filter(watch.current().settings().membership()::isWitness).isPresent()) {
+            throw ApiErrors.invalid(
+                    "node",
+                    "node '%s' is a witness and cannot own a VIP: choose one of %s"
+                            .formatted(named.get(), watch.current().settings().forwarders()));
+        }
         if (named.stream().allMatch(watch.current().cluster().nodes()::isForwarding)) {
             boolean _ = watch.await(
                     state -> !state.cluster().model().ownedVips().containsKey(vip)
@@ -78,7 +84,7 @@ public final class VipMoveHandler {
     private StatusRuntimeException noTarget(NodeState state, IpAddress vip, Optional<NodeId> named) {
         VipPlan plan = VipPlan.of(state, clock.get());
         String obstacles = named.map(Stream::of)
-                .orElseGet(() -> state.settings().nodes().stream())
+                .orElseGet(() -> state.settings().forwarders().stream())
                 .filter(node -> !Vips.owner(state.cluster(), vip).equals(Optional.of(node)))
                 .flatMap(node -> plan.obstacle(node, vip).map(reason -> "node %s %s".formatted(node, reason)).stream())
                 .collect(Collectors.joining("; "));
@@ -110,7 +116,7 @@ public final class VipMoveHandler {
     private List<String> skippedNodes(NodeState state, boolean inServiceOnly) {
         VipPlan plan = VipPlan.of(state, clock.get());
         Set<IpAddress> vips = state.cluster().vipOwners().keySet();
-        return state.settings().nodes().stream()
+        return state.settings().forwarders().stream()
                 .filter(node -> !inServiceOnly || state.cluster().nodes().isForwarding(node))
                 .filter(node ->
                         vips.stream().allMatch(vip -> plan.obstacle(node, vip).isPresent()))

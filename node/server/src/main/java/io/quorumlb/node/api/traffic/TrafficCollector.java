@@ -69,7 +69,7 @@ public final class TrafficCollector {
         Duration timeout = query.getMembers() || query.getHistory() ? DETAILS_TIMEOUT : LISTENERS_TIMEOUT;
         SortedMap<NodeId, CompletableFuture<NodeTrafficReport>> pending = new TreeMap<>();
         for (NodeView node : ClusterViews.of(state, clock.get()).nodes()) {
-            if (!node.node().equals(self)) {
+            if (!node.node().equals(self) && state.settings().forwarders().contains(node.node())) {
                 pending.put(
                         node.node(),
                         node.reachable()
@@ -80,7 +80,9 @@ public final class TrafficCollector {
             }
         }
         SortedMap<NodeId, NodeTrafficReport> reports = new TreeMap<>();
-        reports.put(self, local.report(query));
+        if (!state.settings().isWitness()) {
+            reports.put(self, local.report(query));
+        }
         // Each future completes by its deadline.
         pending.forEach((node, report) -> reports.put(node, report.join()));
         return new NodeReports(reports, local.isSimulated());

@@ -9,6 +9,7 @@ import io.quorumlb.node.core.report.state.RouteReport;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -98,6 +99,13 @@ public record RouteState(
                 .vips(desiredVips)
                 .reason(why)
                 .nextRenewal(renewAt)
+                .build();
+    }
+
+    /** Returns the state that a witness reports. */
+    public RouteState ofWitness() {
+        return with().reason("a witness forwards nothing")
+                .report(new RouteReport(List.of(), List.of(), false, true))
                 .build();
     }
 

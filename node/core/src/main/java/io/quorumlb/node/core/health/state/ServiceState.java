@@ -18,6 +18,7 @@ import java.util.TreeMap;
  * @param wantsOut the reason why it asks to leave service; empty if it does not
  * @param returning true from the end of its recovery period until it is back in service
  * @param blind the nodes that cannot reach any member of a pool that the others see up
+ * @param witnessGaps the members that this node cannot check as a witness
  */
 public record ServiceState(
         MonotonicTime nextCheck,
@@ -25,32 +26,37 @@ public record ServiceState(
         Optional<MonotonicTime> healthySince,
         String wantsOut,
         boolean returning,
-        SortedMap<NodeId, BlindObserver> blind) {
+        SortedMap<NodeId, BlindObserver> blind,
+        WitnessGaps witnessGaps) {
     public ServiceState {
         blind = Collections.unmodifiableSortedMap(new TreeMap<>(blind));
     }
 
     public static ServiceState initial(MonotonicTime now) {
-        return new ServiceState(now, Optional.empty(), Optional.empty(), "", false, new TreeMap<>());
+        return new ServiceState(now, Optional.empty(), Optional.empty(), "", false, new TreeMap<>(), WitnessGaps.NONE);
     }
 
     public ServiceState withNextCheck(MonotonicTime next) {
-        return new ServiceState(next, faultySince, healthySince, wantsOut, returning, blind);
+        return new ServiceState(next, faultySince, healthySince, wantsOut, returning, blind, witnessGaps);
     }
 
     public ServiceState since(Optional<MonotonicTime> faulty, Optional<MonotonicTime> healthy) {
-        return new ServiceState(nextCheck, faulty, healthy, wantsOut, returning, blind);
+        return new ServiceState(nextCheck, faulty, healthy, wantsOut, returning, blind, witnessGaps);
     }
 
     public ServiceState leaving(String reason) {
-        return new ServiceState(nextCheck, faultySince, healthySince, reason, false, blind);
+        return new ServiceState(nextCheck, faultySince, healthySince, reason, false, blind, witnessGaps);
     }
 
     public ServiceState returned(boolean waiting) {
-        return new ServiceState(nextCheck, faultySince, healthySince, "", waiting, blind);
+        return new ServiceState(nextCheck, faultySince, healthySince, "", waiting, blind, witnessGaps);
     }
 
     public ServiceState with(SortedMap<NodeId, BlindObserver> nodes) {
-        return new ServiceState(nextCheck, faultySince, healthySince, wantsOut, returning, nodes);
+        return new ServiceState(nextCheck, faultySince, healthySince, wantsOut, returning, nodes, witnessGaps);
+    }
+
+    public ServiceState with(WitnessGaps gaps) {
+        return new ServiceState(nextCheck, faultySince, healthySince, wantsOut, returning, blind, gaps);
     }
 }

@@ -5,6 +5,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.discovery.state.NameWatch;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -29,6 +30,7 @@ import java.util.TreeSet;
  * @param leaderless the reachable nodes that report no leader, with the time since
  * @param steppedDownFor the nodes that were leaderless when this node last led; kept across terms until they receive
  *     the Raft log
+ * @param witnessTransfers the last transfer of this witness's leadership to each forwarder; kept across terms
  */
 @RecordBuilder
 public record LeaderTaskState(
@@ -43,7 +45,8 @@ public record LeaderTaskState(
         WebhookTasks webhooks,
         Optional<ListenerMove> listenerMove,
         SortedMap<NodeId, MonotonicTime> leaderless,
-        SortedSet<NodeId> steppedDownFor)
+        SortedSet<NodeId> steppedDownFor,
+        SortedMap<NodeId, Transfer> witnessTransfers)
         implements LeaderTaskStateBuilder.With {
     /**
      * Step 1 of a change of listeners.
@@ -53,7 +56,16 @@ public record LeaderTaskState(
      */
     public record ListenerMove(long revision, MonotonicTime since) {}
 
+    /**
+     * A transfer of leadership.
+     *
+     * @param at the time of the attempt
+     * @param backoff the minimum time until the next attempt with the same node
+     */
+    public record Transfer(MonotonicTime at, Duration backoff) {}
+
     public LeaderTaskState {
+        witnessTransfers = Collections.unmodifiableSortedMap(new TreeMap<>(witnessTransfers));
         learningSince = Collections.unmodifiableSortedMap(new TreeMap<>(learningSince));
         leaderless = Collections.unmodifiableSortedMap(new TreeMap<>(leaderless));
         steppedDownFor = Collections.unmodifiableSortedSet(new TreeSet<>(steppedDownFor));
@@ -72,7 +84,8 @@ public record LeaderTaskState(
                 WebhookTasks.initial(now),
                 Optional.empty(),
                 new TreeMap<>(),
-                new TreeSet<>());
+                new TreeSet<>(),
+                new TreeMap<>());
     }
 
     /** Resets the state that is valid only within one term of leadership. */

@@ -9,6 +9,9 @@ package io.quorumlb.node.core.network.state;
  * @param shared true if the host keeps the interface, and the switch receives only what tc filters redirect to it
  */
 public record Attachment(String port, String interfaceName, boolean shared) {
+    /** The uplink of a witness, which has none. No port or interface has its names. */
+    public static final Attachment NONE = new Attachment("", "");
+
     /** Creates an attachment whose interface is dedicated to the switch. */
     public Attachment(String port, String interfaceName) {
         this(port, interfaceName, false);

@@ -506,6 +506,19 @@ public enum FindingCode {
             Severity.WARNING,
             "A private key file or the token file is world-readable.",
             "Run 'chmod o-r FILE'. If other users have accounts on this host, rotate these secrets."),
+    WITNESS_BLIND(
+            "witness-blind",
+            Severity.WARNING,
+            "A [witness](../operations/witness.md#health-checks) cannot check members that the forwarders can. While a"
+                    + " forwarder is lost, these members get no verdict: a failed one keeps its traffic, and a healthy one gets none.",
+            "Give the witness a route to the members, and admit its address in their firewalls and access lists. ICMP"
+                    + " checks need CAP_NET_RAW, and the check type none needs a forwarder: choose another type."),
+    WITNESS_MISMATCH(
+            "witness-mismatch",
+            Severity.ERROR,
+            "A node's configuration and the committed membership disagree on whether it is a witness. It forwards nothing.",
+            "Correct 'witness' in the node's entry of cluster.nodes and restart it. To change its kind, run"
+                    + " 'lbctl node remove' and add it again."),
     JOIN_INCOMPLETE(
             "join-incomplete",
             Severity.WARNING,

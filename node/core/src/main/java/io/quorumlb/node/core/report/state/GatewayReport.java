@@ -16,6 +16,7 @@ import java.util.TreeSet;
  *
  * @param addresses its local address by segment name, at which other nodes probe its datapath
  * @param responding the nodes that are silent on gossip but whose datapath responded to this node
+ * @param unresponsive the silent nodes whose datapath did not respond either; reported only for the witnesses
  * @param servedGateways the gateway addresses for which its switch is verified to respond
  * @param uplinkAddresses its local addresses on the uplink
  * @param links its links by segment name
@@ -25,6 +26,7 @@ import java.util.TreeSet;
 public record GatewayReport(
         SortedMap<String, IpAddress> addresses,
         SortedSet<NodeId> responding,
+        SortedSet<NodeId> unresponsive,
         SortedSet<IpAddress> servedGateways,
         SortedSet<IpAddress> uplinkAddresses,
         SortedMap<String, NodeLink> links,
@@ -37,6 +39,7 @@ public record GatewayReport(
     public GatewayReport {
         addresses = Collections.unmodifiableSortedMap(new TreeMap<>(addresses));
         responding = Collections.unmodifiableSortedSet(new TreeSet<>(responding));
+        unresponsive = Collections.unmodifiableSortedSet(new TreeSet<>(unresponsive));
         servedGateways = Collections.unmodifiableSortedSet(new TreeSet<>(servedGateways));
         uplinkAddresses = Collections.unmodifiableSortedSet(new TreeSet<>(uplinkAddresses));
         links = Collections.unmodifiableSortedMap(new TreeMap<>(links));
@@ -48,6 +51,14 @@ public record GatewayReport(
             SortedSet<NodeId> responding,
             SortedSet<IpAddress> servedGateways,
             SortedSet<IpAddress> uplinkAddresses) {
-        this(addresses, responding, servedGateways, uplinkAddresses, new TreeMap<>(), VipReport.NONE, Optional.empty());
+        this(
+                addresses,
+                responding,
+                new TreeSet<>(),
+                servedGateways,
+                uplinkAddresses,
+                new TreeMap<>(),
+                VipReport.NONE,
+                Optional.empty());
     }
 }

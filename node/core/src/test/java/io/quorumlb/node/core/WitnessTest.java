@@ -1,0 +1,278 @@
+package io.quorumlb.node.core;
+
+import static io.quorumlb.node.core.ClusterFixture.N1;
+import static io.quorumlb.node.core.ClusterFixture.N2;
+import static io.quorumlb.node.core.ClusterFixture.N3;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Command.Service;
+import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.VotingRole;
+import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.query.GenerationVerification;
+import io.quorumlb.node.core.query.GenerationVerifications;
+import io.quorumlb.node.core.query.RemainingNodes;
+import io.quorumlb.node.core.query.StateFindings;
+import io.quorumlb.node.core.report.ClusterViews;
+import io.quorumlb.node.core.report.ServiceHealth;
+import io.quorumlb.node.core.report.ServiceHealthEvaluator;
+import io.quorumlb.node.core.report.WitnessWarnings;
+import io.quorumlb.node.core.report.state.FindingCode;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeSettings;
+import io.quorumlb.node.core.state.NodeState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The forwarders n1 and n2 with the witness n3, led by n1. */
+@Tag("slow")
+class WitnessTest {
+    private static final Duration SOON = Duration.ofSeconds(2);
+    private static final Duration GRACE = Duration.ofSeconds(15);
+
+    private final SimCluster cluster = SimCluster.started();
+
+    @BeforeEach
+    void converge() {
+        ClusterFixture.NODES.forEach(node -> cluster.disks.put(node, "disk of " + node));
+        cluster.customize = settings -> {
+            NodeSettings listed =
+                    settings.withMembership(settings.membership().withWitnesses(new TreeSet<>(List.of(N3))));
+            return settings.self().equals(N3) ? withoutSwitch(listed) : listed;
+        };
+        cluster.restartControllers(N1, N2, N3);
+        cluster.node(N3).muted.add(NodeEffect.ReadNetwork.class);
+        ClusterFixture.configure(cluster.log);
+        cluster.log.elect(N1);
+        cluster.until(
+                () -> cluster.verified(ClusterFixture.FOUR_UP, N1, N2)
+                        && cluster.log.state().nodes().isWitness(N3),
+                GRACE);
+        cluster.run(SOON);
+    }
+
+    private static NodeSettings withoutSwitch(NodeSettings settings) {
+        return settings.with()
+                .uplink(Attachment.NONE)
+                .nextHops(new TreeMap<>())
+                .segments(new TreeMap<>())
+                .bgp(false)
+                .build();
+    }
+
+    private NodeState state(NodeId node) {
+        return cluster.node(node).state();
+    }
+
+    private boolean leads(NodeId node) {
+        return state(node).leadership() instanceof Leadership.Leading;
+    }
+
+    private void lose(NodeId node) {
+        cluster.node(node).frozen = true;
+        cluster.nodes().forEach(other -> other.pathAnswers = target -> !target.equals(node));
+    }
+
+    private boolean ownsGateways(NodeId node) {
+        return cluster.log.state().gateways().stream()
+                .anyMatch(gateway -> cluster.log.state().ownerOf(gateway).equals(node));
+    }
+
+    private ServiceHealth service(NodeId observer) {
+        return ServiceHealthEvaluator.of(state(observer), cluster.now()).getFirst();
+    }
+
+    private Optional<String> objection(NodeId node) {
+        return RemainingNodes.without(state(N1), node, cluster.now()).quorumProblem(node);
+    }
+
+    private List<String> warnings() {
+        return WitnessWarnings.blind(state(N1), cluster.now());
+    }
+
+    private Outcome apply(Command command) {
+        return StateMachine.apply(cluster.log.state(), command).outcome();
+    }
+
+    private void assertRejected(Command command, String message) {
+        String actual = assertInstanceOf(Outcome.Rejected.class, apply(command)).message();
+        assertTrue(actual.contains(message), actual);
+    }
+
+    @Test
+    void witnessIsNoMissingForwarderAndIdles() {
+        for (NodeId observer : ClusterFixture.NODES) {
+            assertEquals(
+                    "CONVERGED 2/2, witness: n3",
+                    ClusterViews.of(state(observer), cluster.now()).summary());
+            assertEquals(ServiceHealth.State.SERVING, service(observer).state());
+            assertEquals(List.of(), StateFindings.of(state(observer), cluster.now()));
+        }
+        assertFalse(ownsGateways(N3), "the gateways that the fixture gives n3 have moved");
+        assertTrue(state(N3).ready());
+        cluster.until(() -> state(N3).schedule().idle(), GRACE);
+    }
+
+    @Test
+    void lostWitnessEndsConvergenceButDegradesNoService() {
+        lose(N3);
+        cluster.run(GRACE);
+
+        assertEquals(ServiceHealth.State.SERVING, service(N1).state());
+        String summary = ClusterViews.of(state(N1), cluster.now()).summary();
+        assertTrue(summary.startsWith("NOT CONVERGED 2/2, witness: n3: witness n3 unreachable"), summary);
+        assertTrue(objection(N2).orElseThrow().contains("witness n3 is unavailable"));
+    }
+
+    @Test
+    void leadingWitnessFailsOverBeforeItTransfersLeadership() {
+        lose(N1);
+        cluster.log.elect(N3);
+
+        cluster.until(() -> !ownsGateways(N1), SOON);
+        assertTrue(leads(N3));
+        cluster.until(() -> leads(N2), GRACE);
+    }
+
+    @Test
+    void leadingWitnessKeepsTheGatewaysOfASwitchThatResponds() {
+        cluster.node(N1).frozen = true;
+        cluster.log.elect(N3);
+        cluster.run(Duration.ofSeconds(4));
+
+        assertTrue(ownsGateways(N1));
+    }
+
+    @Test
+    void oneForwarderAndTheWitnessDecideAndVerify() {
+        lose(N2);
+        cluster.answers(ClusterFixture.BE1, false);
+        cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, N1), GRACE);
+        cluster.run(Duration.ofSeconds(3));
+
+        GenerationVerification result =
+                GenerationVerifications.of(state(N3), ClusterFixture.WEB, cluster.generation(), 0, cluster.now());
+        assertTrue(result.complete(), result::toString);
+        assertEquals(List.of(N1), result.verifiedBy());
+    }
+
+    @Test
+    void witnessLeadsWhileNoForwarderCan() {
+        lose(N1);
+        cluster.log.operator(new Command.SetMaintenance(N2, Service.OUT, "", "", new TreeSet<>(), 0));
+        cluster.log.elect(N3);
+        cluster.answers(ClusterFixture.BE1, false);
+        cluster.run(GRACE);
+
+        assertTrue(leads(N3));
+        assertTrue(cluster.verified(ClusterFixture.WITHOUT_BE1, N2));
+    }
+
+    @Test
+    void transfersBackOffWhileLeadershipKeepsReturning() {
+        lose(N1);
+        int transfers = 0;
+        cluster.log.elect(N3);
+        for (int second = 0; second < 200; second++) {
+            cluster.run(Duration.ofSeconds(1));
+            if (leads(N2)) {
+                transfers++;
+                cluster.log.elect(N3);
+            }
+        }
+
+        assertEquals(4, transfers, "after 5, 25, 65 and 145 s");
+    }
+
+    @Test
+    void maintenanceGuardCountsTheWitnessAndKeepsOneNodeOutAtATime() {
+        assertEquals(Optional.empty(), objection(N2));
+        assertEquals(Optional.empty(), objection(N3));
+
+        cluster.log.operator(new Command.SetMaintenance(N2, Service.OUT, "", "", new TreeSet<>(List.of(N1, N3)), 2));
+        cluster.run(SOON);
+
+        assertTrue(objection(N1).orElseThrow().contains("would lose quorum"));
+        assertTrue(objection(N3).orElseThrow().contains("would lose quorum"));
+        assertRejected(
+                new Command.SetMaintenance(N1, Service.OUT, "", "", new TreeSet<>(List.of(N2, N3)), 1),
+                "last node that forwards");
+    }
+
+    @Test
+    void membershipKeepsAForwarderAndTheKindOfEachNode() {
+        ClusterNode witness = cluster.log.state().nodes().members().lastEntry().getValue();
+        assertRejected(new Command.SetNode(Optional.of(witness), witness.withWitness(false)), "cannot change its kind");
+        assertRejected(new Command.SetNode(Optional.of(witness), witness.with(VotingRole.NON_VOTER)), "exists to vote");
+        assertRejected(new Command.CreateSegment(ClusterFixture.segment("p4", 50)), "n3 is a witness");
+
+        cluster.log.operator(new Command.RemoveNode(N2));
+        assertRejected(new Command.RemoveNode(N1), "last node that forwards");
+    }
+
+    @Test
+    void clusterOfTwoIsToldAboutTheWitness() {
+        assertEquals(Optional.empty(), WitnessWarnings.missing(state(N1).settings()));
+        cluster.log.operator(new Command.RemoveNode(N3));
+        cluster.run(SOON);
+
+        assertTrue(WitnessWarnings.missing(state(N1).settings()).orElseThrow().contains("--witness"));
+    }
+
+    @Test
+    void unreachableMemberIsReportedBeforeTheWitnessDecides() {
+        cluster.node(N3).answering.remove(ClusterFixture.BE1);
+        cluster.until(() -> !warnings().isEmpty(), GRACE);
+
+        assertTrue(warnings().getFirst().startsWith("witness n3 cannot check be1 of pool web"), warnings()::toString);
+        assertEquals(ServiceHealth.State.SERVING, service(N1).state());
+        assertTrue(cluster.log.state().inService(N3));
+
+        cluster.node(N3).answering.add(ClusterFixture.BE1);
+        cluster.until(() -> warnings().isEmpty(), GRACE);
+    }
+
+    @Test
+    void memberThatIsDownIsReportedOnlyIfTheWitnessFailsDifferently() {
+        cluster.answers(ClusterFixture.BE1, false);
+        cluster.run(GRACE);
+        assertEquals(List.of(), warnings());
+
+        cluster.node(N3).silent.add(ClusterFixture.BE1);
+        cluster.until(() -> !warnings().isEmpty(), GRACE);
+    }
+
+    @Test
+    void probesThatCannotBeSentAreReportedWithTheirCause() {
+        cluster.node(N3).error = Optional.of("ICMP probes need CAP_NET_RAW");
+        cluster.until(() -> !warnings().isEmpty(), GRACE);
+
+        assertTrue(warnings().getFirst().contains("need CAP_NET_RAW"), warnings()::toString);
+    }
+
+    @Test
+    void forwarderThatIsConfiguredAsAWitnessLosesItsGateways() {
+        cluster.customize = WitnessTest::withoutSwitch;
+        cluster.restartControllers(N2);
+        cluster.until(() -> !ownsGateways(N2), GRACE);
+
+        assertTrue(cluster.node(N2)
+                .report()
+                .condition(FindingCode.WITNESS_MISMATCH)
+                .isPresent());
+    }
+}
