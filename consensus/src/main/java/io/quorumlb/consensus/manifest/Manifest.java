@@ -93,7 +93,17 @@ public record Manifest(
                 .toList());
     }
 
-    private Manifest withMembers(List<CreateMember> others) {
+    Manifest withSegments(List<Segment> others) {
+        return new Manifest(others, pools, members, listeners, loadBalancers, prefixLists);
+    }
+
+    Manifest withPools(List<Pool> others) {
+        return others.equals(pools)
+                ? this
+                : new Manifest(segments, others, members, listeners, loadBalancers, prefixLists);
+    }
+
+    Manifest withMembers(List<CreateMember> others) {
         return others.equals(members)
                 ? this
                 : new Manifest(segments, pools, others, listeners, loadBalancers, prefixLists);
@@ -186,14 +196,14 @@ public record Manifest(
                 .orElseGet(() -> new Manifest(List.of(), List.of(), List.of(), List.of()));
     }
 
-    private static CreateMember named(Member member, Model model) {
+    static CreateMember named(Member member, Model model) {
         return new CreateMember(
                 name(model.pools(), member.poolId(), Pool::name),
                 name(model.segments(), member.segmentId(), Segment::name),
                 member);
     }
 
-    private static CreateListener named(Listener listener, Model model) {
+    static CreateListener named(Listener listener, Model model) {
         return new CreateListener(name(model.pools(), listener.poolId(), Pool::name), listener);
     }
 

@@ -8,6 +8,7 @@ import io.quorumlb.lbctl.option.MonitorOptions;
 import io.quorumlb.lbctl.option.PrimaryOptions;
 import io.quorumlb.lbctl.option.TimeoutOptions;
 import io.quorumlb.lbctl.option.TunnelOptions;
+import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.ForwardingText;
 import io.quorumlb.lbctl.output.OnFailureText;
 import io.quorumlb.lbctl.run.CommandFailure;
@@ -28,7 +29,8 @@ final class PoolOptions {
             names = "--forwarding",
             paramLabel = ForwardingText.VALUES,
             description = ForwardingText.HELP
-                    + " A change breaks established connections. Default: nat, or source-nat with --single-primary.")
+                    + " A change breaks established connections. Default: nat, or source-nat if the pool's settings, or its"
+                    + " first member or listener, rule that out.")
     private Optional<String> forwarding = Optional.empty();
 
     @Option(
@@ -99,7 +101,12 @@ final class PoolOptions {
         if (primary.singlePrimary() && desired.getId() == 0) {
             desired.setForwarding(Forwarding.FORWARDING_SOURCE_NAT);
         }
-        forwarding.map(ForwardingText::parse).ifPresent(desired::setForwarding);
+        // A new pool names even nat, because the cluster would otherwise choose the mode.
+        forwarding
+                .map(text -> desired.getId() == 0
+                        ? EnumNames.parse(Forwarding.values(), text, "--forwarding")
+                        : ForwardingText.parse(text))
+                .ifPresent(desired::setForwarding);
         onFailure.map(OnFailureText::parse).ifPresent(desired::setOnFailure);
         balance.applyTo(desired);
         timeouts.applyTo(desired);

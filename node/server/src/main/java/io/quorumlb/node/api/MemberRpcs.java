@@ -11,8 +11,10 @@ import io.quorumlb.node.api.request.MemberCommands;
 import io.quorumlb.node.api.traffic.CurrentTraffic;
 import io.quorumlb.node.api.traffic.NodeReports;
 import io.quorumlb.node.api.traffic.TrafficCollector;
+import io.quorumlb.node.api.write.InferredCreates;
 import io.quorumlb.node.api.write.LinkChecks;
 import io.quorumlb.node.api.write.WarnedWrites;
+import io.quorumlb.node.api.write.WritePlan;
 import io.quorumlb.node.core.query.LinkCheck;
 import io.quorumlb.node.core.query.UnhealthyMemberFilter;
 import io.quorumlb.node.core.state.NodeState;
@@ -22,6 +24,7 @@ import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.ListMembersResponse;
 import java.util.Optional;
+import io.quorumlb.proto.v1.CreateMemberRequest;
 
 /** The RPCs for members. */
 record MemberRpcs(
@@ -32,10 +35,7 @@ record MemberRpcs(
         RoleThreads computeThreads,
         TrafficCollector traffic) {
     void register() {
-        rpcs.plan(
-                ControlServiceGrpc.getCreateMemberMethod(),
-                (request, _) -> WarnedWrites.createMember(
-                        checkMembers(Commands.of(request)), watch.current().cluster()));
+        rpcs.plan(ControlServiceGrpc.getCreateMemberMethod(), (request, _) -> createMember(request));
         rpcs.fromApplied(ControlServiceGrpc.getListMembersMethod(), request -> {
             Optional<NodeReports> reports =
                     request.getIncludeTraffic() ? Optional.of(traffic.members()) : Optional.empty();
@@ -70,7 +70,15 @@ record MemberRpcs(
         rpcs.planOrDryRun(ControlServiceGrpc.getChangeMembersMethod(), configPlanner::changeMembers);
     }
 
-    private Command checkMembers(Command command) throws InterruptedException {
-        return LinkCheck.restrictsMembers(watch.current()) ? LinkChecks.require(rpcs.applied(), command) : command;
+    /** Waits for this node's state only if the plan depends on it, so that other requests are forwarded at once. */
+    private WritePlan createMember(CreateMemberRequest request) throws InterruptedException {
+        Command.CreateMember given = Commands.of(request);
+        boolean restricted = LinkCheck.restrictsMembers(watch.current());
+        NodeState state = restricted || given.segment().isEmpty() ? rpcs.applied() : watch.current();
+        Command.CreateMember command =
+                InferredCreates.withSegment(given, state.cluster().model());
+        return InferredCreates.member(command, state)
+                .orElseGet(() -> WarnedWrites.createMember(
+                        restricted ? LinkChecks.require(state, command) : command, state.cluster()));
     }
 }

@@ -9,11 +9,16 @@ import io.quorumlb.node.api.pool.Listings;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.ListQuery;
 import io.quorumlb.node.api.request.LoadBalancerCommands;
+import io.quorumlb.node.api.write.InferredCreates;
 import io.quorumlb.node.api.write.LinkChecks;
 import io.quorumlb.node.api.write.WarnedWrites;
+import io.quorumlb.node.api.write.WritePlan;
+import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.CreatePoolRequest;
+import io.quorumlb.proto.v1.Forwarding;
+import java.util.Optional;
 
 /** The RPCs for segments, pools, listeners and load balancers. */
 record ObjectRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner configPlanner) {
@@ -25,7 +30,7 @@ record ObjectRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner configPlanne
                 ControlServiceGrpc.getListSegmentsMethod(),
                 request -> Listings.segments(watch.current(), ListQuery.of(ObjectKind.SEGMENT, request)));
         rpcs.write(ControlServiceGrpc.getDeleteSegmentMethod(), Commands::of);
-        rpcs.write(ControlServiceGrpc.getCreatePoolMethod(), this::createPool);
+        rpcs.plan(ControlServiceGrpc.getCreatePoolMethod(), (request, _) -> createPool(request));
         rpcs.read(
                 ControlServiceGrpc.getListPoolsMethod(),
                 request -> Listings.pools(watch.current(), ListQuery.of(ObjectKind.POOL, request)));
@@ -59,14 +64,21 @@ record ObjectRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner configPlanne
         new PrefixListRpcs(rpcs, watch).register();
     }
 
-    private Command createPool(CreatePoolRequest request) throws InterruptedException {
+    private WritePlan createPool(CreatePoolRequest request) throws InterruptedException {
         // A new pool has no stored secrets for masks to refer to.
         var _ = ProbeSecrets.resolveMasks(
                 "pool.monitor",
                 request.getPool().getMonitor(),
                 request.getPool().getName(),
                 ClusterState.empty().model());
-        Command command = Commands.of(request);
-        return request.getPool().getFollow().isEmpty() ? command : LinkChecks.require(rpcs.applied(), command);
+        Command.CreatePool command = Commands.of(request);
+        if (command.pool().follow().isEmpty() && command.pool().dns().isEmpty()) {
+            return WritePlan.of(command);
+        }
+        NodeState state = rpcs.applied();
+        return Optional.of(command.pool())
+                .filter(_ -> request.getPool().getForwarding() == Forwarding.FORWARDING_UNSPECIFIED)
+                .flatMap(pool -> InferredCreates.pool(pool, state))
+                .orElseGet(() -> WritePlan.of(LinkChecks.require(state, command)));
     }
 }

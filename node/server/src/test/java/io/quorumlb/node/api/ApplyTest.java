@@ -139,8 +139,9 @@ class ApplyTest {
                 () -> site.apply(changed(wanted -> wanted.getMembersBuilder(0).setWeight(1001))));
         refused(
                 Code.INVALID_ARGUMENT,
-                "members[web/be2].segment is empty",
-                () -> site.apply(changed(wanted -> wanted.getMembersBuilder(1).setSegment(""))));
+                "members[web/be3]: member 10.30.0.2 is outside p2 (10.20.0.0/24), and no segment has an IPv4 router",
+                () -> site.apply(changed(wanted -> wanted.addMembers(
+                        member("be3", "10.30.0.2:8080").toBuilder().clearSegment()))));
         refused(
                 Code.INVALID_ARGUMENT,
                 "listeners[www]: VIP 10.10.0.1 is in use by the next hop",

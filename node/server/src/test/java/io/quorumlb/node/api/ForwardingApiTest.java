@@ -9,7 +9,6 @@ import io.grpc.Status.Code;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.CreateListenerRequest;
-import io.quorumlb.proto.v1.CreateMemberRequest;
 import io.quorumlb.proto.v1.CreatePoolRequest;
 import io.quorumlb.proto.v1.CreateSegmentRequest;
 import io.quorumlb.proto.v1.DeleteCascadeRequest;
@@ -184,12 +183,12 @@ class ForwardingApiTest {
     }
 
     @Test
-    void natIsRejectedOnASharedLinkInEveryPath() throws InterruptedException {
+    void explicitNatIsRejectedOnASharedLink() throws InterruptedException {
         cluster.node.shareSegment();
         String reason = "which is a shared link on node 'n1'";
         Site routed = flat(site -> site.getListenersBuilder(0).setVip("10.99.0.10"));
         Site.Builder nat = routed.toBuilder();
-        nat.getPoolsBuilder(0).clearForwarding();
+        nat.getPoolsBuilder(0).setForwarding(Forwarding.FORWARDING_NAT);
         refused(Code.INVALID_ARGUMENT, "pools[web]: pool 'web' has forwarding nat", () -> cluster.apply(nat.build()));
 
         var _ = cluster.apply(routed);
@@ -206,19 +205,8 @@ class ForwardingApiTest {
                                 .setPool(Pool.newBuilder()
                                         .setName("copy")
                                         .setFollow("web")
+                                        .setForwarding(Forwarding.FORWARDING_NAT)
                                         .setPort(81))
-                                .build()));
-        var _ = cluster.api()
-                .createPool(CreatePoolRequest.newBuilder()
-                        .setPool(Pool.newBuilder().setName("plain"))
-                        .build());
-        refused(
-                Code.INVALID_ARGUMENT,
-                reason,
-                () -> cluster.api()
-                        .createMember(CreateMemberRequest.newBuilder()
-                                .setMember(StandaloneCluster.member("be1", "10.20.0.2:81").toBuilder()
-                                        .setPool("plain"))
                                 .build()));
     }
 

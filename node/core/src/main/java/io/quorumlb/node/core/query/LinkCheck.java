@@ -45,6 +45,11 @@ public final class LinkCheck {
                 .or(check::checkNewListeners);
     }
 
+    /** Returns true if a node is known to share its link to the segment with its host. */
+    public static boolean isShared(NodeState state, String segment) {
+        return KnownHosts.sharing(state, segment).isPresent();
+    }
+
     /** Returns false if no new member can conflict, so that its creation need not be simulated. */
     public static boolean restrictsMembers(NodeState state) {
         Model model = state.cluster().model();

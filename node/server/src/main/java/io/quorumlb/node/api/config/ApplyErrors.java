@@ -11,13 +11,10 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.command.Outcome;
-import io.quorumlb.consensus.manifest.ManifestDiff;
-import io.quorumlb.consensus.manifest.ManifestDiff.Absent;
 import io.quorumlb.consensus.manifest.ManifestPlan;
 import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.error.ErrorHints;
-import io.quorumlb.node.api.request.ListQuery;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.Listener;
@@ -91,11 +88,9 @@ final class ApplyErrors {
 
     private Optional<StatusRuntimeException> validate() {
         try {
-            ManifestPlan plan = ManifestDiff.between(
-                    ManifestCodec.fromWire(remaining.build(), state),
-                    state.cluster().model(),
-                    request.getPrune() ? Absent.DELETED : Absent.KEPT,
-                    ListQuery.selector(request.getLabelSelector()));
+            ManifestPlan plan = ManifestPlanner.plan(
+                            request.toBuilder().setSite(remaining).build(), state)
+                    .plan();
             Outcome outcome = switch (plan) {
                 case ManifestPlan.Rejected(var rejection) -> rejection;
                 case ManifestPlan.Changes changes ->
@@ -190,7 +185,8 @@ final class ApplyErrors {
                 }
             }
             case Segment segment ->
-                members.removeIf(member -> member.getSegment().equals(segment.getName()));
+                members.removeIf(member ->
+                        member.getSegment().isEmpty() || member.getSegment().equals(segment.getName()));
             case LoadBalancer owner ->
                 listeners.removeIf(listener -> listener.getLoadBalancer().equals(owner.getName()));
             case PrefixList list ->

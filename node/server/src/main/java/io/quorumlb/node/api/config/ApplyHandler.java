@@ -4,13 +4,10 @@ import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.Outcome.Cause;
 import io.quorumlb.consensus.manifest.Manifest;
-import io.quorumlb.consensus.manifest.ManifestDiff;
-import io.quorumlb.consensus.manifest.ManifestDiff.Absent;
 import io.quorumlb.consensus.manifest.ManifestPlan;
 import io.quorumlb.consensus.manifest.PlannedChange;
 import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.Model;
-import io.quorumlb.node.api.call.ProbeSecrets;
 import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.ListQuery;
@@ -26,10 +23,12 @@ final class ApplyHandler {
     private ApplyHandler() {}
 
     static WritePlan plan(ApplyRequest request, PlanContext context) {
+        ManifestPlanner.Planned planned;
         ManifestPlan.Changes diff;
         ConfigChange change;
         try {
-            diff = diff(request, context);
+            planned = ManifestPlanner.plan(request, context.state());
+            diff = diff(request, planned, context.model());
             // An exported and edited manifest would otherwise overwrite other clients' changes.
             long base = request.getSite().getRevision();
             boolean checksBase =
@@ -44,18 +43,16 @@ final class ApplyHandler {
         return change.plan(ApplyResponse.newBuilder()
                         .addAllChanges(objects)
                         .addAllPools(change.pools(objects))
-                        .addAllWarnings(change.warnings()))
+                        .addAllWarnings(change.warnings())
+                        .addAllWarnings(OverrideWarnings.between(context.cluster(), change.after()))
+                        .addAllWarnings(planned.warnings()))
                 .withObjects(AuditChanges.objects(objects));
     }
 
-    private static ManifestPlan.Changes diff(ApplyRequest request, PlanContext context) {
-        Model model = context.model();
+    private static ManifestPlan.Changes diff(ApplyRequest request, ManifestPlanner.Planned planned, Model model) {
         LabelSelector selector = ListQuery.selector(request.getLabelSelector());
-        Manifest manifest =
-                ManifestCodec.fromWire(ProbeSecrets.resolveMasks(request.getSite(), model), context.state());
-        requireManifestMatches(manifest, selector, request.getLabelSelector());
-        return switch (ManifestDiff.between(
-                manifest, model, request.getPrune() ? Absent.DELETED : Absent.KEPT, selector)) {
+        requireManifestMatches(planned.manifest(), selector, request.getLabelSelector());
+        return switch (planned.plan()) {
             case ManifestPlan.Rejected(var rejection) -> throw ApiErrors.rejected(rejection);
             case ManifestPlan.Changes changes -> {
                 requireExistingMatch(changes, model, selector, request.getLabelSelector());

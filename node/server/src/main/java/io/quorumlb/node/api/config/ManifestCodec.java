@@ -63,7 +63,7 @@ public final class ManifestCodec {
     }
 
     /**
-     * Converts a manifest message to the desired objects.
+     * Converts a manifest message to the desired objects. A member's segment may remain empty.
      *
      * @param state the responding node's state
      * @throws io.grpc.StatusRuntimeException with INVALID_ARGUMENT, naming the object and its field
@@ -141,7 +141,7 @@ public final class ManifestCodec {
         }
         return new CreateMember(
                 requireName(path + ".pool", message.getPool()),
-                requireName(path + ".segment", message.getSegment()),
+                message.getSegment(),
                 validated(path, () -> ModelCodec.fromWire(cleared.build())));
     }
 

@@ -74,7 +74,7 @@ public final class Commands {
         return new Command.DeleteSegment(requireName("name", request.getName()));
     }
 
-    public static Command of(CreatePoolRequest request) {
+    public static Command.CreatePool of(CreatePoolRequest request) {
         requirePresent("pool", request.hasPool());
         var message = request.getPool().toBuilder().clearId().clearRevision().clearOverride();
         if (message.getAlgorithm() == HashAlgorithm.HASH_ALGORITHM_UNSPECIFIED) {
@@ -88,7 +88,8 @@ public final class Commands {
         return new Command.DeletePool(requireName("name", request.getName()));
     }
 
-    public static Command of(CreateMemberRequest request) {
+    /** Returns the command; its segment is empty if the request names none. */
+    public static Command.CreateMember of(CreateMemberRequest request) {
         requirePresent("member", request.hasMember());
         var message = request.getMember().toBuilder()
                 .clearId()
@@ -104,7 +105,7 @@ public final class Commands {
         }
         return new Command.CreateMember(
                 requireName("member.pool", message.getPool()),
-                requireName("member.segment", message.getSegment()),
+                message.getSegment(),
                 validated("member", () -> ModelCodec.fromWire(message.build())));
     }
 
@@ -176,7 +177,7 @@ public final class Commands {
      * @param state the responding node's state, needed because the replicated state lacks node addresses outside
      *     segments
      */
-    public static Command of(CreateListenerRequest request, NodeState state) {
+    public static Command.CreateListener of(CreateListenerRequest request, NodeState state) {
         requirePresent("listener", request.hasListener());
         var message = LoadBalancerCommands.withVip(
                 "listener",

@@ -32,7 +32,11 @@ public final class WarnedWrites {
     private WarnedWrites() {}
 
     public static WritePlan of(CreateListenerRequest request, NodeState state) {
-        Command command = Commands.of(request, state);
+        Command.CreateListener command = Commands.of(request, state);
+        return InferredCreates.listener(command, state).orElseGet(() -> createListener(command, state));
+    }
+
+    private static WritePlan createListener(Command command, NodeState state) {
         List<String> warnings = ForwardingWarnings.between(
                 state, StateMachine.apply(state.cluster(), command).state());
         return warnings.isEmpty()

@@ -114,12 +114,12 @@ public final class WriteMethod<Q extends Message, A> {
         return (A) message.build();
     }
 
-    /** Completes a response with the revision and the id. */
+    /** Completes a response with the revision, and with the id unless the command is a batch. */
     @SuppressWarnings("unchecked") // The prototype is the method's.
     public A response(Message body, Outcome.Done done) {
         Message.Builder message =
                 responsePrototype.newBuilderForType().mergeFrom(body).setField(revision, done.revision());
-        id.ifPresent(field -> message.setField(field, done.id()));
+        id.filter(_ -> done.id() != 0).ifPresent(field -> message.setField(field, done.id()));
         return (A) message.build();
     }
 }
