@@ -76,6 +76,12 @@
         </dependency>
         <dependency>
           <groupId>io.quorumlb</groupId>
+          <artifactId>consensus</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.quorumlb</groupId>
           <artifactId>node-dev</artifactId>
           <scope>test</scope>
         </dependency>

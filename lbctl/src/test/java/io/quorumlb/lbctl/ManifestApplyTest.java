@@ -77,6 +77,47 @@ class ManifestApplyTest {
     }
 
     @Test
+    void shortFormEqualsServiceCreate() throws IOException {
+        cluster.run("service create same 10.60.0.80:80 10.60.0.141 b=10.61.0.142:81 --path /up --wait committed")
+                .endsWith(ExitCode.SUCCESS);
+        cluster.run("diff -f " + manifest("""
+                services:
+                - {name: same, vip: 10.60.0.80:80, members: [10.60.0.141, b=10.61.0.142:81], monitor: {path: /up}}
+                """)).endsWith(ExitCode.SUCCESS);
+    }
+
+    @Test
+    void minimalExportKeepsTheSecretTheDrainAndTheHold() throws IOException {
+        String text = """
+                services:
+                - name: git
+                  vip: 10.60.0.81:80
+                  members: [a=10.60.0.151, b=10.60.0.152, c=10.60.0.153]
+                  monitor: {headers: {Authorization: %s}}
+                  labels: {team: git}
+                """;
+        String apply = "apply -l team=git --prune -f " + manifest(text.formatted("{env: TOKEN}"));
+        for (String token : List.of("s3cret-1", "s3cret-2")) {
+            CommandResult ran = cluster.runWith("TOKEN", token, apply + " --wait committed -o json")
+                    .endsWith(ExitCode.SUCCESS);
+            assertFalse(ran.toString().contains("s3cret"), ran::toString);
+        }
+        cluster.run("member drain git/a --wait committed").endsWith(ExitCode.SUCCESS);
+        cluster.run("member hold git/b --up --for 1h").endsWith(ExitCode.SUCCESS);
+        String full = cluster.run("export -l team=git").out();
+        assertTrue(full.contains("s3cret-2"), full);
+
+        String minimal = text.formatted("'<hidden>'");
+        cluster.run("export --minimal -l team=git").writes(minimal);
+        manifest(minimal);
+        CommandResult again = cluster.run(apply + " --wait committed");
+        assertTrue(again.out().startsWith("no changes"), again::toString);
+
+        manifest(full.replace("ADMIN_STATE_DRAINED", "enabled"));
+        cluster.run(apply + " --dry-run").prints("ends the drain of git/a");
+    }
+
+    @Test
     void allErrorsOfTheClusterAreReportedWithTheirLines() throws IOException {
         Path file = manifest("""
                 pools:

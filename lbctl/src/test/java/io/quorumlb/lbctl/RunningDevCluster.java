@@ -57,6 +57,14 @@ final class RunningDevCluster {
         return runWithDefaultTimeout(line + " --timeout 120s");
     }
 
+    /** Runs a command with an additional environment variable. */
+    CommandResult runWith(String variable, String value, String line) {
+        return CommandResult.with(
+                Map.of(GlobalOptions.ENDPOINTS_VARIABLE, endpoint, variable, value),
+                Console.Colour.OFF,
+                line + " --timeout 120s");
+    }
+
     /** Runs a command exactly as given. */
     CommandResult runWithDefaultTimeout(String line) {
         return CommandResult.with(Map.of(GlobalOptions.ENDPOINTS_VARIABLE, endpoint), Console.Colour.OFF, line);

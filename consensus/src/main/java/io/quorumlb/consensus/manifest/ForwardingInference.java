@@ -126,8 +126,11 @@ public final class ForwardingInference {
                 .map(other -> "it shares a listener with the source_nat pool " + other.name());
     }
 
-    /** Returns the reason why the pool's replies could not return through the nodes. */
+    /** Returns the reason why NAT cannot serve the pool. */
     private Optional<String> obstacle(Pool pool, ManifestOverlay objects) {
+        if (pool.singlePrimary()) {
+            return Optional.of("it is a single-primary pool");
+        }
         List<CreateListener> listeners = objects.listenersReaching(pool.name());
         SortedSet<String> checked = new TreeSet<>();
         for (CreateMember member : objects.membersOf(pool)) {

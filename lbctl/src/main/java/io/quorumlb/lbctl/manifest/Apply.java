@@ -81,7 +81,7 @@ public final class Apply implements SessionCommand {
         var options = WriteOptions.newBuilder();
         expectedRevision.ifPresent(options::setExpectedRevision);
         var request = ApplyRequest.newBuilder()
-                .setSite(prune ? file.readToPrune(emptyAllowed) : file.read())
+                .setSite(prune ? file.readToPrune(session, emptyAllowed) : file.read(session))
                 .setDryRun(dryRun)
                 .setPrune(prune)
                 .setLabelSelector(selection.selector())

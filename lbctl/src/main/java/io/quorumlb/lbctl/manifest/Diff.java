@@ -79,7 +79,7 @@ public final class Diff implements SessionCommand {
 
     private ExitCode diffManifest(Session session) {
         var request = ApplyRequest.newBuilder()
-                .setSite(prune ? file.readToPrune(emptyAllowed) : file.read())
+                .setSite(prune ? file.readToPrune(session, emptyAllowed) : file.read(session))
                 .setDryRun(true)
                 .setPrune(prune)
                 .setLabelSelector(selection.selector())

@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl.manifest;
 
 import io.quorumlb.client.FieldError;
+import io.quorumlb.client.manifest.ManifestEnvironment;
 import io.quorumlb.client.manifest.ManifestException;
 import io.quorumlb.client.manifest.ManifestReader;
 import io.quorumlb.lbctl.file.InputFile;
@@ -50,14 +51,15 @@ final class ManifestOption {
     }
 
     /**
-     * Reads the manifest.
+     * Reads the manifest, with its secrets and the addresses of its host names.
      *
      * @throws CommandFailure with the line number, if the manifest is invalid
      */
-    Site read() {
+    Site read(Session session) {
         text = input().commentedText(BYTES_MAX);
         try {
-            return ManifestReader.read(input().name(), text);
+            return ManifestReader.read(
+                    input().name(), text, ManifestEnvironment.of(input().path(), session.environment()));
         } catch (ManifestException e) {
             throw new CommandFailure(ExitCode.USAGE, e.errors());
         }
@@ -104,8 +106,8 @@ final class ManifestOption {
      *
      * @throws CommandFailure also if it is empty, as it is after a failed export
      */
-    Site readToPrune(boolean emptyAllowed) {
-        Site site = read();
+    Site readToPrune(Session session, boolean emptyAllowed) {
+        Site site = read(session);
         if (!emptyAllowed && site.toBuilder().clearRevision().build().getSerializedSize() == 0) {
             throw input().invalid(
                             "the manifest has no objects, so --prune would delete the whole configuration; add --allow-empty to confirm");

@@ -27,6 +27,7 @@ import io.quorumlb.proto.v1.ObjectKind;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.locks.LockSupport;
@@ -445,6 +446,11 @@ public final class Session {
             var lines = new ChangePrinter(console, options.output());
             return work.apply(new ChangeFollower(client, console, options.timeout(), lines::write));
         }
+    }
+
+    /** Returns the environment variables. */
+    public Map<String, String> environment() {
+        return console.environment();
     }
 
     /** Prints a message to standard error. */

@@ -22,9 +22,9 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
+import io.quorumlb.proto.v1.CreateMemberRequest;
 import io.quorumlb.proto.v1.ListMembersResponse;
 import java.util.Optional;
-import io.quorumlb.proto.v1.CreateMemberRequest;
 
 /** The RPCs for members. */
 record MemberRpcs(

@@ -72,7 +72,9 @@ record ObjectRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner configPlanne
                 request.getPool().getName(),
                 ClusterState.empty().model());
         Command.CreatePool command = Commands.of(request);
-        if (command.pool().follow().isEmpty() && command.pool().dns().isEmpty()) {
+        if (command.pool().follow().isEmpty()
+                && command.pool().dns().isEmpty()
+                && !command.pool().singlePrimary()) {
             return WritePlan.of(command);
         }
         NodeState state = rpcs.applied();

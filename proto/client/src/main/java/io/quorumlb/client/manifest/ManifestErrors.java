@@ -21,6 +21,7 @@ final class ManifestErrors {
     private final Map<YamlProblem, String> paths = new LinkedHashMap<>();
 
     private boolean truncated;
+    private int count;
 
     ManifestErrors(String name, String text) {
         this.name = name;
@@ -29,6 +30,7 @@ final class ManifestErrors {
 
     /** Records an error; the path is empty for the document itself. */
     void add(int line, String path, String message) {
+        count++;
         var problem = new YamlProblem(line, message);
         if (paths.size() < ERRORS_MAX) {
             paths.putIfAbsent(problem, path);
@@ -40,6 +42,18 @@ final class ManifestErrors {
     /** Returns true if further errors are dropped, so that parsing can stop. */
     boolean isFull() {
         return truncated;
+    }
+
+    /** Returns the number of calls of {@link #add}, so that a reader can tell whether its part had errors. */
+    int count() {
+        return count;
+    }
+
+    /** Throws like {@link #throwIfAny}, but only if further errors are dropped. */
+    void throwIfFull() {
+        if (truncated) {
+            throwIfAny();
+        }
     }
 
     /** Returns the text of a line, counted from 1; empty beyond the last line. */

@@ -3,6 +3,7 @@ package io.quorumlb.client.manifest;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -68,6 +69,13 @@ record ManifestKey(String name, FieldDescriptor field, Syntax syntax, Optional<S
             }
         }
         return List.copyOf(keys);
+    }
+
+    /** Indexes keys by each of their spellings. */
+    static Map<String, ManifestKey> bySpelling(List<ManifestKey> keys) {
+        Map<String, ManifestKey> index = new LinkedHashMap<>();
+        keys.forEach(key -> key.spellings().forEach(spelling -> index.put(spelling, key)));
+        return index;
     }
 
     /** Returns the name in camel, snake and kebab case, without duplicates. */

@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.text.BooleanText;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Generates the JSON Schema of a manifest, for editors. It uses the same {@link ManifestKey}s as {@link
@@ -31,6 +33,21 @@ public final class ManifestSchema {
     private static final String WHOLE_NUMBER =
             "\"type\": [\"integer\", \"string\", \"null\"], \"pattern\": %s, \"minimum\": 0"
                     .formatted(pattern(ScalarText.WHOLE_NUMBER));
+
+    private static final String SECRET_REFERENCE = "{\"$ref\": \"#/$defs/Secret\"}";
+
+    private static final String SECRET = """
+            {
+                  "type": "object",
+                  "additionalProperties": false,
+                  "oneOf": [{"required": ["env"]}, {"required": ["file"]}],
+                  "properties": {
+                    "env": {"description": "The client's environment variable that holds the secret.", "type": "string"},
+                    "file": {"description": "The client's file that holds the secret, relative to the manifest.", "type": "string"},
+                    "format": {"description": "The whole value, with {} in place of the secret.", "type": "string", "pattern": "[{][}]"}
+                  }
+                }\
+            """;
 
     /** Sorted by message name, so that the output is deterministic. */
     private final Map<String, String> definitions = new TreeMap<>();
@@ -57,7 +74,14 @@ public final class ManifestSchema {
     /** Returns the schema with the given descriptions, keyed by full field name. */
     static String write(Map<String, String> descriptions) {
         var schema = new ManifestSchema(descriptions);
-        String site = schema.body(Site.getDescriptor(), "  ");
+        schema.defineServices();
+        String site = schema.body(
+                "#",
+                ManifestKey.of(Site.getDescriptor()),
+                List.of(Map.entry(
+                        ServiceKeys.SERVICES,
+                        "{\"type\": [\"array\", \"null\"], \"items\": {\"$ref\": \"#/$defs/Service\"}}")),
+                "  ");
         String definitions = schema.definitions.entrySet().stream()
                 .map(entry -> "    \"%s\": %s".formatted(entry.getKey(), entry.getValue()))
                 .collect(Collectors.joining(",\n"));
@@ -73,16 +97,54 @@ public final class ManifestSchema {
                 """.formatted(site, definitions);
     }
 
+    private void defineServices() {
+        String protocols = ScalarText.anyCase(ScalarText.shortNames(Protocol.getDescriptor()));
+        String protocol = "(?:%s|PROTOCOL_[A-Z]+)".formatted(protocols);
+        define(
+                "Service",
+                Stream.concat(ServiceKeys.LISTENER.stream(), ServiceKeys.POOL.stream())
+                        .toList(),
+                List.of(
+                        Map.entry(
+                                ServiceKeys.MEMBERS,
+                                "{\"type\": [\"array\", \"null\"], \"items\": {\"anyOf\": [{\"type\": \"string\"}, {\"$ref\": \"#/$defs/ServiceMember\"}]}}"),
+                        Map.entry(
+                                ServiceKeys.PROTOCOL,
+                                "{\"anyOf\": [{\"enum\": [\"tcp\", \"udp\", \"tcp,udp\", \"any\"]}, %s, {\"type\": \"array\", \"items\": %s}]}"
+                                        .formatted(
+                                                stringForm("%1$s(?: *, *%1$s)*".formatted(protocol)),
+                                                stringForm(protocol))),
+                        Map.entry(ServiceKeys.SEGMENT, TEXT)));
+        define("ServiceMember", ServiceKeys.MEMBER, List.of());
+        definitions.put("Secret", SECRET);
+    }
+
+    private void define(String name, List<ManifestKey> keys, List<Map.Entry<String, String>> others) {
+        // Register the name first, because a message may refer to itself.
+        definitions.put(name, "");
+        definitions.put(name, "{\n%s\n    }".formatted(body("#/$defs/" + name, keys, others, "      ")));
+    }
+
     /**
      * Returns the keywords of an object's schema. Editors complete the camel-case names; the other cases refer to them.
+     *
+     * @param others the schemas of the keys that set no single field
      */
-    private String body(Descriptor message, String indent) {
-        boolean root = message.equals(Site.getDescriptor());
-        String self = root ? "#" : "#/$defs/" + message.getName();
+    private String body(String self, List<ManifestKey> keys, List<Map.Entry<String, String>> others, String indent) {
+        boolean root = self.equals("#");
         List<String> properties = new ArrayList<>();
         List<String> patterns = new ArrayList<>();
-        for (ManifestKey key : ManifestKey.of(message)) {
-            properties.add("%s  \"%s\": %s".formatted(indent, key.name(), described(key, type(key))));
+        others.forEach(other -> properties.add("%s  \"%s\": %s"
+                .formatted(
+                        indent,
+                        other.getKey(),
+                        described(ServiceKeys.DESCRIPTIONS.get(other.getKey()), other.getValue()))));
+        for (ManifestKey key : keys) {
+            String description = descriptions.get(key.field().getFullName());
+            if (self.startsWith("#/$defs/Service")) {
+                description = ServiceKeys.DESCRIPTIONS.getOrDefault(key.field().getFullName(), description);
+            }
+            properties.add("%s  \"%s\": %s".formatted(indent, key.name(), described(description, type(key))));
             List<String> spellings = key.spellings();
             if (spellings.size() > 1) {
                 patterns.add("%s  %s: {\"$ref\": \"%s/properties/%s\"}"
@@ -105,9 +167,8 @@ public final class ManifestSchema {
                 .collect(Collectors.joining(",\n" + indent, indent, ""));
     }
 
-    /** Adds the field's description to a schema, which is a JSON object with at least one keyword. */
-    private String described(ManifestKey key, String schema) {
-        String description = descriptions.get(key.field().getFullName());
+    /** Adds a description to a schema, which is a JSON object with at least one keyword. */
+    private static String described(@Nullable String description, String schema) {
         return description == null
                 ? schema
                 : "{\"description\": \"%s\", %s"
@@ -117,9 +178,15 @@ public final class ManifestSchema {
     private String type(ManifestKey key) {
         if (key.field().isMapField()) {
             return "{\"type\": [\"object\", \"null\"], \"patternProperties\": {\"^<<$\": true}, \"additionalProperties\": %s}"
-                    .formatted(TEXT);
+                    .formatted(
+                            key.field().equals(SecretReader.HEADERS)
+                                    ? "{\"anyOf\": [%s, %s]}".formatted(TEXT, SECRET_REFERENCE)
+                                    : TEXT);
         }
         List<String> forms = new ArrayList<>();
+        if (key.field().equals(SecretReader.STEPS)) {
+            forms.add(SECRET_REFERENCE);
+        }
         if (key.syntax() == ManifestKey.Syntax.JSON) {
             forms.addAll(jsonForms(key.field()));
         }
@@ -168,9 +235,7 @@ public final class ManifestSchema {
 
     private String reference(Descriptor message) {
         if (!definitions.containsKey(message.getName())) {
-            // Register the name first, because a message may refer to itself.
-            definitions.put(message.getName(), "");
-            definitions.put(message.getName(), "{\n%s\n    }".formatted(body(message, "      ")));
+            define(message.getName(), ManifestKey.of(message), List.of());
         }
         return "{\"$ref\": \"#/$defs/%s\"}".formatted(message.getName());
     }

@@ -68,6 +68,7 @@ public record ServiceDefinition(Listener listener, List<Protocol> protocols, Poo
         for (Protocol protocol : protocols) {
             site.addListeners(listener.toBuilder()
                     .setName(listener.getName() + (site.getListenersCount() == 0 ? "" : UDP_SUFFIX))
+                    .setVip(vip.map(IpAddress::toString).orElse(""))
                     .setProtocol(protocol)
                     .setPool(listener.getName()));
         }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
@@ -30,6 +31,16 @@ final class YamlDocuments {
     private static final int NODES_MAX = 1_500_000;
     private static final int CHARACTERS_MAX = 16 << 20;
 
+    /** An IPv6 address in brackets, before a port or after a member's name. Unquoted, it would be a syntax error. */
+    private static final Pattern BRACKETED =
+            Pattern.compile("\\[([0-9a-fA-F:.]{2,45})](?=:(?:[0-9]|all))|(?<==)\\[([0-9a-fA-F:.]{2,45})]");
+
+    // Unicode noncharacters that replace those brackets during parsing. Unlike quotes, they are harmless in any
+    // context.
+    private static final char OPEN = '\uFDD1';
+    private static final char CLOSE = '\uFDD2';
+
+    private final boolean bracketsReplaced;
     private final Iterator<Event> events;
     private final Map<String, Anchored> anchors = new HashMap<>();
     private final Consumer<YamlProblem> problems;
@@ -56,7 +67,11 @@ final class YamlDocuments {
         LoadSettings settings = LoadSettings.builder()
                 .setCodePointLimit(Math.max(1, text.length()))
                 .build();
-        this.events = new Parse(settings).parseString(text).iterator();
+        String parsed = text.indexOf(OPEN) >= 0 || text.indexOf(CLOSE) >= 0
+                ? text
+                : BRACKETED.matcher(text).replaceAll(OPEN + "$1$2" + CLOSE);
+        this.bracketsReplaced = !parsed.equals(text);
+        this.events = new Parse(settings).parseString(parsed).iterator();
         this.problems = problems;
     }
 
@@ -132,7 +147,7 @@ final class YamlDocuments {
     }
 
     private YamlNode scalar(ScalarEvent event) {
-        String value = event.getValue();
+        String value = bracketsReplaced ? event.getValue().replace(OPEN, '[').replace(CLOSE, ']') : event.getValue();
         // The field's type decides how a value is read, so the standard tags add nothing.
         event.getTag()
                 .filter(tag -> !tag.matches("tag:yaml\\.org,2002:(str|int|bool|binary)"))

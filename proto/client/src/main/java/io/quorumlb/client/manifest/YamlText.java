@@ -51,6 +51,12 @@ public final class YamlText {
         return ControlEscapes.ofDocument(new Dump(settings, new Quoting(settings)).dumpToString(tree));
     }
 
+    /** Returns true if some parser would not read the text as itself without quotes, although the syntax allows it. */
+    static boolean needsQuotes(String text) {
+        return NON_STRING_IN_YAML_1_1.matcher(text).matches()
+                || TYPOGRAPHIC_QUOTES.matcher(text).matches();
+    }
+
     /** Quotes strings that another parser would read as a different type; leaves the rest to the library. */
     private static final class Quoting extends StandardRepresenter {
         Quoting(DumpSettings settings) {
@@ -68,11 +74,6 @@ public final class YamlText {
 
         private Node quote(String text) {
             return representScalar(Tag.STR, text, ScalarStyle.SINGLE_QUOTED);
-        }
-
-        private static boolean needsQuotes(String text) {
-            return NON_STRING_IN_YAML_1_1.matcher(text).matches()
-                    || TYPOGRAPHIC_QUOTES.matcher(text).matches();
         }
     }
 }

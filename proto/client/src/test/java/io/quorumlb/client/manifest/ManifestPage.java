@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Renders docs/reference/manifest.md. */
 final class ManifestPage {
@@ -28,13 +29,15 @@ final class ManifestPage {
 
             ## Syntax
 
-            - A manifest is the proto3 JSON form of the message `Site`. The documents of one file are merged.
+            - A manifest is the proto3 JSON form of the message `Site`, with [`services`](#services) as an additional key. The documents of one file are merged.
             - Keys may be in camel, snake or kebab case: `minEligible`, `min_eligible`, `min-eligible`.
             - Enum values may be short (`tcp`) or full (`PROTOCOL_TCP`).
             - A boolean is `true`, `yes`, `on`, `false`, `no` or `off`, in any case. The field's type decides, so `name: no` is a name.
             - A key that ends in `Millis` takes milliseconds or a duration with units (`ms`, `s`, `m`, `h`, `d`), such as `1.5s` or `1h30m`. Its aliases require the unit, `interval: 2s`, and take `0` only where it turns something off.
             - Bytes are Base64. Aliases that end in `Text` take UTF-8 text, and those that end in `Hex` take hexadecimal digits.
-            - A string that begins with `[` must be quoted: `address: "[fd00:20::2]:8080"`.
+            - `[fd00:20::2]:8080` needs no quotes for lbctl, but it does for editors and other YAML tools.
+            - A member's address may be a [host name](../configuration/manifests.md#host-names), which the client resolves.
+            - A monitor's header or step may be a [reference to a secret](../configuration/manifests.md#secrets): `{env: NAME}` or `{file: PATH}`, with an optional `format`.
             - Anchors, aliases and merge keys work within a document. Top-level keys that begin with `x-` are ignored and can hold anchors. Custom tags are not supported.
             - A file may be UTF-8 or UTF-16, with comments in any encoding, and at most 8 MiB. With its aliases expanded it may have 1,500,000 values, 16 MiB and 64 levels.
 
@@ -57,10 +60,48 @@ final class ManifestPage {
      */
     static String render(ProtoComments comments, Site minimal, Site stored) {
         var renderer = new ManifestPage(comments);
+        renderer.services();
         renderer.section(minimal, stored.toBuilder().clearRevision().build(), "");
         renderer.page.append("\n## Enum values\n");
         renderer.enums.forEach(renderer::values);
         return renderer.page.toString();
+    }
+
+    private void services() {
+        page.append("\n## Services\n\nPath: `services[]`. %s The client expands it, so the API has no such field.\n\n"
+                .formatted(ServiceKeys.DESCRIPTIONS.get(ServiceKeys.SERVICES)));
+        page.append("| Key | Meaning |\n|---|---|\n");
+        List<ManifestKey> keys = Stream.concat(ServiceKeys.LISTENER.stream(), ServiceKeys.POOL.stream())
+                .toList();
+        describedRows(keys);
+        ServiceKeys.OWN.forEach(
+                key -> page.append("| `%s` | %s |\n".formatted(key, ServiceKeys.DESCRIPTIONS.get(key))));
+        otherKeys(ServiceKeys.LISTENER);
+        otherKeys(ServiceKeys.POOL);
+        page.append("\nA member that is written as an object has these keys:\n\n| Key | Meaning |\n|---|---|\n");
+        describedRows(ServiceKeys.MEMBER);
+        otherKeys(ServiceKeys.MEMBER);
+    }
+
+    private void describedRows(List<ManifestKey> keys) {
+        keys.stream()
+                .filter(key -> ServiceKeys.DESCRIPTIONS.containsKey(key.field().getFullName()))
+                .forEach(key -> page.append("| `%s` | %s |\n"
+                        .formatted(
+                                key.name(),
+                                ServiceKeys.DESCRIPTIONS.get(key.field().getFullName()))));
+    }
+
+    private void otherKeys(List<ManifestKey> keys) {
+        page.append("| %s | As in %s. |\n"
+                .formatted(
+                        keys.stream()
+                                .map(ManifestKey::field)
+                                .distinct()
+                                .filter(field -> !ServiceKeys.DESCRIPTIONS.containsKey(field.getFullName()))
+                                .map(field -> "`" + field.getJsonName().replace("Millis", "") + "`")
+                                .collect(Collectors.joining(", ")),
+                        link(keys.getFirst().field().getContainingType().getName())));
     }
 
     private void section(Message given, Message stored, String path) {

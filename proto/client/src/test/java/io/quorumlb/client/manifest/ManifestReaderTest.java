@@ -93,8 +93,7 @@ class ManifestReaderTest {
             quoteCharacter = '`',
             value = {
                 "pools:~- name: web~  slotts: 5| f:3: pools[0]: unknown field 'slotts', did you mean 'slots'?",
-                "members:~- address: [fd00::2]:80  # v6| f:2: a string that begins with [ must be quoted: ",
-                "listeners:~- vip: [fd00::2]| f:2: listeners[0].vip: expected a single value; a string that begins with [ must be quoted: ",
+                "listeners:~- name: [a]| f:2: listeners[0].name: expected a single value; a string that begins with [ must be quoted: ",
                 "members:~- name:\u00a0a| f:2: members[0]: expected an object with 'key: value' fields, but found 'name:\u00a0a' (the line contains a no-break space",
                 "members:~- name: @a| f:2: a string that begins with @ must be quoted",
                 "members:~\t- name: a| f:2: indent with spaces, not tabs",
@@ -103,7 +102,7 @@ class ManifestReaderTest {
                 "members:~- name: a~  pool: web~ name: b| f:4: the indentation does not match the neighbouring lines",
                 "members:~- weight: ten| f:2: members[0].weight: 'ten' is not an integer",
                 "polls: []| f:1: unknown field 'polls', did you mean 'pools'?",
-                "sites: []| f:1: unknown field 'sites', valid fields: segments, pools, members, listeners",
+                "sites: []| f:1: unknown field 'sites', valid fields: services, segments, pools, members, listeners",
                 "pools:~- name: web~  slots: many| f:3: pools[0].slots: 'many' is not an integer",
                 "pools:~- slots: -1| f:2: pools[0].slots: -1 is outside 0..",
                 "pools:~- slots: 1.5| f:2: pools[0].slots: '1.5' is not an integer",

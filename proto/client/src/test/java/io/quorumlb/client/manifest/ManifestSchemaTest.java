@@ -60,6 +60,15 @@ class ManifestSchemaTest {
         assertEquals(List.of(), schema.validate(ManifestWriter.write(site), InputFormat.YAML));
     }
 
+    @Test
+    void referencesToSecretsAreValid() {
+        String text = """
+                services: [{name: a, protocol: [tcp, udp], monitor: {headers: {A: {env: A, format: 'Bearer {}'}}}}]
+                pools: [{name: b, monitor: {steps: [{file: b}, expect OK]}}]
+                """;
+        assertEquals(List.of(), schema.validate(text, InputFormat.YAML));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -70,6 +79,11 @@ class ManifestSchemaTest {
                 "pools: [{slots: -1}]",
                 "pools: [{monitor: {type: TPC}}]",
                 "listeners: [{allPorts: 1}]",
+                "services: [{follow: web}]",
+                "services: [{protocol: sctp}]",
+                "services: [{members: [{pool: web}]}]",
+                "pools: [{monitor: {headers: {A: {env: A, file: b}}}}]",
+                "pools: [{monitor: {steps: [{env: A, format: send}]}}]",
                 "[]"
             })
     void schemaRejectsTheSameInputAsTheReader(String text) {

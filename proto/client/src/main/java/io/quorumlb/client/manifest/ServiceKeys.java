@@ -1,0 +1,64 @@
+package io.quorumlb.client.manifest;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import io.quorumlb.proto.v1.Listener;
+import io.quorumlb.proto.v1.Member;
+import io.quorumlb.proto.v1.Pool;
+import java.util.List;
+import java.util.Map;
+
+/** The keys of a service: those of a listener and a pool in one mapping. A new field of either needs no code here. */
+final class ServiceKeys {
+    static final String SERVICES = "services";
+    static final String MEMBERS = "members";
+    static final String PROTOCOL = "protocol";
+    static final String SEGMENT = "segment";
+
+    /** The keys that set no single field. */
+    static final List<String> OWN = List.of(MEMBERS, PROTOCOL, SEGMENT);
+
+    static final List<ManifestKey> LISTENER = keys(Listener.getDescriptor(), "pool", "protocol");
+    static final List<ManifestKey> POOL =
+            keys(Pool.getDescriptor(), "name", "labels", "follow", "port", "override", "monitor_untried", "upgrade");
+    static final List<ManifestKey> MEMBER = keys(Member.getDescriptor(), "pool", "ceiling", "discovery");
+
+    /** The keys whose meaning or default differs from the long form, by key or by full field name. */
+    static final Map<String, String> DESCRIPTIONS = Map.ofEntries(
+            Map.entry(
+                    SERVICES,
+                    "Each service defines a listener, a pool and its members, with the defaults of 'lbctl service create'."),
+            Map.entry(
+                    "quorumlb.v1.Listener.name",
+                    "Required. The name of the pool and the listener. With tcp,udp the second listener is NAME-udp."),
+            Map.entry(
+                    "quorumlb.v1.Listener.vip",
+                    "ADDRESS:PORT, ADDRESS:FIRST-LAST or ADDRESS:all. Required unless the load balancer supplies the address."),
+            Map.entry(PROTOCOL, "tcp, udp, tcp,udp or any. Default: tcp."),
+            Map.entry(
+                    MEMBERS,
+                    "Each is [NAME=]HOST[:PORT], or an object with a member's keys. Required unless dns is set; may be []."),
+            Map.entry(SEGMENT, "The segment of the members that name none. Default: as for a member."),
+            Map.entry("quorumlb.v1.Listener.labels", "The labels of the listener, the pool and every member."),
+            Map.entry("quorumlb.v1.Pool.forwarding", "The forwarding mode. Default: source-nat."),
+            Map.entry(
+                    "quorumlb.v1.Pool.on_failure",
+                    "What a failed health check does to established connections. Default: drain for TCP, otherwise reset."),
+            Map.entry(
+                    "quorumlb.v1.Pool.monitor",
+                    "The health check. Its type defaults to udp with a payload, dns with dnsName, http with any HTTP key, and"
+                            + " otherwise tcp. A service for UDP alone must imply a type or give a port."),
+            Map.entry("quorumlb.v1.Member.name", "Default: the host, followed by _PORT if the host occurs twice."),
+            Map.entry(
+                    "quorumlb.v1.Member.address",
+                    "Required. HOST[:PORT], where HOST is an address or a name that the client resolves. The port defaults to"
+                            + " memberPort, or else the VIP's."));
+
+    private ServiceKeys() {}
+
+    private static List<ManifestKey> keys(Descriptor message, String... excluded) {
+        return ManifestKey.of(message).stream()
+                .filter(key -> !List.of("id", "revision").contains(key.field().getName())
+                        && !List.of(excluded).contains(key.field().getName()))
+                .toList();
+    }
+}

@@ -1,0 +1,221 @@
+package io.quorumlb.client.manifest;
+
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.quorumlb.client.manifest.MessageReader.Entry;
+import io.quorumlb.client.manifest.YamlNode.Mapping;
+import io.quorumlb.client.manifest.YamlNode.Scalar;
+import io.quorumlb.client.manifest.YamlNode.Sequence;
+import io.quorumlb.proto.v1.HealthMonitor;
+import io.quorumlb.proto.v1.Listener;
+import io.quorumlb.proto.v1.Member;
+import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.Protocol;
+import io.quorumlb.proto.v1.Site;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Reads a manifest's {@code services} and adds the objects that they define. */
+final class ServiceReader {
+    private static final Set<String> LISTENER_KEYS =
+            ManifestKey.bySpelling(ServiceKeys.LISTENER).keySet();
+    private static final Set<String> POOL_KEYS =
+            ManifestKey.bySpelling(ServiceKeys.POOL).keySet();
+    private static final Set<String> MEMBER_KEYS =
+            ManifestKey.bySpelling(ServiceKeys.MEMBER).keySet();
+    private static final Set<String> MONITOR_KEYS = ManifestKey.bySpelling(
+                    ManifestKey.of(HealthMonitor.getDescriptor()))
+            .keySet();
+    private static final FieldDescriptor PROTOCOL =
+            Listener.getDescriptor().findFieldByNumber(Listener.PROTOCOL_FIELD_NUMBER);
+
+    private final ManifestErrors errors;
+    private final ObjectLines objects;
+    private final MessageReader messages;
+
+    /** A member as written, with its line and those of its fields. */
+    private record WrittenMember(Member member, int line, Map<String, Integer> lines) {}
+
+    ServiceReader(ManifestErrors errors, ObjectLines objects, MessageReader messages) {
+        this.errors = errors;
+        this.objects = objects;
+        this.messages = messages;
+    }
+
+    void read(YamlNode list, Site.Builder site) {
+        List<YamlNode> items = messages.items(list, ServiceKeys.SERVICES);
+        for (int index = 0; index < items.size() && !errors.isFull(); index++) {
+            String path = "%s[%d]".formatted(ServiceKeys.SERVICES, index);
+            if (items.get(index) instanceof Mapping service) {
+                service(service, path).ifPresent(site::mergeFrom);
+            } else {
+                errors.add(items.get(index).line(), path, "expected an object with name, vip and members");
+            }
+        }
+    }
+
+    private Optional<Site> service(Mapping mapping, String path) {
+        int earlierErrors = errors.count();
+        List<Entry> entries = messages.entries(mapping, path);
+        entries.stream().map(Entry::key).forEach(key -> checkKey(key, path));
+        Listener.Builder listener = Listener.newBuilder();
+        Pool.Builder pool = Pool.newBuilder();
+        Map<String, Integer> lines = new HashMap<>(messages.fields(listener, only(entries, LISTENER_KEYS), path));
+        lines.putAll(messages.fields(pool, only(entries, POOL_KEYS), path));
+        only(entries, Set.copyOf(ServiceKeys.OWN))
+                .forEach(entry ->
+                        lines.putIfAbsent(entry.key().value(), entry.key().line()));
+        List<Protocol> protocols = messages.entry(entries, ServiceKeys.PROTOCOL, path)
+                .map(entry -> protocols(entry.value(), path + ".protocol"))
+                .orElse(List.of());
+        Optional<Entry> memberList = messages.entry(entries, ServiceKeys.MEMBERS, path);
+        Optional<Entry> segment = messages.entry(entries, ServiceKeys.SEGMENT, path);
+        List<WrittenMember> members =
+                memberList.map(entry -> members(entry.value(), segment, path)).orElse(List.of());
+        // A key that could not be read would be reported again, as missing.
+        boolean complete = errors.count() == earlierErrors;
+        if (complete && listener.getName().isEmpty()) {
+            errors.add(mapping.line(), path, "name is missing: add for example 'name: web'");
+        }
+        if (complete && memberList.isEmpty() && !pool.hasDns()) {
+            errors.add(mapping.line(), path, "members is missing: list the servers, set dns, or write 'members: []'");
+        }
+        try {
+            Site expanded = new ServiceDefinition(
+                            listener.build(),
+                            protocols,
+                            pool.build(),
+                            members.stream().map(WrittenMember::member).toList())
+                    .expand();
+            record(expanded, mapping.line(), lines, members);
+            return Optional.of(expanded);
+        } catch (ServiceException e) {
+            if (complete) {
+                report(e, path, mapping.line(), lines, members);
+            }
+            return Optional.empty();
+        }
+    }
+
+    private static List<Entry> only(List<Entry> entries, Set<String> keys) {
+        return entries.stream()
+                .filter(entry -> keys.contains(entry.key().value()))
+                .toList();
+    }
+
+    private void checkKey(Scalar key, String path) {
+        String name = key.value();
+        if (LISTENER_KEYS.contains(name) || POOL_KEYS.contains(name) || ServiceKeys.OWN.contains(name)) {
+            return;
+        }
+        if (MONITOR_KEYS.contains(name) && !name.equals("address")) {
+            errors.add(
+                    key.line(),
+                    path,
+                    "'%1$s' belongs to the health check: write 'monitor: {%1$s: ...}'".formatted(name));
+        } else if (name.equals("follow") || name.equals("pool")) {
+            errors.add(
+                    key.line(),
+                    path,
+                    "a service has its own pool and members: to use '%s', write this one under pools and listeners"
+                            .formatted(name));
+        } else {
+            messages.rejectKey(
+                    key,
+                    path,
+                    Stream.of(ServiceKeys.OWN, LISTENER_KEYS, POOL_KEYS)
+                            .flatMap(keys -> keys.stream())
+                            .toList(),
+                    "valid fields: name, vip, protocol, members, segment, monitor and the other settings of a listener or a pool");
+        }
+    }
+
+    private List<Protocol> protocols(YamlNode value, String path) {
+        List<Protocol> protocols = new ArrayList<>();
+        for (YamlNode item : value instanceof Sequence list ? list.items() : List.of(value)) {
+            try {
+                if (!(item instanceof Scalar names)) {
+                    throw new IllegalArgumentException("expected tcp, udp, tcp,udp or any");
+                }
+                for (String name : names.value().split(",", -1)) {
+                    protocols.add(Protocol.valueOf((EnumValueDescriptor) ScalarText.parse(PROTOCOL, name.strip())));
+                }
+            } catch (IllegalArgumentException e) {
+                errors.add(item.line(), path, String.valueOf(e.getMessage()));
+            }
+        }
+        protocols.removeIf(Protocol.PROTOCOL_UNSPECIFIED::equals);
+        return protocols;
+    }
+
+    private List<WrittenMember> members(YamlNode list, Optional<Entry> segment, String service) {
+        Member.Builder defaults = Member.newBuilder();
+        Map<String, Integer> defaultLines =
+                messages.fields(defaults, segment.stream().toList(), service);
+        List<YamlNode> items = messages.items(list, service + ".members");
+        List<WrittenMember> members = new ArrayList<>();
+        for (int index = 0; index < items.size() && !errors.isFull(); index++) {
+            String path = "%s.members[%d]".formatted(service, index);
+            Member.Builder member = defaults.clone();
+            Map<String, Integer> lines = new HashMap<>(defaultLines);
+            YamlNode item = MessageReader.withoutBrackets(items.get(index));
+            switch (item) {
+                case Scalar text -> member.mergeFrom(ServiceDefinition.member(text.isNull() ? "" : text.value()));
+                case Mapping mapping -> lines.putAll(member(member, mapping, path));
+                case Sequence _ ->
+                    errors.add(item.line(), path, "expected [NAME=]HOST[:PORT], or an object with address");
+            }
+            members.add(new WrittenMember(member.build(), item.line(), lines));
+        }
+        return members;
+    }
+
+    private Map<String, Integer> member(Member.Builder member, Mapping mapping, String path) {
+        List<Entry> entries = messages.entries(mapping, path);
+        entries.stream()
+                .map(Entry::key)
+                .filter(key -> !MEMBER_KEYS.contains(key.value()))
+                .forEach(
+                        key -> messages.rejectKey(
+                                key,
+                                path,
+                                List.copyOf(MEMBER_KEYS),
+                                "write NAME=HOST:PORT without spaces, or an object such as {name: a, address: 192.0.2.21:80, weight: 50}"));
+        return messages.fields(member, only(entries, MEMBER_KEYS), path);
+    }
+
+    private void record(Site expanded, int line, Map<String, Integer> lines, List<WrittenMember> members) {
+        objects.addOfService(expanded.getPools(0), line, lines);
+        expanded.getListenersList().forEach(listener -> objects.addOfService(listener, line, lines));
+        for (int index = 0; index < members.size(); index++) {
+            objects.add(
+                    expanded.getMembers(index),
+                    members.get(index).line(),
+                    members.get(index).lines());
+        }
+    }
+
+    private void report(
+            ServiceException error, String path, int line, Map<String, Integer> lines, List<WrittenMember> members) {
+        String message = String.valueOf(error.getMessage());
+        switch (error.part()) {
+            case VIP -> errors.add(lines.getOrDefault("vip", line), path + ".vip", message);
+            case PROTOCOL -> errors.add(lines.getOrDefault("protocol", line), path + ".protocol", message);
+            case MONITOR ->
+                errors.add(
+                        lines.getOrDefault("monitor", lines.getOrDefault("protocol", line)),
+                        path + ".monitor",
+                        message
+                                + ": send a request with 'monitor: {payloadText: TEXT}' or 'monitor: {dnsName: NAME}', or"
+                                + " check the members' TCP port with 'monitor: tcp'");
+            case MEMBER ->
+                errors.add(
+                        members.get(error.member()).line(), "%s.members[%d]".formatted(path, error.member()), message);
+        }
+    }
+}
