@@ -12,7 +12,7 @@ comma := ,
 space := $() $()
 selection = $(if $(TESTS),-Dtest='$(subst $(space),$(comma),$(TESTS))' -Dit.test='$(subst $(space),$(comma),$(TESTS))')
 BENCH := verify/benchmarks
-.PHONY: help build dev package test-package test-kernel test-kubernetes install-client test-client up down status check format docs test test-all test-long fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-core bench-reconcile bench-api bench-node bench-vip bench-kubernetes chaos soak storms
+.PHONY: help build dev package test-package test-kernel test-kubernetes install-client test-client up down status check format docs test test-all test-long fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-core bench-reconcile bench-api bench-node bench-balance bench-vip bench-kubernetes chaos soak storms
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -114,6 +114,9 @@ bench-api: ## measure the API of the running lab with 10,000 members
 
 bench-node: ## measure idle CPU, memory and controller restarts in the running lab (three minutes)
 	@$(BENCH)/bench-node
+
+bench-balance: ## measure least connections and a connection limit in the flat lab, beside HAProxy (as root)
+	@$(BENCH)/bench-balance
 
 bench-vip: ## measure VIP failover and new connections per second in the running flat lab, beside keepalived with HAProxy (as root)
 	@$(BENCH)/bench-vip

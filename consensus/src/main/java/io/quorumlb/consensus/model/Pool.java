@@ -147,11 +147,4 @@ public record Pool(
     public boolean follows(String pool) {
         return follow.filter(followed -> followed.name().equals(pool)).isPresent();
     }
-
-    /** Returns true if an operator allowed the successor of the given generation to bypass the guard. */
-    public boolean overridden(Guard guard, long generation) {
-        return override.filter(granted -> granted.baseGeneration() == generation
-                        && granted.guards().contains(guard))
-                .isPresent();
-    }
 }

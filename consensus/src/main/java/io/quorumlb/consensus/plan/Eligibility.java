@@ -20,6 +20,7 @@ final class Eligibility {
     private final Pool pool;
     private final Optional<PoolGeneration> current;
     private final PoolView view;
+    private final SortedSet<Guard> overriddenGuards;
     private final List<Member> candidates;
     private final SortedSet<Integer> heldUp = new TreeSet<>();
     private final SortedMap<Integer, EligibilityReason> reasons = new TreeMap<>();
@@ -35,6 +36,7 @@ final class Eligibility {
         this.pool = pool;
         this.current = current;
         this.view = view;
+        this.overriddenGuards = state.overriddenGuards(pool);
         this.candidates = configured.stream()
                 .filter(state::acceptsTraffic)
                 .filter(member -> !view.reportedWeights().drains(member.id()))
@@ -307,8 +309,7 @@ final class Eligibility {
 
     /** Returns true unless the guard is overridden, and records the use of an override. */
     private boolean isEnforced(Guard guard) {
-        boolean passed =
-                pool.overridden(guard, current.map(PoolGeneration::number).orElse(0L));
+        boolean passed = overriddenGuards.contains(guard);
         overridden |= passed;
         return !passed;
     }

@@ -5,6 +5,7 @@ import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Discovery;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.pool.Health;
+import io.quorumlb.consensus.pool.LoadWeights;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
 import io.quorumlb.consensus.pool.ReportedWeights;
@@ -54,6 +55,10 @@ final class GenerationReasons {
                 .filter(before -> next.stream().noneMatch(member -> member.id() == before.id()))
                 .forEach(before -> changes.add(before.key() + " removed"));
         changes.addAll(decision.reasons());
+        if (changes.isEmpty()
+                && current.filter(last -> !last.load().equals(LoadWeights.NONE)).isPresent()) {
+            return "balancing by connection counts changed";
+        }
         return changes.isEmpty() ? "pool changed" : NameLists.join(changes);
     }
 

@@ -8,6 +8,7 @@ import io.quorumlb.consensus.model.GuardOverride;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.GenerationCause;
+import io.quorumlb.consensus.pool.LoadWeights;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.Remembered;
 import io.quorumlb.consensus.pool.ReportedWeights;
@@ -34,6 +35,11 @@ public final class Planner {
     private final ReportedWeights reported;
     private final ReportedWeights reportedBefore;
 
+    /** The current adjustment to the load, without the parts whose setting was removed. */
+    private final LoadWeights load;
+
+    private final boolean balancingEnds;
+
     private Planner(ClusterState state, Pool pool, PoolView view) {
         this.state = state;
         this.pool = pool;
@@ -42,6 +48,9 @@ public final class Planner {
         this.reportedBefore = state.reportedWeights(pool.id());
         this.current = state.generation(pool.id());
         this.configured = state.model().membersOf(pool.id());
+        LoadWeights committed = current.map(PoolGeneration::load).orElse(LoadWeights.NONE);
+        this.load = LoadPlan.permitted(state.model(), pool, committed);
+        this.balancingEnds = !load.equals(committed);
     }
 
     /**
@@ -97,8 +106,10 @@ public final class Planner {
         List<TableMember> next = overConfigured(eligibility.eligible(), reported);
         // A generation marks the start and end of panic mode even if the table is unchanged, because members admitted
         // by panic are not healthy. So do the end of a monitor's trial and new reported weights.
-        boolean forced =
-                eligibility.panic() != inPanic() || eligibility.monitorTried() || !reported.equals(reportedBefore);
+        boolean forced = eligibility.panic() != inPanic()
+                || eligibility.monitorTried()
+                || !reported.equals(reportedBefore)
+                || balancingEnds;
         if (isCurrent(next) && !forced) {
             return eligibility.holds().isEmpty() ? new Plan.Keep() : new Plan.Held(eligibility.holds());
         }
@@ -108,13 +119,15 @@ public final class Planner {
             return new Plan.Held(with(eligibility.holds(), interval()));
         }
         if (!configurationChanged) {
-            GenerationCause cause = cause(eligibility, eligibility.monitorTried() && isCurrent(next));
+            GenerationCause cause =
+                    cause(eligibility, (eligibility.monitorTried() && isCurrent(next)) || balancingEnds);
             return commit(eligibility, next, definition(next), cause, Basis.CONFIGURED, eligibility.holds());
         }
         // Evaluated without health changes, so that a held change cannot slip through when a member dies.
-        int needless = new TableChange(current, definition(configuredOnly)).needlessMoves(deletedButEligible());
+        int needless = new TableChange(current.map(PoolGeneration::unadjusted), definition(configuredOnly))
+                .needlessMoves(deletedButEligible());
         boolean disrupts = (long) needless * ALL > (long) pool.guards().movedMax() * pool.slots();
-        boolean overridden = disrupts && pool.overridden(Guard.DISRUPTION, number());
+        boolean overridden = disrupts && state.overriddenGuards(pool).contains(Guard.DISRUPTION);
         if (disrupts && !overridden) {
             return withoutDisruption(eligibility, needless, forced);
         }
@@ -146,6 +159,7 @@ public final class Planner {
 
     private Plan repeat(PoolGeneration last, String reason, Retention retention, List<Hold> holds) {
         var command = Command.CommitGeneration.repeating(last, state.revision(), reason)
+                .withCause(state.regularGeneration(pool.id()).orElse(last).cause())
                 .withRetention(retention);
         return new Plan.Commit(command, new TableChange(current, last.definition()).movement(), new TreeSet<>(), holds);
     }
@@ -306,7 +320,13 @@ public final class Planner {
             GenerationCause cause,
             Basis basis,
             List<Hold> holds) {
-        var change = new TableChange(current, definition);
+        // In panic mode the members with the fewest connections are the failed ones.
+        SortedSet<Integer> adjusted = new TreeSet<>();
+        next.stream()
+                .filter(member -> member.effectiveWeight() > 0 && !eligibility.panic())
+                .forEach(member -> adjusted.add(member.id()));
+        LoadWeights nextLoad = load.retain(adjusted::contains, adjusted::contains);
+        var change = new TableChange(current, nextLoad.adjust(definition));
         SortedMap<Integer, Integer> weights = new TreeMap<>();
         next.forEach(member -> weights.put(member.id(), member.effectiveWeight()));
         SortedSet<Integer> byHealth = byHealth(next);
@@ -337,7 +357,8 @@ public final class Planner {
                 Remembered.NOTHING,
                 0,
                 decision.retention(),
-                reported);
+                reported,
+                nextLoad);
         return new Plan.Commit(command, change.movement(), byHealth, holds);
     }
 

@@ -56,7 +56,8 @@ public record UpgradePlan(
                 Remembered.NOTHING,
                 0,
                 Retention.NONE,
-                current.reportedWeights());
+                current.reportedWeights(),
+                current.load());
         // The handover keeps the larger slot count, so every slot has its own previous owner.
         SortedMap<Integer, Integer> kept = new TreeMap<>();
         movement.transfers().stream()

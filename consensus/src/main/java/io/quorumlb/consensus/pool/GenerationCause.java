@@ -13,5 +13,7 @@ public enum GenerationCause {
     /** Too little weight is healthy, so all enabled members receive traffic. */
     PANIC,
     /** An operator overrode a guard. */
-    OVERRIDE
+    OVERRIDE,
+    /** Only the {@link LoadWeights} changed. */
+    LOAD
 }

@@ -30,6 +30,7 @@ import java.util.Optional;
  * @param committedMillis the time of the leader's proposal, in milliseconds since 1970; 0 if unspecified
  * @param retention the members whose connections are kept or released by exception
  * @param reportedWeights the weights that the members report, which the effective weights already reflect
+ * @param load the adjustment of the effective weights to the open connections, which only the table reflects
  */
 @RecordBuilder
 public record PoolGeneration(
@@ -48,7 +49,8 @@ public record PoolGeneration(
         Remembered remembered,
         long committedMillis,
         Retention retention,
-        ReportedWeights reportedWeights)
+        ReportedWeights reportedWeights,
+        LoadWeights load)
         implements PoolGenerationBuilder.With {
     /** Sorts the members. */
     public PoolGeneration {
@@ -86,12 +88,22 @@ public record PoolGeneration(
 
     /** Returns the inputs that determine the table. */
     public PoolDefinition definition() {
-        return new PoolDefinition(algorithm, poolId, slots, members);
+        return definition(algorithm, slots);
     }
 
     /** Returns the table inputs for the same members with another algorithm and slot count. */
     public PoolDefinition definition(HashAlgoVersion otherAlgorithm, int otherSlots) {
-        return new PoolDefinition(otherAlgorithm, poolId, otherSlots, members);
+        return load.adjust(new PoolDefinition(otherAlgorithm, poolId, otherSlots, members));
+    }
+
+    /** Returns this generation without its adjustment to the load. Guards measure a change against that table. */
+    public PoolGeneration unadjusted() {
+        return load.equals(LoadWeights.NONE) ? this : withLoad(LoadWeights.NONE);
+    }
+
+    /** Returns true if this generation differs from its predecessor only by its adjustment to the load. */
+    public boolean onlyAdjustsLoad() {
+        return cause == GenerationCause.LOAD;
     }
 
     /** Builds the table that this generation defines. */

@@ -366,6 +366,7 @@ public final class EntryCodec {
                 .addAllKeptMembers(commit.retention().kept())
                 .addAllReleasedMembers(commit.retention().released())
                 .addAllFailedMembers(commit.retention().failed());
+        LoadCodec.toWire(commit.load()).ifPresent(message::setLoad);
         commit.evidence().forEach(evidence -> message.addEvidence(GuardCodec.toWire(evidence)));
         return message.build();
     }
@@ -388,7 +389,8 @@ public final class EntryCodec {
                 message.getAtMillis(),
                 Retention.of(
                         message.getKeptMembersList(), message.getReleasedMembersList(), message.getFailedMembersList()),
-                new ReportedWeights(new TreeMap<>(message.getReportedWeightsMap())));
+                new ReportedWeights(new TreeMap<>(message.getReportedWeightsMap())),
+                LoadCodec.fromWire(message.getLoad()));
     }
 
     /** Parses the entry again, which is several times cheaper than visiting its fields by reflection. */

@@ -223,6 +223,7 @@ public final class SnapshotCodec {
                 .addAllKeptMembers(generation.retention().kept())
                 .addAllReleasedMembers(generation.retention().released())
                 .addAllFailedMembers(generation.retention().failed());
+        LoadCodec.toWire(generation.load()).ifPresent(message::setLoad);
         generation.evidence().forEach(evidence -> message.addEvidence(GuardCodec.toWire(evidence)));
         generation.members().forEach(member -> message.addMembers(toWire(member)));
         return message.build();
@@ -265,6 +266,7 @@ public final class SnapshotCodec {
                 message.getCommittedMillis(),
                 Retention.of(
                         message.getKeptMembersList(), message.getReleasedMembersList(), message.getFailedMembersList()),
-                new ReportedWeights(new TreeMap<>(message.getReportedWeightsMap())));
+                new ReportedWeights(new TreeMap<>(message.getReportedWeightsMap())),
+                LoadCodec.fromWire(message.getLoad()));
     }
 }

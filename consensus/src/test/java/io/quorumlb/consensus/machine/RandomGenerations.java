@@ -8,6 +8,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.Evidence;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.Health;
+import io.quorumlb.consensus.pool.LoadWeights;
 import io.quorumlb.consensus.pool.Remembered;
 import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.pool.Retention;
@@ -16,9 +17,11 @@ import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.maglev.SlotTable;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Seeded pool generations, most of which are valid successors of the current one. */
 final class RandomGenerations {
@@ -44,7 +47,7 @@ final class RandomGenerations {
                 SlotTable.build(PoolDefinition.of(HashAlgoVersion.V1, 1, SlotTable.SLOTS_MIN, List.of()))
                         .digest(),
                 "reason " + random.nextInt(),
-                objects.pick(GenerationCause.values()),
+                cause(state, pool),
                 footing(state, pool),
                 evidence(),
                 state.featureLevel() > 0 && state.generationNumber(pool) % 2 == 1,
@@ -55,7 +58,20 @@ final class RandomGenerations {
                         ? Retention.of(
                                 weights.keySet(), weights.headMap(pool + 2).keySet())
                         : Retention.NONE,
-                state.featureLevel() > 1 ? new ReportedWeights(weights.tailMap(pool + 2)) : ReportedWeights.NONE);
+                state.featureLevel() > 1 ? new ReportedWeights(weights.tailMap(pool + 2)) : ReportedWeights.NONE,
+                state.featureLevel() > 2
+                        ? new LoadWeights(
+                                weights.headMap(pool + 3),
+                                new TreeSet<>(weights.tailMap(pool + 3).keySet()))
+                        : LoadWeights.NONE);
+    }
+
+    private GenerationCause cause(ClusterState state, int pool) {
+        GenerationCause cause = objects.pick(
+                EnumSet.complementOf(EnumSet.of(GenerationCause.LOAD)).toArray(GenerationCause[]::new));
+        return state.featureLevel() > 2 && state.generationNumber(pool) % 2 == 1 && cause == GenerationCause.HEALTH
+                ? GenerationCause.LOAD
+                : cause;
     }
 
     private Basis footing(ClusterState state, int pool) {

@@ -18,6 +18,7 @@ import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.pool.GenerationCause;
+import io.quorumlb.consensus.pool.LoadWeights;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
 import io.quorumlb.consensus.pool.Remembered;
@@ -315,7 +316,8 @@ class StateMachineTest {
                                 Remembered.NOTHING,
                                 0,
                                 Retention.NONE,
-                                ReportedWeights.NONE)
+                                ReportedWeights.NONE,
+                                LoadWeights.NONE)
                         .withSettings(new PoolSettings(new TreeMap<>(Map.of(
                                 1, new PoolSettings.MemberSettings(1, AdminState.ENABLED, 1),
                                 2, new PoolSettings.MemberSettings(1, AdminState.ENABLED, 1))))),

@@ -14,6 +14,7 @@ import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.plan.PoolView;
 import io.quorumlb.consensus.plan.Verdict;
 import io.quorumlb.consensus.pool.GenerationCause;
+import io.quorumlb.consensus.pool.LoadWeights;
 import io.quorumlb.consensus.pool.Remembered;
 import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.pool.Retention;
@@ -97,7 +98,8 @@ public final class TestObjects {
                 Remembered.NOTHING,
                 0,
                 Retention.NONE,
-                ReportedWeights.NONE);
+                ReportedWeights.NONE,
+                LoadWeights.NONE);
     }
 
     /** Returns the view of somebody who remembers nothing: only the verdicts count, and nobody disputes them. */

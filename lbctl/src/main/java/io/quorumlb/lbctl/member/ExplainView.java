@@ -45,6 +45,9 @@ final class ExplainView implements View<ExplainMemberResponse> {
                             ForwardingText.name(response.getForwardingValue()),
                             response.getRouter().isEmpty() ? "" : ", through router " + response.getRouter()));
         }
+        if (response.hasBalance()) {
+            BalanceText.show(response.getBalance(), page);
+        }
         TimersText.describe(response.getTimers()).forEach(phrase -> page.line(new Cell(phrase, Cell.Tone.WARNING)));
         page.line("votes: %d up, %d down, %d missing or older than %s; a majority is %d"
                 .formatted(

@@ -14,6 +14,7 @@ import io.quorumlb.proto.v1.DiscoveryState;
 import io.quorumlb.proto.v1.Health;
 import io.quorumlb.proto.v1.ListMembersResponse;
 import io.quorumlb.proto.v1.Member;
+import io.quorumlb.proto.v1.MemberBalance;
 import io.quorumlb.proto.v1.MemberObservation;
 import io.quorumlb.proto.v1.MemberStatus;
 import io.quorumlb.proto.v1.Suspicion;
@@ -96,6 +97,9 @@ public final class MembersView implements View<ListMembersResponse> {
         } else if (discovery.getState() == DiscoveryState.DISCOVERY_STATE_STANDBY) {
             table.note("%s: on standby with SRV priority %d".formatted(name, discovery.getPriority()), Cell.Tone.PLAIN);
         }
+        if (status.getBalance().getFull()) {
+            table.note("%s: %s".formatted(name, BalanceText.limit(status.getBalance())), Cell.Tone.WARNING);
+        }
         if (status.getKeepsConnections()) {
             table.note(
                     "%s: gets no new connections, but keeps its established ones".formatted(name), Cell.Tone.WARNING);
@@ -109,8 +113,15 @@ public final class MembersView implements View<ListMembersResponse> {
         }
     }
 
-    /** Returns the member's effective weight, with the reason if it is held down or reports a weight. */
+    /** Returns the member's effective weight, with the reason if it is held down, full or scaled. */
     static Cell effective(MemberStatus status) {
+        MemberBalance balance = status.getBalance();
+        if (balance.getFull()) {
+            return new Cell(status.getEffectiveWeight() + " (full)", Cell.Tone.WARNING);
+        }
+        if (balance.hasWeightPercent() && balance.getWeightPercent() < 100) {
+            return Cell.of("%d (at %d %%)".formatted(status.getEffectiveWeight(), balance.getWeightPercent()));
+        }
         if (status.hasReportedWeight() && status.getHeldDown().isEmpty()) {
             return Cell.of("%d (reports %d)".formatted(status.getEffectiveWeight(), status.getReportedWeight()));
         }

@@ -8,6 +8,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.pool.Handovers;
+import io.quorumlb.consensus.pool.LoadWeights;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.pool.Retention;
@@ -110,6 +111,7 @@ final class AlteredState {
                 command.remembered(),
                 0,
                 command.retention(),
-                ReportedWeights.NONE);
+                ReportedWeights.NONE,
+                LoadWeights.NONE);
     }
 }

@@ -19,6 +19,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 
 /** The reference history of committed states. The first node to apply an index defines it for all others. */
 final class CommittedHistory {
@@ -138,7 +139,7 @@ final class CommittedHistory {
         long highest = ofNode.getOrDefault(pool, 0L);
         long before = 0;
         for (PoolGeneration generation : history) {
-            if (before != 0 && generation.number() != before + 1) {
+            if (before != 0 && !follows(generation, before)) {
                 throw new InvariantViolation(
                         Invariant.GENERATIONS_ARE_CONSECUTIVE,
                         "pool %d on %s: generation %d follows %d".formatted(pool, node, generation.number(), before));
@@ -154,6 +155,15 @@ final class CommittedHistory {
                     "pool %d on %s: generation falls from %d to %d".formatted(pool, node, highest, before));
         }
         ofNode.put(pool, before);
+    }
+
+    /** Only adjustments to the load may be missing from a pool's history. */
+    private boolean follows(PoolGeneration generation, long before) {
+        return generation.number() > before
+                && LongStream.range(before + 1, generation.number())
+                        .allMatch(number -> generation(generation.poolId(), number)
+                                .filter(dropped -> dropped.generation().onlyAdjustsLoad())
+                                .isPresent());
     }
 
     private void committed(NodeId node, PoolGeneration generation) {

@@ -71,7 +71,7 @@ final class ConvergenceCheck {
                 .filter(other -> all() && other.upgrade().isPresent())
                 // An upgrade waits for an unused guard override, which its generation would void.
                 .filter(other -> other.override()
-                        .filter(override -> override.baseGeneration() == latest.generationNumber(other.id()))
+                        .filter(override -> latest.isCurrent(other.id(), override.baseGeneration()))
                         .isEmpty())
                 .forEach(other -> gaps.add("a pool upgrade is pending: " + other.upgrade()));
         if (all()) {

@@ -37,6 +37,7 @@ final class InvariantChecker {
     final ProbeOracle book;
     final SwitchChecks switches;
     final VipChecks vips;
+    final LoadChecks load;
     private final RevisionChecks revisions;
     private final GatewayChecks gateways;
     private final VerdictChecks verdicts;
@@ -55,6 +56,7 @@ final class InvariantChecker {
         this.switches = new SwitchChecks(world, canon);
         this.revisions = new RevisionChecks(world, canon);
         this.vips = new VipChecks(world);
+        this.load = new LoadChecks(world);
         this.gateways = new GatewayChecks(canon);
         this.verdicts = new VerdictChecks(world, book);
         this.retention = new RetentionChecks(world, verdicts.oldest());
@@ -220,6 +222,8 @@ final class InvariantChecker {
                 if (!result.hostResponded()) {
                     retention.onSilence(node, member);
                 }
+            } else if (event instanceof NodeEvent.ConnectionsCounted(var open)) {
+                open.ifPresent(counts -> load.onCounted(node, counts));
             }
         }
         book.settle(node);
@@ -232,6 +236,7 @@ final class InvariantChecker {
             verdicts.proposed(node, command);
             world.weights.proposed(node, command, verdicts.oldest());
             retention.proposed(node, command);
+            load.proposed(node, command);
             upgrades.proposed(node, command);
         } else if (effect instanceof NodeEffect.ChangeSwitch(var delta)) {
             switches.changeWanted(node, delta);

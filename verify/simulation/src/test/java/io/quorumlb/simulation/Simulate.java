@@ -60,7 +60,7 @@ final class Simulate {
             System.err.println("invalid arguments: " + e.getMessage());
         }
         System.err.println(
-                "usage: simulate (SEED [--clients api|dns|webhooks] [--transcript brief] | (--seeds COUNT | --minutes M) [--from SEED] [--reports N]) [--nodes N] [--profile any|connections|tunnels|power-loss|weights|checks|witness|large] [--planted FAULT]");
+                "usage: simulate (SEED [--clients api|dns|load|webhooks] [--transcript brief] | (--seeds COUNT | --minutes M) [--from SEED] [--reports N]) [--nodes N] [--profile any|connections|tunnels|power-loss|weights|checks|witness|large] [--planted FAULT]");
         System.err.println("       simulate --load NODES,... [--voters N]");
         return 64;
     }
@@ -78,8 +78,9 @@ final class Simulate {
             case "none" -> Clients.NONE;
             case "webhooks" -> WebhookReceivers::subscribe;
             case "api" -> ApiClients.random(_ -> {});
+            case "load" -> LoadScenario.clients();
             case "dns" -> DnsScenario.clients();
-            default -> throw new IllegalArgumentException("--clients must be none, api, dns or webhooks");
+            default -> throw new IllegalArgumentException("--clients must be none, api, dns, load or webhooks");
         };
     }
 

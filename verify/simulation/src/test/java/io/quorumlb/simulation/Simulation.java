@@ -179,6 +179,7 @@ final class Simulation {
         }
         traffic.finish();
         world.webhooks.finish();
+        world.loadScenario.finish();
         if (new AddressConflictScenario(world).run()) {
             var _ = convergeForGood(ConvergenceBound.of(world.settings));
         }

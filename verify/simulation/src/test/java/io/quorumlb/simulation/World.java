@@ -35,6 +35,7 @@ final class World {
     final MemberHosts hosts;
     final ArpOracle arp = new ArpOracle(this);
     final ReportingHosts weights;
+    final LoadScenario loadScenario;
     final WebhookReceivers webhooks;
     final BugInjector mischief;
     final SimLog log;
@@ -55,6 +56,7 @@ final class World {
         this.sourceNatLinks = new SimNetwork(dice.fork("source NAT links"));
         this.hosts = new MemberHosts(dice.fork("hosts"));
         this.weights = new ReportingHosts(this, new SeededRandom(settings.seed()).fork("reported weights"));
+        this.loadScenario = new LoadScenario(this);
         this.mischief = new BugInjector(this, planted);
         this.webhooks = new WebhookReceivers(this, dice.fork("webhooks"));
         this.log = new SimLog(this, dice.fork("log"));

@@ -26,6 +26,7 @@ import io.quorumlb.consensus.ownership.VipAssignment;
 import io.quorumlb.consensus.pool.Evidence;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.Health;
+import io.quorumlb.consensus.pool.LoadWeights;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.Remembered;
 import io.quorumlb.consensus.pool.ReportedWeights;
@@ -370,6 +371,7 @@ public sealed interface Command {
      * @param atMillis the time of the proposal, in milliseconds since 1970; 0 if unspecified
      * @param retention the members whose connections are kept or released by exception from this generation on
      * @param reportedWeights the weights that the members report, which the effective weights already reflect
+     * @param load the adjustment of the effective weights to the open connections
      */
     @RecordBuilder
     record CommitGeneration(
@@ -387,7 +389,8 @@ public sealed interface Command {
             Remembered remembered,
             long atMillis,
             Retention retention,
-            ReportedWeights reportedWeights)
+            ReportedWeights reportedWeights,
+            LoadWeights load)
             implements Command, CommandCommitGenerationBuilder.With {
         /** The member set that the table is built from. */
         public enum Basis {
@@ -427,7 +430,8 @@ public sealed interface Command {
                     Remembered.NOTHING,
                     0,
                     Retention.NONE,
-                    last.reportedWeights());
+                    last.reportedWeights(),
+                    last.load());
         }
     }
 

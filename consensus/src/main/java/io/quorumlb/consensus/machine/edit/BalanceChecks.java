@@ -30,6 +30,10 @@ final class BalanceChecks {
 
     /** Returns the reason why a pool supports neither setting. */
     private static Optional<String> obstacle(Pool pool) {
+        if (pool.singlePrimary()) {
+            return Optional.of(
+                    "pool '%s' is single_primary, so one member gets all connections".formatted(pool.name()));
+        }
         return pool.forwarding() == Forwarding.SOURCE_NAT
                 ? Optional.empty()
                 : Optional.of("pool '%s' has forwarding %s, and only source_nat counts connections"

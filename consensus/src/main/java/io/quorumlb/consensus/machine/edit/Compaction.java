@@ -31,6 +31,7 @@ public record Compaction(List<Member> retired, Movement movement) {
         SortedSet<Integer> leaving = new TreeSet<>();
         retired.forEach(member -> leaving.add(member.id()));
         PoolDefinition before = state.generation(pool.id())
+                .map(PoolGeneration::unadjusted)
                 .map(PoolGeneration::definition)
                 .orElseGet(() -> PoolDefinition.of(pool.algorithm(), pool.id(), pool.slots(), List.of()));
         List<TableMember> staying = before.members().stream()

@@ -50,12 +50,12 @@ final class DeletionGuard {
         Optional<PoolGeneration> current = before.generation(pool.id());
         if (before.featureLevel() < SINCE
                 || current.isEmpty()
-                || pool.overridden(Guard.DISRUPTION, current.get().number())
+                || before.overriddenGuards(pool).contains(Guard.DISRUPTION)
                 || before.model().listenersReaching(pool.id()).isEmpty()
                 || next.listenersReaching(pool.id()).isEmpty()) {
             return Optional.empty();
         }
-        PoolGeneration serving = current.get();
+        PoolGeneration serving = current.get().unadjusted();
         SortedSet<Integer> present = new TreeSet<>();
         next.presentMembersOf(pool.id()).forEach(member -> present.add(member.id()));
         List<TableMember> leaving = serving.eligible().stream()
@@ -90,7 +90,7 @@ final class DeletionGuard {
                 || present.poolId() == pool.id()
                 || serving.applyAsInt(present.poolId()) == 0
                 || serving.applyAsInt(pool.id()) > 0
-                || pool.overridden(Guard.DISRUPTION, before.generationNumber(pool.id()))) {
+                || before.overriddenGuards(pool).contains(Guard.DISRUPTION)) {
             return Optional.empty();
         }
         return Optional.of(Rejections.limit(

@@ -62,7 +62,7 @@ public final class DiscoveryCommands {
     /** Writes to other pools do not count, so that no write load can stop discovery. */
     private static boolean isStale(ClusterState state, Pool pool, Command.SyncDiscovered sync) {
         return pool.meta().revision() > sync.revision()
-                || (!sync.members().isEmpty() && state.generationNumber(pool.id()) != sync.generation())
+                || (!sync.members().isEmpty() && !state.isCurrent(pool.id(), sync.generation()))
                 || state.model().membersOf(pool.id()).stream()
                         .anyMatch(member -> member.meta().revision() > sync.revision());
     }

@@ -13,12 +13,14 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolUpgrade;
+import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
 import io.quorumlb.consensus.pool.Remembered;
 import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.TableMember;
+import io.quorumlb.net.Forwarding;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,6 +48,9 @@ public final class GenerationCommits {
                     "generation.number",
                     "generation %d of pool %d is out of sequence: the next is %d"
                             .formatted(commit.number(), commit.poolId(), current + 1));
+        }
+        if (commit.cause() == GenerationCause.LOAD) {
+            return adjustLoad(state, commit, pool.get());
         }
         Optional<Model> planned = ConcurrentWrites.plannedPool(state, commit);
         Optional<String> conflict =
@@ -100,6 +105,33 @@ public final class GenerationCommits {
                                 "pool '%s' has no previous generation"
                                         .formatted(pool.get().name())));
         };
+    }
+
+    /**
+     * Repeats the current generation with other load weights. It reflects no write, so none can invalidate it, and it
+     * needs no handover, because source NAT tracks every connection.
+     */
+    private static ApplyResult adjustLoad(ClusterState state, Command.CommitGeneration commit, Pool pool) {
+        Optional<PoolGeneration> current = state.generation(pool.id())
+                .filter(generation -> generation.cause() != GenerationCause.PANIC && generation.handoverFrom() == 0);
+        if (current.isEmpty() || pool.forwarding() != Forwarding.SOURCE_NAT || pool.singlePrimary()) {
+            return ApplyResults.rejected(
+                    state,
+                    Cause.STALE,
+                    "generation.cause",
+                    "pool '%s' cannot be balanced by connection counts now".formatted(pool.name()));
+        }
+        PoolGeneration next = current.get()
+                .with()
+                .number(commit.number())
+                .expected(commit.expected())
+                .reason(commit.reason())
+                .cause(GenerationCause.LOAD)
+                .evidence(List.of())
+                .committedMillis(commit.atMillis())
+                .load(commit.load())
+                .build();
+        return new ApplyResult(state.withGeneration(next), new Outcome.Done(pool.id(), state.revision()));
     }
 
     /** Completes a pending upgrade: one entry changes the pool's settings and commits the new table. */
@@ -162,7 +194,8 @@ public final class GenerationCommits {
                                 members,
                                 settings,
                                 state.deletedMembers(pool.id()).keySet()),
-                commit.reportedWeights());
+                commit.reportedWeights(),
+                commit.load());
         // A monitor that was set after the plan has not been tried.
         boolean sameMonitor = planned.pools().find(pool.id()).map(Pool::monitor).equals(Optional.of(pool.monitor()));
         ClusterState configured = pool.monitorUntried()
@@ -221,7 +254,7 @@ public final class GenerationCommits {
             return ApplyResults.notFound(state, "pool.name", ObjectRef.pool(name));
         }
         long current = state.generationNumber(pool.get().id());
-        if (override.baseGeneration() != current) {
+        if (!state.isCurrent(pool.get().id(), override.baseGeneration())) {
             return ApplyResults.rejected(
                     state,
                     Cause.STALE,

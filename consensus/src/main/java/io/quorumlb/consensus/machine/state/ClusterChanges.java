@@ -133,7 +133,8 @@ public final class ClusterChanges {
         for (int pool : after.history().changedSince(before.history())) {
             long known = before.generationNumber(pool);
             for (PoolGeneration generation : after.history().getOrDefault(pool, List.of())) {
-                if (generation.number() > known) {
+                // Adjustments to the load would push other changes out of the journal.
+                if (generation.number() > known && !generation.onlyAdjustsLoad()) {
                     changes.add(new ClusterChange.GenerationChanged(generation, pool(after.model(), pool)));
                 }
             }

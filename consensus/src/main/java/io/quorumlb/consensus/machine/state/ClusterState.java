@@ -2,6 +2,8 @@ package io.quorumlb.consensus.machine.state;
 
 import io.quorumlb.consensus.machine.edit.ObjectIds;
 import io.quorumlb.consensus.model.GatewayId;
+import io.quorumlb.consensus.model.Guard;
+import io.quorumlb.consensus.model.GuardOverride;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
@@ -47,7 +49,8 @@ import java.util.TreeSet;
  * @param revision the number of configuration changes so far
  * @param model the configuration objects
  * @param lastIds the last ID assigned per kind; see {@link ObjectIds}
- * @param history the latest generations per pool, oldest first, at most {@link #HISTORY_MAX}
+ * @param history the latest generations per pool, oldest first, at most {@link #HISTORY_MAX}; the numbers have gaps
+ *     where adjustments to the load were dropped
  * @param nodes the membership and service state of the nodes
  * @param movedGateways the current owners of gateways that have failed over; all others are with their preferred owners
  * @param emptySince the empty pools, each with the generation that left it without eligible members
@@ -83,6 +86,9 @@ public record ClusterState(
         implements ClusterStateBuilder.With {
     /** The number of generations retained per pool. */
     public static final int HISTORY_MAX = 64;
+
+    /** At most this many of them only adjust the load, so that these cannot push out the others. */
+    public static final int LOAD_HISTORY_MAX = 8;
 
     /** The last ID assigned for each kind of object. */
     public record LastIds(int segment, int pool, int member, int listener, int loadBalancer, int prefixList) {
@@ -129,6 +135,31 @@ public record ClusterState(
         return generation(poolId).map(PoolGeneration::number).orElse(0L);
     }
 
+    /** Returns the latest generation of a pool that did more than adjust the load; empty before its first. */
+    public Optional<PoolGeneration> regularGeneration(int poolId) {
+        return history.getOrDefault(poolId, List.of()).reversed().stream()
+                .filter(generation -> !generation.onlyAdjustsLoad())
+                .findFirst();
+    }
+
+    /** Returns true if the number is that of a pool's current generation, or only adjustments to the load follow it. */
+    public boolean isCurrent(int poolId, long generation) {
+        long current = generationNumber(poolId);
+        return generation == current
+                || (generation < current
+                        && regularGeneration(poolId)
+                                .filter(regular -> regular.number() <= generation)
+                                .isPresent());
+    }
+
+    /** Returns the guards that an operator has allowed a pool's next regular generation to bypass. */
+    public SortedSet<Guard> overriddenGuards(Pool pool) {
+        return pool.override()
+                .filter(granted -> isCurrent(pool.id(), granted.baseGeneration()))
+                .map(GuardOverride::guards)
+                .orElse(Collections.emptySortedSet());
+    }
+
     public ClusterState withConfiguration(Model next, LastIds ids) {
         IdMap<List<PoolGeneration>> kept = history;
         for (int pool : next.pools().changedSince(model.pools())) {
@@ -152,7 +183,11 @@ public record ClusterState(
     public ClusterState withGeneration(PoolGeneration generation) {
         List<PoolGeneration> generations = new ArrayList<>(history.getOrDefault(generation.poolId(), List.of()));
         generations.add(generation);
-        if (generations.size() > HISTORY_MAX) {
+        List<PoolGeneration> adjustments =
+                generations.stream().filter(PoolGeneration::onlyAdjustsLoad).toList();
+        if (adjustments.size() > LOAD_HISTORY_MAX) {
+            generations.removeIf(old -> old.number() == adjustments.getFirst().number());
+        } else if (generations.size() > HISTORY_MAX) {
             generations.removeFirst();
         }
         var changed = withHistory(history.with(generation.poolId(), List.copyOf(generations)));

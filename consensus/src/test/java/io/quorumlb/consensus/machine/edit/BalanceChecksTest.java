@@ -44,6 +44,18 @@ class BalanceChecksTest {
     }
 
     @Test
+    void singlePrimaryExcludesBothSettings() {
+        Command single = new Command.UpdatePool("s", PoolFields.SINGLE_PRIMARY.to(true));
+        net.commit(limit("s", 5));
+        net.assertRejected(single, "member.max_connections", "is single_primary");
+        net.commit(limit("s", 0), single);
+        net.assertRejected(
+                new Command.UpdatePool("s", PoolFields.BALANCE.to(LEAST_CONNECTIONS)),
+                "pool.balance",
+                "is single_primary");
+    }
+
+    @Test
     void limitsRequireSourceNat() {
         net.assertRejected(limit("n", 5), "member.max_connections", "max_connections 5 of member 'a'");
         net.assertRejected(

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core;
 
+import io.quorumlb.node.core.balance.LoadBalancing;
 import io.quorumlb.node.core.discovery.DnsDiscovery;
 import io.quorumlb.node.core.forwarding.RouteAnnouncement;
 import io.quorumlb.node.core.gateway.GatewayArp;
@@ -78,6 +79,7 @@ enum StepPhase {
             new Task("listener moves", ListenerMoves::tick),
             new Task("planning", GenerationProposer::tick),
             new Task("pool upgrade", PoolUpgrades::tick),
+            new Task("load balancing", LoadBalancing::tick),
             new Task("tracking", TrackingEnds::tick),
             new Task("service grants", ServiceGrants::tick),
             new Task("feature level", FeatureLevelUpgrade::tick),

@@ -4,7 +4,9 @@ import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.node.core.gateway.PeerPathProbe;
+import io.quorumlb.node.core.gossip.state.EntryKey;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
+import io.quorumlb.node.core.gossip.state.RecordDelta;
 import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.network.state.NeighbourKey;
 import io.quorumlb.node.core.state.NodeEvent;
@@ -62,7 +64,9 @@ final class StepScheduler {
         return switch (event) {
             case NodeEvent.ProbeFinished _ -> Urgency.CONFIRMATION;
             case NodeEvent.GossipReceived(var _, var message) ->
-                message.deltas().isEmpty() ? Urgency.CONFIRMATION : Urgency.CHANGE;
+                message.deltas().stream().allMatch(StepScheduler::hasOnlyCounts)
+                        ? Urgency.CONFIRMATION
+                        : Urgency.CHANGE;
             case NodeEvent.NeighbourUpdates updates ->
                 hasNewMac(state, updates) ? Urgency.CHANGE : Urgency.CONFIRMATION;
             case NodeEvent.Tick _,
@@ -78,6 +82,12 @@ final class StepScheduler {
             // The safe choice for a new kind of event.
             default -> Urgency.CHANGE;
         };
+    }
+
+    /** Connection counts change every second under load, and a periodic task reads them. */
+    private static boolean hasOnlyCounts(RecordDelta delta) {
+        return !delta.entries().isEmpty()
+                && delta.entries().stream().allMatch(entry -> entry.key().kind() == EntryKey.COUNTS);
     }
 
     private static boolean hasNewMac(NodeState state, NodeEvent.NeighbourUpdates event) {

@@ -2,6 +2,9 @@ package io.quorumlb.node.telemetry;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
+import io.quorumlb.consensus.model.BalanceMethod;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.pool.LoadWeights;
 import io.quorumlb.node.core.install.state.TrafficView;
 import io.quorumlb.node.core.report.NodeHealth;
 import io.quorumlb.node.core.report.PoolHealth;
@@ -52,6 +55,7 @@ final class StatusMeters {
             pool.members().forEach(member -> {
                 Tags named = tags.and("member", member.member().name());
                 update(member, named, rates);
+                updateBalance(pool, member.member(), named);
                 Optional.ofNullable(remaining.get(member.member().id()))
                         .ifPresent(connections -> meters.gauge(
                                 "quorumlb.member.remaining.connections",
@@ -89,6 +93,33 @@ final class StatusMeters {
                 tags,
                 pool.unobserved());
         changeTimeGauge("quorumlb.pool.changed.seconds", "the pool's serving members", tags, pool.sinceMillis());
+        if (pool.members().stream().anyMatch(member -> pool.pool().limitOf(member.member()) > 0)) {
+            meters.gauge(
+                    "quorumlb.pool.full",
+                    "1 if all serving members are full, so that new connections exceed their limits",
+                    tags,
+                    flag(pool.allFull()));
+        }
+    }
+
+    private void updateBalance(PoolHealth pool, Member member, Tags tags) {
+        int limit = pool.pool().limitOf(member);
+        if (limit > 0) {
+            meters.gauge(
+                    "quorumlb.member.connection.limit", "The member's soft limit of open connections", tags, limit);
+            meters.gauge(
+                    "quorumlb.member.full",
+                    "1 if the member has reached its connection limit",
+                    tags,
+                    flag(pool.load().full().contains(member.id())));
+        }
+        if (pool.pool().balance() == BalanceMethod.LEAST_CONNECTIONS) {
+            meters.gauge(
+                    "quorumlb.member.weight.ratio",
+                    "The part of its effective weight that least connections lets the member use, 0.01 to 1",
+                    tags,
+                    pool.load().percent(member.id()) / (double) LoadWeights.ALL);
+        }
     }
 
     private void update(MemberHealth member, Tags tags, Map<Integer, Double> rates) {

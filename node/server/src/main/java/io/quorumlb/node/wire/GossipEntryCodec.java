@@ -3,6 +3,7 @@ package io.quorumlb.node.wire;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.balance.state.PoolCounts;
 import io.quorumlb.node.core.gossip.state.EntryContent;
 import io.quorumlb.node.core.gossip.state.EntryKey;
 import io.quorumlb.node.core.gossip.state.RecordEntry;
@@ -11,6 +12,7 @@ import io.quorumlb.proto.v1.GossipEntry;
 import io.quorumlb.proto.v1.NodeReport;
 import io.quorumlb.proto.v1.ObservationRecord;
 import io.quorumlb.proto.v1.PoolReport;
+import java.util.TreeMap;
 
 /** Converts the entries of gossip records. Content that this version does not understand is preserved byte for byte. */
 final class GossipEntryCodec {
@@ -34,6 +36,11 @@ final class GossipEntryCodec {
             case EntryContent.OfPool(var report) -> ReportCodec.toWire(report).toByteString();
             case EntryContent.OfMember observation ->
                 ObservationCodec.toWire(observation).toByteString();
+            case EntryContent.OfCounts(var counts) ->
+                io.quorumlb.proto.v1.PoolCounts.newBuilder()
+                        .putAllOpenConnections(counts.byMember())
+                        .build()
+                        .toByteString();
             case EntryContent.Tombstone _, EntryContent.Unknown _ -> ByteString.EMPTY;
         };
     }
@@ -55,6 +62,9 @@ final class GossipEntryCodec {
                 case EntryKey.NODE -> new EntryContent.OfNode(ReportCodec.fromWire(owner, NodeReport.parseFrom(bytes)));
                 case EntryKey.POOL -> pool(key, PoolReport.parseFrom(bytes));
                 case EntryKey.MEMBER -> ObservationCodec.fromWire(owner, key.id(), ObservationRecord.parseFrom(bytes));
+                case EntryKey.COUNTS ->
+                    new EntryContent.OfCounts(new PoolCounts(new TreeMap<>(
+                            io.quorumlb.proto.v1.PoolCounts.parseFrom(bytes).getOpenConnectionsMap())));
                 default -> new EntryContent.Unknown();
             };
         } catch (UnknownValueException _) {

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.model.BalanceMethod;
 import io.quorumlb.consensus.model.DnsSource;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.monitor.MonitorCheck;
+import io.quorumlb.consensus.pool.LoadWeights;
 import io.quorumlb.consensus.webhook.TestWebhooks;
 import io.quorumlb.consensus.webhook.WebhookQueue;
 import io.quorumlb.consensus.webhook.Webhooks;
@@ -94,7 +96,13 @@ class MetricsReferenceTest {
             node.traffic.set(Optional.of(traffic));
             node.pools.set(List.of(new PoolMembers(
                     pool.withDns(Optional.of(DnsSource.withDefaults("web.test", 80))), 1, 0, true, true)));
-            node.poolHealth.set(List.of(new PoolHealth(counted, Optional.of(false), List.of(drained), 1, 0)));
+            node.poolHealth.set(List.of(new PoolHealth(
+                    counted.withBalance(BalanceMethod.LEAST_CONNECTIONS).withMemberMaxConnections(100),
+                    Optional.of(false),
+                    List.of(drained),
+                    1,
+                    0,
+                    LoadWeights.NONE)));
             node.events.put("member-health", 1L);
             var _ = node.meters.withWebhooks(
                     () -> Webhooks.NONE.put(WebhookQueue.empty(TestWebhooks.webhook("ops"), 1)));

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.model.BalanceMethod;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.monitor.MonitorCheck;
+import io.quorumlb.consensus.pool.LoadWeights;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -109,13 +112,18 @@ class ServiceMetersTest {
         Member be1 = view.members().getFirst().member();
         node.traffic.set(Optional.of(view));
         node.poolHealth.set(List.of(new PoolHealth(
-                web,
+                web.withBalance(BalanceMethod.LEAST_CONNECTIONS).withMemberMaxConnections(50),
                 Optional.of(false),
                 List.of(new PoolHealth.MemberHealth(
                         be1, false, false, Optional.of(true), 1_700_000_000_000L, OptionalInt.empty())),
                 0,
-                1)));
+                1,
+                new LoadWeights(new TreeMap<>(Map.of(be1.id(), 40)), new TreeSet<>(List.of(be1.id()))))));
         String text = node.meters.scrape();
+        String labels = "{member=\"be1\",pool=\"1\",pool_name=\"web\"} ";
+        assertLine(text, "quorumlb_member_full" + labels + "1.0");
+        assertLine(text, "quorumlb_member_connection_limit" + labels + "50.0");
+        assertLine(text, "quorumlb_member_weight_ratio" + labels + "0.4");
         assertLine(text, "quorumlb_pool_members_unobserved{pool=\"1\",pool_name=\"web\"} 1.0");
         assertLine(text, "quorumlb_pool_up{pool=\"1\",pool_name=\"web\"} 0.0");
         assertLine(text, "quorumlb_pool_members_serving{pool=\"1\",pool_name=\"web\"} 0.0");

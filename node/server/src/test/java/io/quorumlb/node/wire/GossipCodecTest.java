@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.balance.state.PoolCounts;
 import io.quorumlb.node.core.gossip.state.EntryContent;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.gossip.state.Heartbeat;
@@ -25,7 +26,9 @@ import io.quorumlb.proto.v1.ObservationRecord;
 import io.quorumlb.testing.SeededTest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -159,7 +162,7 @@ class GossipCodecTest {
     void kindsAndValuesOfALaterVersionSurviveToo() {
         GossipRequest message = with(
                 GossipEntry.newBuilder()
-                        .setKind(4)
+                        .setKind(40)
                         .setId(1)
                         .setVersion(8)
                         .setContent(ByteString.copyFromUtf8("whatever"))
@@ -171,6 +174,28 @@ class GossipCodecTest {
                 .getFirst()
                 .entries()
                 .forEach(entry -> assertEquals(new EntryContent.Unknown(), entry.content()));
+    }
+
+    @Test
+    void connectionCountsAreDecoded() {
+        GossipRequest message = with(GossipEntry.newBuilder()
+                .setKind(4)
+                .setId(1)
+                .setVersion(8)
+                .setContent(io.quorumlb.proto.v1.PoolCounts.newBuilder()
+                        .putOpenConnections(2, 7)
+                        .build()
+                        .toByteString())
+                .build());
+        assertEquals(message, relayed(message));
+        assertEquals(
+                new EntryContent.OfCounts(new PoolCounts(new TreeMap<>(Map.of(2, 7)))),
+                GossipCodec.fromWire(message)
+                        .deltas()
+                        .getFirst()
+                        .entries()
+                        .getFirst()
+                        .content());
     }
 
     @Test

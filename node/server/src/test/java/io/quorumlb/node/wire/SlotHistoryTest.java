@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.pool.GenerationCause;
+import io.quorumlb.consensus.pool.LoadWeights;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
 import io.quorumlb.consensus.pool.Remembered;
@@ -53,7 +54,8 @@ class SlotHistoryTest {
                 Remembered.NOTHING,
                 1_000 * number,
                 Retention.NONE,
-                ReportedWeights.NONE));
+                ReportedWeights.NONE,
+                LoadWeights.NONE));
         return table;
     }
 

@@ -64,6 +64,7 @@ final class PackageTable {
 
     /** The state packages of the core's features and their helper types, relative to {@code node.core}. */
     private static final String[] CORE_DATA = {
+        "balance.state",
         "discovery.state",
         "forwarding.state",
         "gateway.state",
@@ -190,7 +191,8 @@ final class PackageTable {
         coreData("raft.state", "report.state", "memo", "time");
         coreData("gateway.state", "report.state", "memo", "time");
         coreData("forwarding.state", "report.state", "memo", "time");
-        coreData("gossip.state", "health.state", "install.state", "report.state", "time");
+        coreData("balance.state", "time");
+        coreData("gossip.state", "balance.state", "health.state", "install.state", "report.state", "time");
         coreData("network.state", "forwarding.state", "memo", "time");
         coreData("discovery.state", "time");
         coreData("proposal.state", "time");
@@ -213,6 +215,7 @@ final class PackageTable {
                 "raft", "proposal", "discovery", "webhook", "gateway", "gossip", "health", "install", "leader", "vip");
         coreLogic("query", "webhook", "forwarding", "leader", "network", "report");
         coreLogic("sourcenat", "forwarding", "gateway", "query");
+        coreLogic("balance", "proposal", "forwarding", "leader", "report", "sourcenat");
         pure("node.core", with(new String[] {"node.core"}, OUTSIDE_CORE));
 
         shell("text");

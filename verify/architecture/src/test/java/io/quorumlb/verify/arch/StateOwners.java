@@ -55,6 +55,7 @@ final class StateOwners {
                         "PlanningScope",
                         "RoutineGenerations")
                 .write("setPlanning");
+        owners("LoadBalancing", "LoadGenerations").write("setBalance");
         owners("LeaderStepDown").write("setNoGossipQuorumSince", "setNextTransferAt");
         owners("LeaderlessFollowers").write("setLeaderless");
         owners("WitnessSuccessor").write("setWitnessTransfers");

@@ -4,6 +4,7 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.GenerationCause;
+import io.quorumlb.consensus.pool.LoadWeights;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.Remembered;
 import io.quorumlb.consensus.pool.Retention;
@@ -176,6 +177,7 @@ public final class DigestAgreement {
                 Remembered.NOTHING,
                 0,
                 Retention.NONE,
-                generation.reportedWeights());
+                generation.reportedWeights(),
+                LoadWeights.NONE);
     }
 }

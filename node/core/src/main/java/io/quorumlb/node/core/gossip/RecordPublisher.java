@@ -9,6 +9,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.plan.Verdicts;
 import io.quorumlb.consensus.pool.Observation;
+import io.quorumlb.node.core.balance.state.PoolCounts;
 import io.quorumlb.node.core.gossip.state.EntryContent;
 import io.quorumlb.node.core.gossip.state.EntryKey;
 import io.quorumlb.node.core.gossip.state.Heartbeat;
@@ -105,6 +106,7 @@ final class RecordPublisher {
         NodeReport report = ReportBuilder.report(state, now);
         put(EntryKey.node(), new EntryContent.OfNode(report.withoutPoolsAndAges()));
         pools(report.poolsById());
+        counts(state.balance().own());
         SortedMap<Duration, Duration> bounds = changedMembers();
         if (!stale.isEmpty()) {
             bounds.keySet().removeAll(stale);
@@ -136,6 +138,7 @@ final class RecordPublisher {
                 content,
                 heartbeat.sequence(),
                 state.probes(),
+                state.balance().own(),
                 Optional.of(PoolReports.inputs(state, now)),
                 stale.isEmpty() ? last.pools() : state.cluster().model().pools(),
                 stale.isEmpty() ? boundsAtLastScan(bounds) : bounds,
@@ -162,6 +165,13 @@ final class RecordPublisher {
         for (int id : reports.changedSince(last.content().entries().pools())) {
             PoolReport report = reports.get(id);
             put(EntryKey.pool(id), report == null ? new EntryContent.Tombstone() : new EntryContent.OfPool(report));
+        }
+    }
+
+    private void counts(IdMap<PoolCounts> own) {
+        for (int id : own.changedSince(last.counts())) {
+            PoolCounts counts = own.get(id);
+            put(EntryKey.counts(id), counts == null ? new EntryContent.Tombstone() : new EntryContent.OfCounts(counts));
         }
     }
 

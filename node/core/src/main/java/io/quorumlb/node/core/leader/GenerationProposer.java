@@ -216,7 +216,9 @@ public final class GenerationProposer {
                 && SlotFunctionChoice.pending(step);
     }
 
-    static void propose(StepContext step, Pool pool, Command.CommitGeneration command, int moved, int collateral) {
+    /** Logs and proposes a pool's next generation. */
+    public static void propose(
+            StepContext step, Pool pool, Command.CommitGeneration command, int moved, int collateral) {
         step.logEvent(
                 Severity.INFO,
                 "generation-proposed",

@@ -69,8 +69,8 @@ public final class HealthHistory {
                                         .withMonitorKnownAt(Optional.of(step.now
                                                 .plus(monitor.interval())
                                                 .plus(monitorTrialPeriod(pool.monitor())))))));
-        Optional<PoolGeneration> before = old.generation(pool.id());
-        Optional<PoolGeneration> after = next.generation(pool.id());
+        Optional<PoolGeneration> before = old.regularGeneration(pool.id());
+        Optional<PoolGeneration> after = next.regularGeneration(pool.id());
         if (after.isPresent() && !before.map(PoolGeneration::number).equals(after.map(PoolGeneration::number))) {
             PoolHistory history = step.planning().pool(pool.id());
             PoolHistory applied = before.isPresent() || after.get().number() == 1

@@ -84,9 +84,8 @@ public final class PoolUpgrades {
 
     /** A planned change goes first, and an upgrade must not use up a guard override, which lasts one generation. */
     private static boolean isQuiescent(StepContext step, Pool pool) {
-        long current = step.log().cluster().generationNumber(pool.id());
         return pool.override()
-                        .filter(override -> override.baseGeneration() == current)
+                        .filter(override -> step.log().cluster().isCurrent(pool.id(), override.baseGeneration()))
                         .isEmpty()
                 && !(GenerationProposer.plan(step.state(), pool, step.now) instanceof Plan.Commit);
     }
@@ -109,6 +108,7 @@ public final class PoolUpgrades {
         PoolUpgrade upgrade = pool.upgrade().get();
         Optional<String> impossible = generation
                 .get()
+                .unadjusted()
                 .definition(upgrade.algorithm(), upgrade.slots())
                 .validate()
                 .map(TableError::message);

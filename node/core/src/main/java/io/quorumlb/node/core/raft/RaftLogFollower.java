@@ -159,8 +159,10 @@ public final class RaftLogFollower {
 
     private static void logGenerations(StepContext step, ClusterState old, ClusterState cluster) {
         for (int poolId : cluster.history().changedSince(old.history())) {
-            long before = old.generationNumber(poolId);
-            cluster.generation(poolId)
+            // The leader logs each adjustment to the load when it proposes it.
+            long before =
+                    old.regularGeneration(poolId).map(PoolGeneration::number).orElse(0L);
+            cluster.regularGeneration(poolId)
                     .filter(generation -> generation.number() != before)
                     .ifPresent(generation -> logGeneration(step, generation));
         }

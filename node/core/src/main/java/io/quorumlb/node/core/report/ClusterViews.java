@@ -32,6 +32,8 @@ public final class ClusterViews {
      */
     private static final long BEHIND_MAX = 100;
 
+    private static final int ADJUSTMENTS_BEHIND_MAX = 2;
+
     private ClusterViews() {}
 
     /** Returns the cluster as this node sees it. */
@@ -184,6 +186,9 @@ public final class ClusterViews {
         }
         long committed = state.cluster().generationNumber(pool.id());
         long reported = report.get().generation();
+        if (isAdjustingLoad(state, report.get())) {
+            return Optional.empty();
+        }
         if (reported != committed) {
             return Optional.of(
                     "is at generation %d of pool %s, this node at %d".formatted(reported, pool.name(), committed));
@@ -200,6 +205,26 @@ public final class ClusterViews {
                                     : " (" + report.get().detail() + ")"));
         }
         return Optional.empty();
+    }
+
+    /**
+     * Returns true if a node is at most a few adjustments to the load away from this one. A busy pool can have one in
+     * flight at any time, and its tables differ only in the shares of the same members.
+     */
+    public static boolean isAdjustingLoad(NodeState state, PoolReport report) {
+        ClusterState cluster = state.cluster();
+        long committed = cluster.generationNumber(report.poolId());
+        if (!state.balance().pools().containsKey(report.poolId())
+                || (report.state() != InstallState.CONVERGED && report.state() != InstallState.INSTALLING)) {
+            return false;
+        }
+        return (report.generation() == committed + 1 && report.installed().isPresent())
+                || (cluster.isCurrent(report.poolId(), report.generation())
+                        && cluster.history().getOrDefault(report.poolId(), List.of()).reversed().stream()
+                                .limit(ADJUSTMENTS_BEHIND_MAX + 1)
+                                .filter(generation -> cluster.isCurrent(report.poolId(), generation.number()))
+                                .anyMatch(generation -> report.installed().equals(Optional.of(generation.expected()))
+                                        && generation.number() <= report.generation()));
     }
 
     public static Optional<PoolReport> report(NodeView node, int poolId) {

@@ -2,6 +2,7 @@ package io.quorumlb.node.core.report;
 
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.pool.LoadWeights;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -14,9 +15,15 @@ import java.util.OptionalInt;
  * @param members all configured members, by ID
  * @param sinceMillis the last change of the set of eligible members, in milliseconds since the epoch; 0 if unknown
  * @param unobserved the number of {@link UnobservedMembers}
+ * @param load the committed adjustment to the open connections
  */
 public record PoolHealth(
-        Pool pool, Optional<Boolean> up, List<MemberHealth> members, long sinceMillis, int unobserved) {
+        Pool pool,
+        Optional<Boolean> up,
+        List<MemberHealth> members,
+        long sinceMillis,
+        int unobserved,
+        LoadWeights load) {
     public PoolHealth {
         members = List.copyOf(members);
     }
@@ -42,6 +49,14 @@ public record PoolHealth(
     /** Returns the number of members that should receive traffic. */
     public int desired() {
         return (int) members.stream().filter(MemberHealth::desired).count();
+    }
+
+    /** Returns true if every serving member has reached its connection limit. */
+    public boolean allFull() {
+        return !load.full().isEmpty()
+                && members.stream()
+                        .filter(MemberHealth::serving)
+                        .allMatch(member -> load.full().contains(member.member().id()));
     }
 
     /** Returns the number of members that receive traffic. */

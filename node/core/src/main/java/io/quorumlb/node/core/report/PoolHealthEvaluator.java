@@ -5,6 +5,8 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.plan.Verdict;
 import io.quorumlb.consensus.plan.Verdicts;
+import io.quorumlb.consensus.pool.LoadWeights;
+import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.node.core.report.PoolHealth.MemberHealth;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -44,7 +46,8 @@ public final class PoolHealthEvaluator {
                 history.everServed() ? Optional.of(anyEligible) : Optional.empty(),
                 members,
                 history.sinceMillis(),
-                unobserved.of(pool).size());
+                unobserved.of(pool).size(),
+                cluster.generation(pool.id()).map(PoolGeneration::load).orElse(LoadWeights.NONE));
     }
 
     private MemberHealth of(Pool pool, Member member, EligibilityHistory history) {

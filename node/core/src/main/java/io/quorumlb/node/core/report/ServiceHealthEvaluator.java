@@ -12,6 +12,7 @@ import io.quorumlb.consensus.plan.Verdict;
 import io.quorumlb.consensus.plan.Verdicts;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Observation;
+import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.node.core.report.ServiceHealth.State;
 import io.quorumlb.node.core.state.NodeState;
@@ -239,6 +240,7 @@ public final class ServiceHealthEvaluator {
         } else if (!missing.isEmpty()) {
             notes.add("%d healthy expected; not serving: %s".formatted(expected, names(missing)));
         }
+        cluster.generation(id).flatMap(this::describeFull).ifPresent(notes::add);
         List<Member> downButEligible = desired.stream()
                 .filter(member -> serving.contains(member.id()) && isDown(member))
                 .toList();
@@ -259,6 +261,16 @@ public final class ServiceHealthEvaluator {
                 notes,
                 history.sinceMillis(),
                 history.everServed());
+    }
+
+    private Optional<String> describeFull(PoolGeneration generation) {
+        if (generation.load().allFull(generation.members())) {
+            return Optional.of("all members are full: new connections exceed their limits");
+        }
+        List<Member> full = generation.load().full().stream()
+                .flatMap(id -> cluster.model().members().find(id).stream())
+                .toList();
+        return full.isEmpty() ? Optional.empty() : Optional.of("full: " + names(full));
     }
 
     private List<String> describeMissing(List<Member> missing) {

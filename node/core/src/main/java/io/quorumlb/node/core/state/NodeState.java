@@ -8,6 +8,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.plan.FlapPenalty;
+import io.quorumlb.node.core.balance.state.BalanceState;
 import io.quorumlb.node.core.forwarding.state.RouteState;
 import io.quorumlb.node.core.gateway.state.GatewayState;
 import io.quorumlb.node.core.gossip.state.GossipState;
@@ -67,6 +68,7 @@ public record NodeState(
         LeaderTaskState leaderTasks,
         GatewayState gateways,
         PlanningState planning,
+        BalanceState balance,
         FingerprintState fingerprint,
         CounterState counters,
         CertificateState certificates,
@@ -94,6 +96,7 @@ public record NodeState(
                 LeaderTaskState.initial(now),
                 GatewayState.initial(now),
                 PlanningState.initial(now),
+                BalanceState.initial(now),
                 FingerprintState.initial(now),
                 CounterState.none(),
                 CertificateState.NONE,

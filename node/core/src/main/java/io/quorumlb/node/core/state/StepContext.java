@@ -6,6 +6,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
+import io.quorumlb.node.core.balance.state.BalanceState;
 import io.quorumlb.node.core.discovery.state.NameWatch;
 import io.quorumlb.node.core.forwarding.state.RouteState;
 import io.quorumlb.node.core.gateway.state.GatewayArpState;
@@ -92,6 +93,7 @@ public final class StepContext {
     private LeaderTaskState leaderTasks;
     private GatewayState gateways;
     private PlanningState planning;
+    private BalanceState balance;
     private FingerprintState fingerprint;
     private CounterState counters;
     private CertificateState certificates;
@@ -143,6 +145,7 @@ public final class StepContext {
         this.neighbours = state.neighbours();
         this.announcement = state.announcement();
         this.planning = state.planning();
+        this.balance = state.balance();
         this.fingerprint = state.fingerprint();
         this.counters = state.counters();
         this.certificates = state.certificates();
@@ -444,6 +447,14 @@ public final class StepContext {
         planning = next;
     }
 
+    public BalanceState balance() {
+        return balance;
+    }
+
+    public void setBalance(BalanceState next) {
+        balance = next;
+    }
+
     public FingerprintState fingerprint() {
         return fingerprint;
     }
@@ -603,6 +614,7 @@ public final class StepContext {
                 leaderTasks,
                 gateways,
                 planning,
+                balance,
                 fingerprint,
                 counters,
                 certificates,

@@ -187,6 +187,7 @@ class GossipExchangeTest {
                 content,
                 own.sequence(),
                 own.probes(),
+                own.counts(),
                 own.reportInputs(),
                 own.pools(),
                 own.bounds(),

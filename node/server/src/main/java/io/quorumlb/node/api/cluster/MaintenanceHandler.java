@@ -194,8 +194,8 @@ public final class MaintenanceHandler {
     private static Optional<String> unverified(NodeState state, NodeView view, Pool pool) {
         long committed = state.cluster().generationNumber(pool.id());
         return ClusterViews.report(view, pool.id())
-                .filter(report -> report.generation() == committed)
-                .map(report -> report.state() == InstallState.CONVERGED
+                .filter(report -> report.generation() == committed || ClusterViews.isAdjustingLoad(state, report))
+                .map(report -> report.state() == InstallState.CONVERGED || ClusterViews.isAdjustingLoad(state, report)
                         ? Optional.<String>empty()
                         : Optional.of("pool %s: %s %s"
                                 .formatted(pool.name(), report.state(), report.detail())

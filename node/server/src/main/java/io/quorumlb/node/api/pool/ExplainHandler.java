@@ -185,6 +185,7 @@ public final class ExplainHandler {
                 .setMonitor(MonitorCodec.toWire(pool.monitor()))
                 .setProbedAddress(probed(member.key().address()));
         state.cluster().reportedWeights(pool.id()).of(member.id()).ifPresent(response::setReportedWeight);
+        MemberBalances.of(state, member, now).ifPresent(response::setBalance);
         if (plan instanceof Plan.Commit commit) {
             response.setNextEffectiveWeight(commit.command().effectiveWeights().getOrDefault(member.id(), 0));
         }

@@ -92,11 +92,17 @@ public final class GenerationDiff {
                 .findFirst()
                 .orElseThrow(() -> ApiErrors.notFound(
                         field,
-                        "generation %s of pool '%s' is not retained: the available generations are %d to %d"
+                        "generation %s of pool '%s' is not retained: the available generations are %d to %d%s"
                                 .formatted(
                                         Long.toUnsignedString(number),
                                         pool.name(),
                                         retained.getFirst().number(),
-                                        retained.getLast().number())));
+                                        retained.getLast().number(),
+                                        retained.getLast().number()
+                                                                - retained.getFirst()
+                                                                        .number()
+                                                        < retained.size()
+                                                ? ""
+                                                : ", except older adjustments to the load")));
     }
 }

@@ -172,6 +172,7 @@ public final class Listings {
 
     private static MemberStatus.Builder optionalFields(NodeState state, Member member, MonotonicTime now) {
         var status = MemberStatus.newBuilder();
+        MemberBalances.of(state, member, now).ifPresent(status::setBalance);
         state.cluster().reportedWeights(member.poolId()).of(member.id()).ifPresent(status::setReportedWeight);
         if (!state.cluster().timers().of(state.cluster().model(), member).isEmpty()) {
             status.setTimers(MemberCommands.remainingTimers(state, member, now));

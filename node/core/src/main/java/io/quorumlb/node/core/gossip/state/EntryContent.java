@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.gossip.state;
 
 import io.quorumlb.consensus.pool.Observation;
+import io.quorumlb.node.core.balance.state.PoolCounts;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.PoolReport;
 import java.time.Duration;
@@ -26,6 +27,9 @@ public sealed interface EntryContent {
      * @param interval the probe interval; the heartbeat bounds the ages of all observations with this interval
      */
     record OfMember(Observation seen, Duration interval) implements EntryContent {}
+
+    /** The node's count of the open connections of one pool. */
+    record OfCounts(PoolCounts counts) implements EntryContent {}
 
     /** Marks an entry that the owner has removed. */
     record Tombstone() implements EntryContent {}

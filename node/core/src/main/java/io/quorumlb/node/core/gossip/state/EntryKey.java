@@ -5,7 +5,7 @@ import java.util.Comparator;
 /**
  * The key of one entry of a node's record.
  *
- * @param kind {@link #NODE}, {@link #POOL} or {@link #MEMBER}; a later version may add kinds, which this one stores and
+ * @param kind {@link #NODE}, {@link #POOL}, {@link #MEMBER} or {@link #COUNTS}; a later version may add kinds, which this one stores and
  *     relays
  * @param id the ID of the pool or member; 0 for the node itself
  */
@@ -16,6 +16,8 @@ public record EntryKey(int kind, int id) implements Comparable<EntryKey> {
     public static final int POOL = 2;
     /** A member observation. */
     public static final int MEMBER = 3;
+    /** The open connections of a pool's members. */
+    public static final int COUNTS = 4;
 
     private static final Comparator<EntryKey> ORDER =
             Comparator.comparingInt(EntryKey::kind).thenComparingInt(EntryKey::id);
@@ -37,6 +39,10 @@ public record EntryKey(int kind, int id) implements Comparable<EntryKey> {
 
     public static EntryKey member(int id) {
         return new EntryKey(MEMBER, id);
+    }
+
+    public static EntryKey counts(int poolId) {
+        return new EntryKey(COUNTS, poolId);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.quorumlb.node.core.gossip.state;
 
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.node.core.balance.state.PoolCounts;
 import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.TreeMap;
  * @param content its entries
  * @param sequence the sequence number of the last heartbeat
  * @param probes the probe states that the record reflects
+ * @param counts the connection counts that it reflects, by pool ID
  * @param reportInputs the inputs of its pool reports; empty before the first
  * @param pools the pools at the last full scan
  * @param bounds the maximum observation ages as of {@code boundsAt}, by probe interval; later intervals are backdated
@@ -27,6 +29,7 @@ public record OwnRecord(
         VersionedRecord content,
         long sequence,
         IdMap<MemberProbe> probes,
+        IdMap<PoolCounts> counts,
         Optional<PoolReportInputs> reportInputs,
         IdMap<Pool> pools,
         SortedMap<Duration, Duration> bounds,
@@ -37,6 +40,7 @@ public record OwnRecord(
         return new OwnRecord(
                 new VersionedRecord(incarnation, 0, 0, RecordEntries.NONE),
                 0,
+                IdMap.empty(),
                 IdMap.empty(),
                 Optional.empty(),
                 IdMap.empty(),
@@ -52,6 +56,7 @@ public record OwnRecord(
                 new VersionedRecord(incarnation, content.version(), content.finalVersion(), content.entries()),
                 sequence,
                 probes,
+                counts,
                 reportInputs,
                 pools,
                 bounds,

@@ -2,6 +2,7 @@ package io.quorumlb.node.core.gossip.state;
 
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.pool.Observation;
+import io.quorumlb.node.core.balance.state.PoolCounts;
 import io.quorumlb.node.core.report.state.NodeRecord;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -71,7 +72,9 @@ public record PeerRecord(
     public PeerRecord with(RecordDelta delta) {
         VersionedRecord next = content.with(delta);
         boolean membersOnly = delta.incarnation() == content.incarnation()
-                && delta.entries().stream().allMatch(entry -> entry.key().kind() == EntryKey.MEMBER);
+                && delta.entries().stream()
+                        .allMatch(entry -> entry.key().kind() == EntryKey.MEMBER
+                                || entry.key().kind() == EntryKey.COUNTS);
         return new PeerRecord(next, membersOnly ? report : next.report(), latest, covering, via, requestAt, requests)
                 .withCoveringHeartbeat();
     }
@@ -113,6 +116,13 @@ public record PeerRecord(
         return covering.flatMap(received -> received.heartbeat().bounds().values().stream()
                 .min(Duration::compareTo)
                 .map(bound -> bound.plus(received.age(now))));
+    }
+
+    /** Returns the owner's count of a pool's open connections; empty if it has none. */
+    public Optional<PoolCounts> counts(int poolId) {
+        return content.entries()
+                .get(EntryKey.counts(poolId))
+                .map(entry -> entry.content() instanceof EntryContent.OfCounts(PoolCounts counts) ? counts : null);
     }
 
     /** Returns the owner's observation of a member, with its current age. */

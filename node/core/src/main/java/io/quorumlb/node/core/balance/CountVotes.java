@@ -1,0 +1,66 @@
+package io.quorumlb.node.core.balance;
+
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.balance.state.PoolCounts;
+import io.quorumlb.node.core.gossip.state.PeerRecord;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The voters' counts of one pool. Every node counts the whole cluster's connections, so each count is a vote, and a figure
+ * is believed only as far as a majority of all voters supports it.
+ */
+public final class CountVotes {
+    private static final Duration FRESH_FOR = Duration.ofSeconds(2);
+
+    private final List<PoolCounts> votes;
+    private final int majority;
+
+    private CountVotes(List<PoolCounts> votes, int majority) {
+        this.votes = votes;
+        this.majority = majority;
+    }
+
+    /** Returns the fresh votes; empty unless a majority has one. */
+    public static Optional<CountVotes> of(NodeState state, int poolId, MonotonicTime now) {
+        List<PoolCounts> votes = new ArrayList<>();
+        for (NodeId voter : state.settings().voters()) {
+            vote(state, voter, poolId, now).ifPresent(votes::add);
+        }
+        int majority = state.settings().majority();
+        return votes.size() < majority ? Optional.empty() : Optional.of(new CountVotes(votes, majority));
+    }
+
+    private static Optional<PoolCounts> vote(NodeState state, NodeId voter, int poolId, MonotonicTime now) {
+        if (voter.equals(state.settings().self())) {
+            return state.balance().own().find(poolId);
+        }
+        PeerRecord record = state.gossip().peers().get(voter);
+        return record == null
+                ? Optional.empty()
+                : record.age(now).filter(age -> age.compareTo(FRESH_FOR) <= 0).flatMap(_ -> record.counts(poolId));
+    }
+
+    /** Returns the highest count that a majority reaches. */
+    public int atLeast(int member) {
+        return sorted(member)[votes.size() - majority];
+    }
+
+    /** Returns the lowest count that a majority does not exceed. */
+    int atMost(int member) {
+        return sorted(member)[majority - 1];
+    }
+
+    /** Returns true if no voter counts any connection. */
+    boolean areZero() {
+        return votes.stream().allMatch(vote -> vote.byMember().isEmpty());
+    }
+
+    private int[] sorted(int member) {
+        return votes.stream().mapToInt(vote -> vote.of(member)).sorted().toArray();
+    }
+}
