@@ -67,6 +67,7 @@ test-long: compile ## run the tests tagged "long"; TESTS="TraceIT FaultsIT" sele
 test-package: package ## install, upgrade and purge the packages on Debian 12 and 13, under traffic (as root, 45 minutes)
 	@packaging/test-flat bookworm
 	@packaging/test-flat trixie
+	@packaging/test-witness bookworm
 	@packaging/test
 	@packaging/test-upgrade
 	@packaging/test-upgrade first

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034
-# Minimal Debian hosts in systemd-nspawn containers, for `test`, `test-flat` and `test-upgrade`. Source this file; do not run it.
+# Minimal Debian hosts in systemd-nspawn containers, for `test`, `test-flat`, `test-witness` and `test-upgrade`. Source this file; do not run it.
 
 source "$(dirname "${BASH_SOURCE[0]}")/../cluster-compose/lib.sh"
 ROOTS=${QUORUMLB_ROOTS:-/var/cache/quorumlb-roots}

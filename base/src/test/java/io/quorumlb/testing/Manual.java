@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Locates the user manual, for tests that check its commands. */
@@ -30,5 +31,19 @@ public final class Manual {
                     .sorted()
                     .toList();
         }
+    }
+
+    /** Returns the lines of the first code block below a heading of a page in {@code docs}. */
+    public static List<String> codeBlock(String page, String heading) throws IOException {
+        List<String> block = Files.readAllLines(Repository.path("docs", page)).stream()
+                .dropWhile(line -> !line.matches("#+ " + Pattern.quote(heading)))
+                .dropWhile(line -> !line.startsWith("```"))
+                .skip(1)
+                .takeWhile(line -> !line.startsWith("```"))
+                .toList();
+        if (block.isEmpty()) {
+            throw new AssertionError("%s has no code block below '%s'".formatted(page, heading));
+        }
+        return block;
     }
 }

@@ -50,18 +50,23 @@ final class NamespaceCluster implements AutoCloseable {
         }
     }
 
+    /** Returns the command that starts lbnode. */
+    static List<String> lbnodeCommand(String classPath) {
+        return List.of(
+                System.getProperty("java.home") + "/bin/java",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Djdk.net.hosts.file=/etc/hosts",
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-cp",
+                classPath,
+                "io.quorumlb.node.cli.Main");
+    }
+
     private Process lbnode(String... verb) throws IOException {
-        List<String> command = new ArrayList<>(host.namespace()
-                .inside(
-                        System.getProperty("java.home") + "/bin/java",
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-Djdk.net.hosts.file=/etc/hosts",
-                        "--enable-native-access=ALL-UNNAMED",
-                        "--sun-misc-unsafe-memory-access=allow",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "io.quorumlb.node.cli.Main"));
+        List<String> command = new ArrayList<>(host.namespace().inside());
+        command.addAll(lbnodeCommand(System.getProperty("java.class.path")));
         command.addAll(List.of(verb));
         command.add(directory.resolve("node.yaml").toString());
         return new ProcessBuilder(command)

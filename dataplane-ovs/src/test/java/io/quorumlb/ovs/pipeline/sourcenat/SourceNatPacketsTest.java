@@ -188,18 +188,32 @@ public class SourceNatPacketsTest {
 
     @ParameterizedTest
     @EnumSource
-    void nodeCanBeMember(IpFamily family) throws DatapathException {
-        int port = nextPort++;
-        net.node(1).host().serve(port);
-        var self = new ServedMember(
-                memberId(1),
-                FlatFixture.node(family, 1),
-                port,
-                FlatFixture.SEGMENT,
-                Optional.of(net.node(1).mac()));
-        install(family, pool(family, 1).with(List.of(self)));
-        for (FlatHost client : List.of(net.client(), net.node(1).host())) {
-            assertEquals("node1", client.connect(address(family), 80).server());
+    void nodeCanBeMemberOfItsOwnSwitchAndOfAnother(IpFamily family) throws DatapathException {
+        for (int server = 1; server <= 2; server++) {
+            int port = nextPort++;
+            net.node(server).host().serve(port);
+            IpAddress own = FlatFixture.node(family, server);
+            var member = new ServedMember(
+                    memberId(server),
+                    own,
+                    port,
+                    FlatFixture.SEGMENT,
+                    Optional.of(net.node(server).mac()));
+            install(family, pool(family, server).with(List.of(member)));
+            for (FlatHost client : List.of(
+                    net.client(),
+                    net.farClient(),
+                    net.node(1).host(),
+                    net.node(2).host())) {
+                Greeting tcp = client.connect(address(family), 80);
+                for (Greeting seen : List.of(tcp, client.datagram(address(family), 80, 1000))) {
+                    assertEquals(
+                            List.of("node" + server, own, gateway(family, 1)),
+                            List.of(seen.server(), seen.called(), seen.client()),
+                            client.name());
+                }
+                assertEquals(FlatHost.OK, client.echo(tcp, 20_000), client.name());
+            }
         }
     }
 
