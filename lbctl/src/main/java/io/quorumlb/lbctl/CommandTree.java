@@ -97,6 +97,7 @@ import io.quorumlb.lbctl.service.ServiceList;
 import io.quorumlb.lbctl.service.ServiceShow;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.lbctl.simulate.MaglevSimulate;
+import io.quorumlb.lbctl.top.Top;
 import io.quorumlb.lbctl.vip.VipList;
 import io.quorumlb.lbctl.vip.VipMoveCommand;
 import io.quorumlb.lbctl.vip.VipRebalance;
@@ -138,7 +139,7 @@ final class CommandTree {
      * A runnable command.
      *
      * @param command creates the object that picocli populates
-     * @param hasArguments false if the command can run without annotation scanning, whose first use in a process costs
+     * @param hasArguments false if the command, as the last word of a line, can run without annotation scanning, whose first use in a process costs
      *     as much as an RPC
      */
     private record Verb(String name, Supplier<SessionCommand> command, boolean hasArguments) implements Entry {
@@ -164,6 +165,7 @@ final class CommandTree {
             new Section(
                     "Status and troubleshooting",
                     Verb.withoutArguments("status", StatusCommand::new),
+                    new Verb("top", Top::new),
                     new Verb("doctor", Doctor::new),
                     new Verb("trace", Trace::new),
                     new Verb("events", Events::new),
@@ -436,7 +438,10 @@ final class CommandTree {
 
     /** Registers only the commands named in the arguments. */
     static void addNamed(CommandLine root, String... arguments) {
-        add(root, new TreeSet<>(List.of(arguments))::contains, Verb::hasArguments);
+        add(
+                root,
+                new TreeSet<>(List.of(arguments))::contains,
+                verb -> verb.hasArguments() || !verb.name().equals(arguments[arguments.length - 1]));
     }
 
     private static void add(CommandLine root, Predicate<String> named, Predicate<Verb> scanned) {

@@ -69,7 +69,7 @@ final class Completer {
         }
         List<String> before = words.subList(1, words.size() - 1);
         CommandLine root = Lbctl.root(new GlobalOptions());
-        CommandTree.addNamed(root, before.toArray(String[]::new));
+        CommandTree.addNamed(root, Stream.concat(before.stream(), Stream.of("")).toArray(String[]::new));
         var completer = new Completer(root.getCommandSpec(), console);
         before.forEach(completer::consume);
         String typed = completer.consumeOptionName(words.getLast());

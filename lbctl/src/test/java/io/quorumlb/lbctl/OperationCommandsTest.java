@@ -299,7 +299,12 @@ class OperationCommandsTest {
     void theNodeGoesIntoTheRequest() {
         node.answers("GetNodeStatus", node(0));
         CommandResult.at(node, "-o yaml cluster nodes n1").endsWith(ExitCode.SUCCESS);
-        assertEquals(GetNodeStatusRequest.newBuilder().setNode("n1").build(), node.onlyRequest());
+        assertEquals(
+                GetNodeStatusRequest.newBuilder()
+                        .setNode("n1")
+                        .setIncludeTraffic(true)
+                        .build(),
+                node.onlyRequest());
     }
 
     @Test

@@ -200,10 +200,18 @@ class ReadCommandsTest {
     void namesGoIntoTheRequests() {
         node.answers("ListMembers", ObjectSamples.members()).answers("GetPoolSlots", Samples.slots());
         CommandResult.at(node, "member list --pool web").endsWith(ExitCode.SUCCESS);
-        assertEquals(ListMembersRequest.newBuilder().setPool("web").build(), node.onlyRequest());
+        assertEquals(
+                ListMembersRequest.newBuilder()
+                        .setPool("web")
+                        .setIncludeTraffic(true)
+                        .build(),
+                node.onlyRequest());
         CommandResult.at(node, "member list web").endsWith(ExitCode.SUCCESS);
         assertEquals(
-                ListMembersRequest.newBuilder().setPool("web").build(),
+                ListMembersRequest.newBuilder()
+                        .setPool("web")
+                        .setIncludeTraffic(true)
+                        .build(),
                 node.requests().getLast());
         CommandResult.at(node, "pool slots web").endsWith(ExitCode.SUCCESS);
         assertEquals(

@@ -5,6 +5,7 @@ import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.ServiceState;
 import io.quorumlb.proto.v1.ServiceStatus;
+import io.quorumlb.proto.v1.TrafficStats;
 import java.util.List;
 
 /** Sample service status responses. */
@@ -26,7 +27,12 @@ final class ServiceSamples {
                         .setServing(4)
                         .setWanted(4)
                         .setNodes(3)
-                        .setPacketsPerSecond(1234.4))
+                        .setPacketsPerSecond(1234.4)
+                        .setTraffic(TrafficStats.newBuilder()
+                                .setOpenConnections(12_345)
+                                .setNewConnectionsPerSecond(87.6)
+                                .setReceivedBitsPerSecond(2e6)
+                                .setReturnedBitsPerSecond(41.5e6)))
                 .setNodes(3)
                 .setConverged(true)
                 .setVerdict("CONVERGED 3/3")

@@ -18,7 +18,7 @@ class UsageTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "-o json| one of: status, doctor, trace, events, watch, neigh, service, vip, lb, listener, prefix-list, pool, member, monitor, segment, apply, diff, export, schema, history, undo, audit, cluster, node, webhook, backup, ca, config, completion, maglev, dev",
+                "-o json| one of: status, top, doctor, trace, events, watch, neigh, service, vip, lb, listener, prefix-list, pool, member, monitor, segment, apply, diff, export, schema, history, undo, audit, cluster, node, webhook, backup, ca, config, completion, maglev, dev",
                 "member| one of: list, show, create, set, delete, drain, enable, weight, ramp, hold, release, replace, set-mac, explain, stats",
                 "membr list| unknown command 'membr'; did you mean 'member'?",
                 "member drian web/be1| unknown command 'drian'; did you mean 'drain'?",
@@ -41,7 +41,7 @@ class UsageTest {
                 "member weight web/be1| WEIGHT",
                 "member weight web/be1 -1| WEIGHT: '-1' is not an integer in 0..1000",
                 "member weight web/be1 1001| WEIGHT: '1001' is not an integer in 0..1000",
-                "help nosuch| unknown command 'nosuch'; expected one of: status, doctor, trace",
+                "help nosuch| unknown command 'nosuch'; expected one of: status, top, doctor, trace",
                 "membr --help| unknown command 'membr'; did you mean 'member'?",
                 "member help drian| unknown command 'drian'; did you mean 'drain'?",
                 "member weight web/be1 much| 'much' is not an integer",

@@ -4,6 +4,7 @@ import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.ConditionText;
 import io.quorumlb.lbctl.output.NodeTable;
 import io.quorumlb.lbctl.output.Page;
+import io.quorumlb.lbctl.output.TrafficText;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         description =
                 "List nodes, or show one node and its problems. Shows role, switch, routes,"
-                        + " report age and certificate expiry (UTC). Exits with 1 if a node outside maintenance is unreachable.",
+                        + " report age, certificate expiry (UTC) and traffic. Exits with 1 if a node outside maintenance is unreachable.",
         footer = {
             "# List all nodes",
             "lbctl node list",
@@ -39,15 +40,21 @@ public final class ClusterNodes implements SessionCommand {
     }
 
     private boolean showAll(Session session) {
-        var request = GetClusterStatusRequest.getDefaultInstance();
+        var request =
+                GetClusterStatusRequest.newBuilder().setIncludeTraffic(true).build();
         var status = session.show(
                 stub -> stub.getClusterStatus(request),
-                (response, page) -> page.table(NodeTable.withCertificates(response.getNodesList(), page.width())));
+                (response, page) -> TrafficText.showNotes(
+                        response.getTrafficSource(),
+                        page.table(NodeTable.withCertificates(response.getNodesList(), page.width()))));
         return status.getNodesList().stream().allMatch(node -> node.getReachable() || node.hasMaintenance());
     }
 
     private boolean showOne(Session session, String name) {
-        var request = GetNodeStatusRequest.newBuilder().setNode(name).build();
+        var request = GetNodeStatusRequest.newBuilder()
+                .setNode(name)
+                .setIncludeTraffic(true)
+                .build();
         NodeStatus shown = session.show(stub -> stub.getNodeStatus(request), ClusterNodes::view)
                 .getStatus();
         return shown.getReachable() || shown.hasMaintenance();
@@ -55,6 +62,7 @@ public final class ClusterNodes implements SessionCommand {
 
     private static void view(GetNodeStatusResponse response, Page page) {
         page.table(NodeTable.withCertificates(List.of(response.getStatus()), page.width()));
+        TrafficText.showNotes(response.getTrafficSource(), page);
         SwitchReport datapath = response.getStatus().getReport().getDatapath();
         if (datapath.hasConnectionTable()) {
             page.line("connection table: " + NodeTable.connectionTable(datapath.getConnectionTable()));

@@ -52,11 +52,11 @@ public final class ListenerStats implements SessionCommand {
                         "PROTOCOL",
                         ">PORT",
                         "NODE",
-                        ">IN",
-                        ">IN/S",
+                        ">IN PKTS",
+                        ">IN PKTS/S",
                         ">IN BYTES",
-                        ">OUT",
-                        ">OUT/S",
+                        ">OUT PKTS",
+                        ">OUT PKTS/S",
                         ">OUT BYTES")
                 .wideOnly("VIP", "IN BYTES", "OUT BYTES");
         counters.forEach(
@@ -81,7 +81,15 @@ public final class ListenerStats implements SessionCommand {
                                 entry.getFiltered().getPackets(),
                                 entry.getFiltered().getPacketsPerSecond())));
         if (name.isEmpty()) {
-            Table vips = new Table("VIP", "NODE", ">IN", ">IN/S", ">IN BYTES", ">OUT", ">OUT/S", ">OUT BYTES")
+            Table vips = new Table(
+                            "VIP",
+                            "NODE",
+                            ">IN PKTS",
+                            ">IN PKTS/S",
+                            ">IN BYTES",
+                            ">OUT PKTS",
+                            ">OUT PKTS/S",
+                            ">OUT BYTES")
                     .wideOnly("IN BYTES", "OUT BYTES");
             counters.forEach(
                     NodeCounters::getVipsList,

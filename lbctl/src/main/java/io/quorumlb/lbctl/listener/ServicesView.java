@@ -8,6 +8,7 @@ import io.quorumlb.lbctl.output.ListenerText;
 import io.quorumlb.lbctl.output.MaintenanceText;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Table;
+import io.quorumlb.lbctl.output.TrafficText;
 import io.quorumlb.lbctl.output.View;
 import io.quorumlb.proto.v1.ListServicesResponse;
 import io.quorumlb.proto.v1.ServiceState;
@@ -16,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -24,12 +24,20 @@ import java.util.stream.Collectors;
 public final class ServicesView implements View<ListServicesResponse> {
     private static final int NAMES_MAX = 2;
 
+    private final ServiceFilter filter;
+
+    /** Creates the view of the services that a filter has selected. */
+    public ServicesView(ServiceFilter filter) {
+        this.filter = filter;
+    }
+
     @Override
     public void show(ListServicesResponse response, Page page) {
         if (response.getServicesCount() == 0) {
-            page.line("no services; create one with 'lbctl service create'");
+            page.line(filter.emptyText());
         } else {
             page.table(table(response));
+            TrafficText.showNotes(response.getTrafficSource(), page);
         }
         showReasons(response, page);
         response.getWarningsList().forEach(warning -> page.line(new Cell("warning: " + warning, Cell.Tone.WARNING)));
@@ -39,16 +47,36 @@ public final class ServicesView implements View<ListServicesResponse> {
     }
 
     private static Table table(ListServicesResponse response) {
-        // The address comes last, because an IPv6 address would push later columns beyond 80 characters.
+        // The address comes last, because an IPv6 address would push later columns beyond the terminal.
         Table table = new Table(
-                "SERVICE", "STATE", ">MEMBERS", ">NODES", ">IN/S", ">SINCE", "FORWARDING", "OWNER", "ADDRESS");
+                        "SERVICE",
+                        "STATE",
+                        ">MEMBERS",
+                        ">NODES",
+                        ">CONNS",
+                        ">NEW/S",
+                        ">TRAFFIC",
+                        ">IN",
+                        ">OUT",
+                        ">IN PKTS/S",
+                        ">SINCE",
+                        "FORWARDING",
+                        "OWNER",
+                        "ADDRESS")
+                .wideOnly("IN", "OUT", "IN PKTS/S")
+                .optional("NEW/S", "SINCE", "FORWARDING", "CONNS");
         List<ServiceStatus> services = response.getServicesList();
         services.forEach(service -> table.row(
                 Cell.of(service.getListener().getName()),
                 state(service.getState()),
                 Cell.of(service.getServing() + "/" + service.getWanted()),
                 Cell.of(service.getNodes() + "/" + response.getNodes()),
-                Cell.of(rate(service.getPacketsPerSecond())),
+                TrafficText.connections(service.getTraffic()),
+                TrafficText.newConnections(service.getTraffic()),
+                TrafficText.both(service.getTraffic()),
+                TrafficText.received(service.getTraffic()),
+                TrafficText.returned(service.getTraffic()),
+                Cell.of(TrafficText.rate(service.getPacketsPerSecond())),
                 Cell.of(since(service.getSinceMillis())),
                 Cell.of(ForwardingText.name(service.getForwardingValue())),
                 Cell.of(service.getVipOwned() ? service.getVipOwner() : "(BGP)"),
@@ -90,16 +118,6 @@ public final class ServicesView implements View<ListServicesResponse> {
             case SERVICE_STATE_IDLE, SERVICE_STATE_UNSPECIFIED, UNRECOGNIZED -> Cell.Tone.PLAIN;
         };
         return new Cell(EnumNames.lower(ServiceState.class, state.getNumber()), tone);
-    }
-
-    /** Formats a packet rate in at most five characters. */
-    private static String rate(double packets) {
-        if (packets < 9_999.5) {
-            return String.format(Locale.ROOT, "%.0f", packets);
-        }
-        return packets < 999_500
-                ? String.format(Locale.ROOT, "%.0fk", packets / 1e3)
-                : String.format(Locale.ROOT, "%.1fM", packets / 1e6);
     }
 
     private static String since(long millis) {

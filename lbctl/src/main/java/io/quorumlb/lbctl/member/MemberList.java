@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 
 /** Lists members and each node's observation of them. */
 @Command(
-        description = "List members and their health.",
+        description = "List members with their health and traffic.",
         footer = {
             "# List the members of one pool",
             "lbctl member list web",
@@ -34,6 +34,7 @@ public final class MemberList implements SessionCommand {
         var request = ListMembersRequest.newBuilder()
                 .setPool(poolOption.isEmpty() ? pool : poolOption)
                 .setLabelSelector(options.selector())
+                .setIncludeTraffic(true)
                 .build();
         session.showAll(MemberPages.of(request), new MembersView());
         return ExitCode.SUCCESS;

@@ -44,11 +44,11 @@ public final class MemberStats implements SessionCommand {
                         "ADDRESS",
                         "LISTENER",
                         "NODE",
-                        ">IN",
-                        ">IN/S",
+                        ">IN PKTS",
+                        ">IN PKTS/S",
                         ">IN BYTES",
-                        ">OUT",
-                        ">OUT/S",
+                        ">OUT PKTS",
+                        ">OUT PKTS/S",
                         ">OUT BYTES")
                 .wideOnly("ADDRESS", "IN BYTES", "OUT BYTES");
         counters.forEach(

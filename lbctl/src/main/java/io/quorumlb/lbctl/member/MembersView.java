@@ -7,6 +7,7 @@ import io.quorumlb.lbctl.output.ObjectTable;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.output.TimersText;
+import io.quorumlb.lbctl.output.TrafficText;
 import io.quorumlb.lbctl.output.View;
 import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.Discovery;
@@ -35,6 +36,11 @@ public final class MembersView implements View<ListMembersResponse> {
                 "ADMIN",
                 ">SLOTS",
                 "HEALTH",
+                ">CONNS",
+                ">NEW/S",
+                ">TRAFFIC",
+                ">IN",
+                ">OUT",
                 "OBSERVATIONS");
         response.getMembersList().forEach(status -> {
             Member member = status.getMember();
@@ -54,12 +60,20 @@ public final class MembersView implements View<ListMembersResponse> {
                     member.getAdmin() == AdminState.ADMIN_STATE_DRAINED ? admin.withTone(Cell.Tone.WARNING) : admin,
                     Cell.of(status.getSlots()),
                     health(status.getObservationsList()),
+                    TrafficText.connections(status.getTraffic()),
+                    TrafficText.newConnections(status.getTraffic()),
+                    TrafficText.both(status.getTraffic()),
+                    TrafficText.received(status.getTraffic()),
+                    TrafficText.returned(status.getTraffic()),
                     Cell.of(status.getObservationsList().stream()
                             .map(MembersView::observation)
                             .collect(Collectors.joining(", "))));
             noteProblems(status, table.table());
         });
-        page.table(table.table().wideOnly("SEGMENT", "SLOTS", "OBSERVATIONS"));
+        page.table(table.table()
+                .wideOnly("SEGMENT", "SLOTS", "IN", "OUT", "OBSERVATIONS")
+                .optional("NEW/S", "TRAFFIC", "CONNS"));
+        TrafficText.showNotes(response.getTrafficSource(), page);
         response.getMembersList()
                 .forEach(status -> TimersText.describe(status.getTimers())
                         .forEach(phrase -> page.line(new Cell(

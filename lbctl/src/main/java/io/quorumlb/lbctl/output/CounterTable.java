@@ -73,8 +73,11 @@ public final class CounterTable {
         }
     }
 
-    /** Warns about nodes with missing or stale counters, because the total is then incomplete. */
+    /** Labels simulated traffic, and warns about nodes with missing or stale counters, because the total is then incomplete. */
     public void showWarnings(Page page) {
+        if (response.getSimulated()) {
+            TrafficText.showSimulated(page);
+        }
         response.getNodesList().stream()
                 .filter(node -> !node.getReason().isEmpty())
                 .forEach(node -> page.line(new Cell(

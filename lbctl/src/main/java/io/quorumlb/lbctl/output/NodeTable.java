@@ -42,15 +42,27 @@ public final class NodeTable {
         return rows.table;
     }
 
-    /** Returns the table with each node's certificate expiry date and peer TLS mode. */
+    /** Returns the table with each node's certificate expiry date, peer TLS mode and traffic. */
     public static Table withCertificates(List<NodeStatus> nodes, Page.Width width) {
-        Table table = new Table(Stream.concat(headings(nodes), Stream.of("CERTIFICATE UNTIL", "PEER TLS"))
+        Table table = new Table(Stream.concat(
+                                headings(nodes),
+                                Stream.of(
+                                        "CERTIFICATE UNTIL", "PEER TLS", ">CONNS", ">NEW/S", ">TRAFFIC", ">IN", ">OUT"))
                         .toArray(String[]::new))
-                .wideOnly("TERM", "LEADER", "APPLIED", "PEER TLS");
+                .wideOnly("TERM", "LEADER", "APPLIED", "PEER TLS", "IN", "OUT")
+                .optional("NEW/S", "TRAFFIC", "CONNS");
         var rows = new NodeTable(table, width);
-        nodes.forEach(node -> table.row(
-                Stream.concat(rows.cells(node).stream(), Stream.of(certificate(node.getReport()), peerTls(node)))
-                        .toArray(Cell[]::new)));
+        nodes.forEach(node -> table.row(Stream.concat(
+                        rows.cells(node).stream(),
+                        Stream.of(
+                                certificate(node.getReport()),
+                                peerTls(node),
+                                TrafficText.connections(node.getTraffic()),
+                                TrafficText.newConnections(node.getTraffic()),
+                                TrafficText.both(node.getTraffic()),
+                                TrafficText.received(node.getTraffic()),
+                                TrafficText.returned(node.getTraffic())))
+                .toArray(Cell[]::new)));
         return table;
     }
 

@@ -26,6 +26,7 @@ public final class Table {
     private final List<List<Cell>> rows = new ArrayList<>();
     private final List<Cell> notes = new ArrayList<>();
     private final SortedSet<Integer> wideOnly = new TreeSet<>();
+    private final List<Integer> optional = new ArrayList<>();
     private final SortedSet<Integer> truncated = new TreeSet<>();
 
     private record Column(String name, Alignment alignment) {}
@@ -51,6 +52,12 @@ public final class Table {
     /** Omits the named columns from the default form. */
     public Table wideOnly(String... names) {
         List.of(names).forEach(name -> wideOnly.addAll(indexes(name)));
+        return this;
+    }
+
+    /** Lets the default form omit the named columns, in this order, while the table is too wide. */
+    public Table optional(String... names) {
+        List.of(names).forEach(name -> optional.addAll(indexes(name)));
         return this;
     }
 
@@ -105,6 +112,11 @@ public final class Table {
             }
         }
         if (!wide) {
+            for (int column : optional) {
+                if (total(widths) > Page.COLUMNS) {
+                    widths.remove(column);
+                }
+            }
             shrink(widths);
         }
         List<String> lines = new ArrayList<>();
@@ -115,13 +127,16 @@ public final class Table {
         return Collections.unmodifiableList(lines);
     }
 
-    /** Narrows the widest truncatable column until the table fits or all such columns are at their minimum. */
-    private void shrink(SortedMap<Integer, Integer> widths) {
-        int total = widths.values().stream()
+    private static int total(SortedMap<Integer, Integer> widths) {
+        return widths.values().stream()
                         .mapToInt(width -> width + SEPARATOR.length())
                         .sum()
                 - SEPARATOR.length();
-        for (int excess = total - Page.COLUMNS; excess > 0; excess--) {
+    }
+
+    /** Narrows the widest truncatable column until the table fits or all such columns are at their minimum. */
+    private void shrink(SortedMap<Integer, Integer> widths) {
+        for (int excess = total(widths) - Page.COLUMNS; excess > 0; excess--) {
             Optional<Map.Entry<Integer, Integer>> widest = widths.entrySet().stream()
                     .filter(column -> truncated.contains(column.getKey()) && column.getValue() > TRUNCATED_WIDTH_MIN)
                     .max(Map.Entry.comparingByValue());

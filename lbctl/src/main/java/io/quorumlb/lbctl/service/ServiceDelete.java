@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl.service;
 
+import io.quorumlb.lbctl.listener.ServiceFilter;
 import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.output.NameList;
 import io.quorumlb.lbctl.output.Page;
@@ -63,7 +64,7 @@ public final class ServiceDelete implements SessionCommand {
         String pool = current.getSite().getListenersList().stream()
                 .filter(listener -> listener.getName().equals(name))
                 .findFirst()
-                .orElseThrow(() -> ServiceShow.notFound(name))
+                .orElseThrow(() -> ServiceFilter.notFound(name))
                 .getPool();
         List<String> users = otherUsers(current.getSite(), pool);
         if (users.isEmpty()) {

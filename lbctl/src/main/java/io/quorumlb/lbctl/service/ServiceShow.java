@@ -1,12 +1,13 @@
 package io.quorumlb.lbctl.service;
 
+import io.quorumlb.lbctl.listener.ServiceFilter;
 import io.quorumlb.lbctl.listener.ServicesView;
 import io.quorumlb.lbctl.member.MembersView;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.ForwardingText;
 import io.quorumlb.lbctl.output.ListenerText;
 import io.quorumlb.lbctl.output.Page;
-import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.lbctl.output.TrafficText;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -45,18 +46,13 @@ public final class ServiceShow implements SessionCommand {
         ServiceStatus service = all.getServicesList().stream()
                 .filter(candidate -> candidate.getListener().getName().equals(name))
                 .findFirst()
-                .orElseThrow(() -> notFound(name));
+                .orElseThrow(() -> ServiceFilter.notFound(name));
         members = stub.listMembers(ListMembersRequest.newBuilder()
                 .setPool(service.getListener().getPool())
                 .setPageSize(MEMBERS_MAX)
+                .setIncludeTraffic(true)
                 .build());
         return all.toBuilder().clearServices().addServices(service).build();
-    }
-
-    /** Returns the error for an unknown service name. */
-    static CommandFailure notFound(String name) {
-        return new CommandFailure(
-                ExitCode.FAILURE, "service '%s' does not exist; see 'lbctl service list'".formatted(name));
     }
 
     private void show(ListServicesResponse response, Page page) {
@@ -77,6 +73,9 @@ public final class ServiceShow implements SessionCommand {
                                         .formatted(service.getNodes(), response.getNodes())));
         page.line("pool: %s, forwarding %s"
                 .formatted(listener.getPool(), ForwardingText.name(service.getForwardingValue())));
+        if (service.getTraffic().hasReceivedBitsPerSecond()) {
+            page.line("traffic: " + TrafficText.summary(service.getTraffic()));
+        }
         if (listener.getMaxNewConnectionsPerSecond() != 0) {
             page.line("limit: %d new connections per second and node"
                     .formatted(listener.getMaxNewConnectionsPerSecond()));

@@ -136,7 +136,7 @@ public final class GlobalOptions {
                 option(watch, boolean.class, "--watch")
                         .description("Refresh the output in place until Ctrl-C. Read-only commands on a terminal only.")
                         .build(),
-                time(interval, "--every", "Refresh interval for --watch, 1ms..24h. Default: 2s."),
+                time(interval, "--every", "Refresh interval for --watch and top, 1ms..24h. Default: 2s."),
                 option(help, boolean.class, "-h", "--help")
                         .usageHelp(true)
                         .description("Show this help.")
@@ -236,6 +236,11 @@ public final class GlobalOptions {
     /** Returns the output format. */
     OutputFormat output() {
         return output.value().orElseThrow();
+    }
+
+    /** Returns the value of {@code --every}. */
+    Duration refreshInterval() {
+        return interval.value().orElseThrow();
     }
 
     /** Returns the refresh interval; empty without {@code --watch}. */

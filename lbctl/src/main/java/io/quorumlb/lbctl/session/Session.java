@@ -12,6 +12,7 @@ import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.JsonOutput;
 import io.quorumlb.lbctl.output.Output;
 import io.quorumlb.lbctl.output.Page;
+import io.quorumlb.lbctl.output.Palette;
 import io.quorumlb.lbctl.output.TextOutput;
 import io.quorumlb.lbctl.output.View;
 import io.quorumlb.lbctl.output.YamlOutput;
@@ -19,11 +20,15 @@ import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.run.Progress;
+import io.quorumlb.lbctl.run.Terminal;
 import io.quorumlb.lbctl.run.TimeBudget;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.ObjectChange;
 import io.quorumlb.proto.v1.ObjectKind;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -110,6 +115,28 @@ public final class Session {
             R all = list.all(client::read);
             output().print(all, view);
             return all;
+        }
+    }
+
+    /** Shows a response full-screen and refreshes it until the user quits. Prints it once without a terminal or a table format. */
+    public <R extends Message> void showLive(Function<ControlServiceBlockingStub, R> call, LiveView<R> view) {
+        if (!console.isTerminal() || !(output() instanceof TextOutput)) {
+            var _ = show(call, view);
+            return;
+        }
+        // Failover messages would garble the screen.
+        var discarded = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+        var quiet = new Console(console.out(), discarded, console.colour(), console.environment());
+        try (var client = new ClusterClient(options, requestBudget(), quiet, List.of())) {
+            var live = new LiveScreen<>(() -> client.readWithin(options.timeout(), call), options.refreshInterval());
+            Optional<Terminal> opened = Terminal.open(console);
+            if (opened.isEmpty()) {
+                output().print(live.response(), view);
+                return;
+            }
+            try (Terminal terminal = opened.get()) {
+                live.run(terminal, view, new Palette(console.colour()));
+            }
         }
     }
 

@@ -34,11 +34,12 @@ final class DevCluster implements AutoCloseable {
     private final SortedMap<NodeId, DevNode> nodes = new TreeMap<>();
     private final Faults faults = new Faults();
     private final LogThread logs;
+    private final Optional<DevTraffic> traffic;
 
     /** Completes when the last delayed kill has finished. */
     private CompletableFuture<Void> pendingStop = CompletableFuture.completedFuture(null);
 
-    private DevCluster(DevPorts ports, SortedSet<NodeId> witnesses) {
+    private DevCluster(DevPorts ports, SortedSet<NodeId> witnesses, boolean withTraffic) {
         var ids = new TreeSet<NodeId>();
         for (int number = 1; number <= DevPorts.NODES; number++) {
             ids.add(new NodeId("n" + number));
@@ -47,24 +48,28 @@ final class DevCluster implements AutoCloseable {
                 ids,
                 // In-process messages have a negligible but non-zero delay.
                 (from, to) -> faults.partitioned(from, to) ? Optional.empty() : Optional.of(Duration.ofNanos(50_000)));
-        var shared = new DevNode.Shared(ids, witnesses, ports, logs, faults);
+        var shared = new DevNode.Shared(ids, witnesses, ports, logs, faults, withTraffic);
         for (NodeId id : ids) {
             nodes.put(id, new DevNode(id, nodes.size() + 1, shared, self -> new DevEndpoint(self, this)));
         }
+        traffic = withTraffic ? Optional.of(DevTraffic.start(List.copyOf(nodes.values()), faults)) : Optional.empty();
+    }
+
+    /** Starts all nodes, without witnesses and traffic. */
+    static DevCluster start(DevPorts ports) throws IOException, InterruptedException {
+        return start(ports, new TreeSet<>(), false);
     }
 
     /**
      * Starts all nodes.
      *
+     * @param witnesses the nodes that forward nothing
+     * @param withTraffic whether to simulate clients
      * @throws IOException if a port cannot be opened; no node runs then
      */
-    static DevCluster start(DevPorts ports) throws IOException, InterruptedException {
-        return start(ports, new TreeSet<>());
-    }
-
-    /** Starts all nodes, some of them as witnesses. */
-    static DevCluster start(DevPorts ports, SortedSet<NodeId> witnesses) throws IOException, InterruptedException {
-        var cluster = new DevCluster(ports, witnesses);
+    static DevCluster start(DevPorts ports, SortedSet<NodeId> witnesses, boolean withTraffic)
+            throws IOException, InterruptedException {
+        var cluster = new DevCluster(ports, witnesses, withTraffic);
         List<Callable<Boolean>> starts = cluster.nodes.values().stream()
                 .<Callable<Boolean>>map(node -> () -> {
                     node.start();
@@ -233,6 +238,7 @@ final class DevCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        traffic.ifPresent(DevTraffic::close);
         List<DevNode> all = new ArrayList<>(nodes.values());
         Collections.reverse(all);
         all.parallelStream().forEach(DevNode::stop);

@@ -28,6 +28,7 @@ import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.peer.SourceNatTable;
 import io.quorumlb.node.peer.TableReceiver;
 import io.quorumlb.node.runtime.Controller;
+import io.quorumlb.node.runtime.SourceNatController;
 import io.quorumlb.node.shell.EffectPerformer;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.node.telemetry.NodeMeters;
@@ -74,7 +75,11 @@ final class DevController implements AutoCloseable {
     private DevController(DevNode node, NodeSettings settings) {
         this.node = node;
         this.settings = settings;
-        this.controller = new Controller(settings, System::nanoTime, _ -> {}, LocalTraffic.Origin.SIMULATION);
+        this.controller = new Controller(
+                settings,
+                System::nanoTime,
+                _ -> {},
+                node.hasTraffic() ? LocalTraffic.Origin.SIMULATION : LocalTraffic.Origin.NETWORK);
     }
 
     /**
@@ -108,14 +113,19 @@ final class DevController implements AutoCloseable {
                 _ -> InsecureChannelCredentials.create(),
                 controller.peerStatistics(),
                 System::nanoTime));
-        EffectPerformer performer = opened(controller.performer(ports(log, links)));
+        SourceNatController sourceNat =
+                opened(new SourceNatController(controller, node.devSwitch().openSourceNat(), links));
+        EffectPerformer performer = opened(controller.performer(ports(log, links, sourceNat.table())));
         NodeMeters meters = opened(controller.meters(Path.of(System.getProperty("java.io.tmpdir")), NO_COUNTERS));
+        if (node.hasTraffic()) {
+            var _ = meters.withSimulatedTraffic();
+        }
         Controller.Endpoints endpoints = controller.endpoints(
                 log,
                 links,
                 access,
                 node.devSwitch().connections(),
-                SourceNatTable.NONE,
+                sourceNat.table(),
                 (intent, tuple) -> node.devSwitch().trace(intent, tuple),
                 () -> Doctor.examineStateOnly(controller.state(), controller.now()),
                 from -> !node.faults().partitioned(from, settings.self()),
@@ -144,19 +154,24 @@ final class DevController implements AutoCloseable {
                         meters::scrape,
                         () -> Optional.of(controller.state().notReadyReason()).filter(reason -> !reason.isEmpty()))));
 
-        Thread thread =
-                Thread.ofPlatform().daemon().name("loop-" + settings.self()).start(() -> run(performer, meters));
+        Thread thread = Thread.ofPlatform()
+                .daemon()
+                .name("loop-" + settings.self())
+                .start(() -> run(performer, meters, sourceNat));
         opened(thread::interrupt);
     }
 
-    private void run(EffectPerformer performer, NodeMeters meters) {
+    private void run(EffectPerformer performer, NodeMeters meters, SourceNatController sourceNat) {
         try {
             controller.run(
                     effect -> {
                         node.freezeGate().awaitThaw();
                         performer.accept(effect);
                     },
-                    meters::recordStep);
+                    took -> {
+                        meters.recordStep(took);
+                        sourceNat.onStep();
+                    });
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
@@ -203,7 +218,7 @@ final class DevController implements AutoCloseable {
         });
     }
 
-    private EffectPerformer.Ports ports(ReplicatedLog log, PeerLinks links) {
+    private EffectPerformer.Ports ports(ReplicatedLog log, PeerLinks links, SourceNatTable sourceNat) {
         var prober = new DevProber(
                 settings.self(),
                 node.faults(),
@@ -223,9 +238,9 @@ final class DevController implements AutoCloseable {
                 _ -> {},
                 _ -> {},
                 _ -> {},
-                new DevAnnouncer(),
+                node.announcer(),
                 _ -> {},
-                new TableReceiver(links, node.devSwitch().connections(), SourceNatTable.NONE)::pull);
+                new TableReceiver(links, node.devSwitch().connections(), sourceNat)::pull);
     }
 
     /** Delivers an event to the node's loop. */

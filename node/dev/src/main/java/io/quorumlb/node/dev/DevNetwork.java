@@ -20,11 +20,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
@@ -47,13 +50,14 @@ final class DevNetwork {
 
     private static final int HOST_OFFSET = 10;
 
-    private static final MacAddress ROUTER = MacAddress.parse("02:00:00:00:ff:01");
+    static final MacAddress ROUTER = MacAddress.parse("02:00:00:00:ff:01");
     private static final long MEMBER_MACS = 0x0201_0000_0000L;
     private static final long LOCAL_MACS = 0x0200_0000_0000L;
 
     private final int number;
     private final Consumer<SwitchPort> ports;
     private final SortedMap<String, MacAddress> interfaces = new TreeMap<>();
+    private final Map<MacAddress, Integer> linkPorts = new ConcurrentHashMap<>();
     private final SortedMap<String, Attachment> attachments = new TreeMap<>();
     private Model model = Model.empty();
     private Optional<NetworkView> view = Optional.empty();
@@ -87,8 +91,20 @@ final class DevNetwork {
         int first = 2 * interfaces.size() + 1;
         var mac = new MacAddress(LOCAL_MACS + interfaces.size() * 256L + number);
         interfaces.put(attachment.interfaceName(), mac);
+        linkPorts.put(mac, first);
         ports.accept(new SwitchPort(first, attachment.port(), new MacAddress(first)));
         ports.accept(new SwitchPort(first + 1, attachment.interfaceName(), mac));
+    }
+
+    /** Returns the switch port on which frames for one of this node's MAC addresses arrive; empty for another address. */
+    OptionalInt portWith(MacAddress mac) {
+        Integer port = linkPorts.get(mac);
+        return port == null ? OptionalInt.empty() : OptionalInt.of(port);
+    }
+
+    /** Returns true for the MAC address of any node. */
+    static boolean isNode(MacAddress mac) {
+        return mac.value() >= LOCAL_MACS && mac.value() < MEMBER_MACS && !mac.equals(ROUTER);
     }
 
     /** Applies a new configuration. Returns all segment attachments if there are new ones. */

@@ -6,23 +6,35 @@ import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.simulated.ovs.Packet;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
 
 /** The simulated host of one node: its switch, its networks and, while it runs, its controller. */
 final class DevNode {
+    private static final int FRAMES_MAX = 10_000;
+
     private final NodeId id;
     private final int number;
     private final Shared shared;
-    private final DevSwitch devSwitch = new DevSwitch();
+    private final BlockingQueue<Packet> sentFrames = new LinkedBlockingQueue<>(FRAMES_MAX);
+    private final DevSwitch devSwitch = new DevSwitch(frame -> {
+        // A full queue loses the frame, like a congested link.
+        var _ = sentFrames.offer(frame.packet());
+    });
+    private final DevAnnouncer announcer = new DevAnnouncer();
     private final DevNetwork network;
     private final FreezeGate freezeGate = new FreezeGate();
     private final BindableService service;
-    private Optional<DevController> process = Optional.empty();
+    private volatile Optional<DevController> process = Optional.empty();
     private long incarnation;
 
     /**
@@ -33,9 +45,15 @@ final class DevNode {
      * @param ports the nodes' ports
      * @param logs the simulated Raft log
      * @param faults the active faults
+     * @param traffic whether clients are simulated
      */
     record Shared(
-            SortedSet<NodeId> nodes, SortedSet<NodeId> witnesses, DevPorts ports, LogThread logs, Faults faults) {}
+            SortedSet<NodeId> nodes,
+            SortedSet<NodeId> witnesses,
+            DevPorts ports,
+            LogThread logs,
+            Faults faults,
+            boolean traffic) {}
 
     /**
      * Creates a host without starting its controller.
@@ -92,6 +110,7 @@ final class DevNode {
     void kill() {
         stop();
         devSwitch.restart();
+        var _ = announcer.withdraw();
     }
 
     /** Pauses the node. */
@@ -125,13 +144,28 @@ final class DevNode {
         return !shared.faults().partitioned(id, other) && !shared.faults().has(Fault.Kind.NODE, other);
     }
 
-    private synchronized Optional<DevController> running() {
+    private Optional<DevController> running() {
         return process;
     }
 
     /** Returns the controller's state; empty if it is not running. */
     Optional<StateWatch> watch() {
         return running().map(DevController::watch);
+    }
+
+    /** Removes and returns the frames that the controller has sent through its switch. */
+    List<Packet> takeSentFrames() {
+        List<Packet> frames = new ArrayList<>();
+        sentFrames.drainTo(frames);
+        return frames;
+    }
+
+    boolean hasTraffic() {
+        return shared.traffic();
+    }
+
+    DevAnnouncer announcer() {
+        return announcer;
     }
 
     NodeId id() {

@@ -23,7 +23,7 @@ public final class DevProgram implements DevMode {
         requireFree(ports);
         SortedSet<NodeId> witnesses = new TreeSet<>(options.witness() ? List.of(new NodeId("n3")) : List.of());
         out.println("starting three nodes ...");
-        try (DevCluster cluster = DevCluster.start(ports, witnesses)) {
+        try (DevCluster cluster = DevCluster.start(ports, witnesses, options.traffic())) {
             Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "dev-end"));
             var wait = new StartupWait(out, NOTICE_INTERVAL);
             wait.until("the nodes", () -> cluster.await(DevCluster::isReady, Duration.ofSeconds(1)));
@@ -54,6 +54,7 @@ public final class DevProgram implements DevMode {
         String example = options.example() ? """
 
                 lbctl status                     show the services and nodes
+                lbctl top                        watch their simulated traffic
                 lbctl dev fail member web/be1    inject a fault; 'lbctl dev heal' ends it
             """ : "";
         return """

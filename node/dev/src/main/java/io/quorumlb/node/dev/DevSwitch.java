@@ -15,18 +15,47 @@ import io.quorumlb.ovs.install.ConnectionTable;
 import io.quorumlb.ovs.install.CookieOwner;
 import io.quorumlb.ovs.install.Datapath;
 import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.install.NatSwitch;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.trace.PacketPath;
+import io.quorumlb.simulated.ovs.Packet;
 import io.quorumlb.simulated.ovs.SimulatedSwitch;
 import io.quorumlb.simulated.ovs.SimulatedTrace;
+import io.quorumlb.simulated.ovs.Verdict;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.function.Consumer;
 
 /** A node's simulated switch. Thread-safe. It survives {@link #close}, like a real switch survives its controller. */
 final class DevSwitch implements Datapath {
-    private final SimulatedSwitch model =
-            new SimulatedSwitch(new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK), List.of());
+    private final SimulatedSwitch model;
+
+    /**
+     * Creates a switch without ports.
+     *
+     * @param sent receives the frames that the controller sends; called with the switch's lock held
+     */
+    DevSwitch(Consumer<Verdict.Departure> sent) {
+        model = new SimulatedSwitch(
+                new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK), List.of(), System::nanoTime, sent);
+    }
+
+    /** Forwards a packet that stands for a burst. */
+    synchronized Verdict forward(Packet packet, Burst burst) {
+        return model.forward(packet, burst.packets(), burst.packetBytes());
+    }
+
+    /** Frees the expired conntrack entries. */
+    synchronized void removeExpired() {
+        model.conntrack().removeExpired();
+    }
+
+    /** Returns the interface for the source NAT thread of a new controller. */
+    synchronized NatSwitch openSourceNat() {
+        model.resetSourceNat();
+        return new LockedNatSwitch(model.sourceNat(), this);
+    }
 
     /** Adds a port. */
     synchronized void add(SwitchPort port) {

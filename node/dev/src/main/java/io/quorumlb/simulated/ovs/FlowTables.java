@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
 
 /** The flows, groups and meters of a simulated switch, with OpenFlow semantics. */
 final class FlowTables implements Classifier.Observer {
-    private static final int PACKET_BYTES = 60;
+    static final int PACKET_BYTES = 60;
 
     private static final class FlowEntry {
         private final Flow flow;
@@ -99,6 +100,15 @@ final class FlowTables implements Classifier.Observer {
         if (entry != null) {
             entry.packets++;
             entry.bytes += PACKET_BYTES;
+        }
+    }
+
+    /** Adds to the counters of a flow, if it exists and its cookie is accepted. */
+    void addToCounters(FlowKey key, LongPredicate cookie, long packets, long bytes) {
+        FlowEntry entry = flows.get(key);
+        if (entry != null && cookie.test(entry.flow.cookie())) {
+            entry.packets += packets;
+            entry.bytes += bytes;
         }
     }
 

@@ -276,6 +276,11 @@ public final class SimulatedConntrack {
         limits.put(zone, entriesMax);
     }
 
+    /** Frees the expired entries of all zones. */
+    public void removeExpired() {
+        List.copyOf(zones.keySet()).forEach(this::live);
+    }
+
     /** Forgets all entries and limits, as a restart of the switch does. */
     void reset() {
         entries.clear();

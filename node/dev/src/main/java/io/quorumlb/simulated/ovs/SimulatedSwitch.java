@@ -18,6 +18,7 @@ import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.DatapathException.Outcome;
 import io.quorumlb.ovs.install.NatSwitch;
 import io.quorumlb.ovs.pipeline.affinity.ClientLease;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -471,6 +472,26 @@ public final class SimulatedSwitch implements Datapath {
             changed();
         }
         return verdict;
+    }
+
+    /**
+     * Forwards a packet that stands for several of its connection. Only the flows of listeners, members and replies count
+     * all of them, because other flows count connections by single packets.
+     *
+     * @param packetBytes the size of each packet, at least 60
+     */
+    public Verdict forward(Packet packet, int packets, int packetBytes) {
+        Verdict verdict = forward(packet);
+        long moreBytes = (long) packets * packetBytes - FlowTables.PACKET_BYTES;
+        verdict.path()
+                .forEach(key -> tables.addToCounters(key, SimulatedSwitch::countsVolume, packets - 1L, moreBytes));
+        return verdict;
+    }
+
+    private static boolean countsVolume(long cookie) {
+        return Cookie.isKind(cookie, Cookie.Kind.LISTENER)
+                || Cookie.isKind(cookie, Cookie.Kind.MEMBER)
+                || Cookie.isKind(cookie, Cookie.Kind.UN_DNAT);
     }
 
     /** Returns the verdict for a packet without updating counters. */

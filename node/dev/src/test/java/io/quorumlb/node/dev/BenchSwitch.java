@@ -23,7 +23,7 @@ import java.util.TreeSet;
 /** A simulated switch that stores flows by pool, so that reading or changing one pool does not visit the others. */
 final class BenchSwitch {
     /** Holds the ports, groups, meters and the flows of no pool. */
-    final DevSwitch shared = new DevSwitch();
+    final DevSwitch shared = new DevSwitch(_ -> {});
 
     private final SortedMap<Integer, SortedMap<FlowKey, InstalledFlow>> byPool = new TreeMap<>();
     private final Map<FlowKey, SortedMap<FlowKey, InstalledFlow>> owners = new HashMap<>();

@@ -88,7 +88,7 @@ public final class ControlEndpoint implements BindableService {
         new EventRpcs(rpcs, watch, links, journal, rejections).register();
         var maintenance = new MaintenanceHandler(watch, links, nanoTime);
         var transfer = new LeadershipTransferHandler(watch, log, routes);
-        new NodeRpcs(rpcs, watch, traffic, writes, offers, maintenance, transfer).register();
+        new NodeRpcs(rpcs, watch, writes, offers, maintenance, transfer).register();
         new WebhookRpcs(rpcs, watch).register();
         rpcs.linearizableRead();
     }

@@ -12,13 +12,10 @@ import io.quorumlb.node.api.cluster.VipEvacuation;
 import io.quorumlb.node.api.cluster.VipListing;
 import io.quorumlb.node.api.cluster.VipMoveHandler;
 import io.quorumlb.node.api.request.Commands;
-import io.quorumlb.node.api.traffic.CurrentTraffic;
-import io.quorumlb.node.api.traffic.TrafficCollector;
 import io.quorumlb.node.api.write.WriteExecutor;
 import io.quorumlb.node.api.write.WritePlan;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
-import io.quorumlb.proto.v1.ListNodesResponse;
 import io.quorumlb.proto.v1.OfferJoinResponse;
 import io.quorumlb.proto.v1.RemoveNodeResponse;
 import io.quorumlb.proto.v1.ReplaceNodeResponse;
@@ -32,7 +29,6 @@ import org.slf4j.LoggerFactory;
 record NodeRpcs(
         RpcRegistry rpcs,
         StateWatch watch,
-        TrafficCollector traffic,
         WriteExecutor writes,
         JoinOffers offers,
         MaintenanceHandler maintenance,
@@ -42,12 +38,7 @@ record NodeRpcs(
     void register() {
         var evacuation = new VipEvacuation(watch, writes, rpcs::now);
         var moves = new VipMoveHandler(watch, rpcs::now);
-        rpcs.fromApplied(ControlServiceGrpc.getListNodesMethod(), request -> {
-            ListNodesResponse nodes = MembershipHandler.list(watch.current());
-            return request.getIncludeTraffic()
-                    ? CurrentTraffic.addTo(nodes, watch.current(), traffic.listeners())
-                    : nodes;
-        });
+        rpcs.read(ControlServiceGrpc.getListNodesMethod(), _ -> MembershipHandler.list(watch.current()));
         rpcs.write(ControlServiceGrpc.getAddNodeMethod(), request -> MembershipHandler.of(request, rpcs.applied()));
         rpcs.write(
                 ControlServiceGrpc.getSetNodeRoleMethod(),

@@ -115,7 +115,8 @@ final class RpcRegistry {
         calls.unary(method, withReadPermit(view));
     }
 
-    private <Q, A> MethodRegistry.UnaryHandler<Q, A> withReadPermit(Function<Q, A> view) {
+    /** Returns a handler that runs the view within the concurrency limit of reads. */
+    <Q, A> MethodRegistry.UnaryHandler<Q, A> withReadPermit(Function<Q, A> view) {
         return request -> {
             Semaphore permit = readPermits.acquire();
             try {

@@ -20,6 +20,10 @@ import io.quorumlb.node.wire.ServiceListing;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.DiagnoseResponse;
 import io.quorumlb.proto.v1.Examination;
+import io.quorumlb.proto.v1.GetClusterStatusRequest;
+import io.quorumlb.proto.v1.GetClusterStatusResponse;
+import io.quorumlb.proto.v1.GetNodeStatusRequest;
+import io.quorumlb.proto.v1.GetNodeStatusResponse;
 import io.quorumlb.proto.v1.NodeTrace;
 import io.quorumlb.proto.v1.TracedPacket;
 import java.util.function.Function;
@@ -35,13 +39,24 @@ record StatusRpcs(
         Function<TracedPacket, NodeTrace> tracer,
         Supplier<Examination> diagnostics) {
     void register() {
-        rpcs.status(ControlServiceGrpc.getGetClusterStatusMethod(), request -> {
+        var clusterStatus = rpcs.withReadPermit((GetClusterStatusRequest request) -> {
             var status = ClusterStatusHandler.of(watch.current(), rpcs.now());
             return request.getBrief() ? BriefStatus.of(status, request.getPool()) : status;
         });
-        rpcs.status(
-                ControlServiceGrpc.getGetNodeStatusMethod(),
-                request -> ClusterStatusHandler.of(watch.current(), request, rpcs.now()));
+        rpcs.unary(ControlServiceGrpc.getGetClusterStatusMethod(), request -> {
+            GetClusterStatusResponse status = clusterStatus.handle(request);
+            return request.getIncludeTraffic()
+                    ? CurrentTraffic.addTo(status, watch.current(), traffic.listeners())
+                    : status;
+        });
+        var nodeStatus = rpcs.withReadPermit(
+                (GetNodeStatusRequest request) -> ClusterStatusHandler.of(watch.current(), request, rpcs.now()));
+        rpcs.unary(ControlServiceGrpc.getGetNodeStatusMethod(), request -> {
+            GetNodeStatusResponse status = nodeStatus.handle(request);
+            return request.getIncludeTraffic()
+                    ? CurrentTraffic.addTo(status, watch.current(), traffic.listeners())
+                    : status;
+        });
         rpcs.unary(ControlServiceGrpc.getListServicesMethod(), _ -> {
             NodeReports reports = traffic.listeners();
             NodeState state = watch.current();

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
         name = "dev",
         description = {
             "Run a simulated three-node cluster in one process, for client development.",
-            "The cluster listens on loopback only and forwards no packets. Inject faults with 'lbctl dev'. Nothing is"
+            "The cluster listens on loopback only, and its traffic is simulated. Inject faults with 'lbctl dev'. Nothing is"
                     + " kept when it stops; save the configuration with 'lbctl export'."
         },
         footer = {"  lbnode dev", "  lbnode dev --port 7500 --empty"})
@@ -27,12 +27,15 @@ final class DevCommand implements NodeCommand {
     @Option(names = "--witness", description = "Make n3 a witness, which votes and probes but forwards nothing.")
     private boolean witness;
 
+    @Option(names = "--no-traffic", description = "Simulate no clients, so that all counters stay at zero.")
+    private boolean noTraffic;
+
     @Option(names = "--log", description = "Print the nodes' log.")
     private boolean log;
 
     @Override
     public ExitCode run(Environment environment) throws IOException, InterruptedException {
-        var options = new DevMode.Options(port, !empty, witness);
+        var options = new DevMode.Options(port, !empty, witness, !noTraffic);
         if (log) {
             Logging.enable();
         } else {

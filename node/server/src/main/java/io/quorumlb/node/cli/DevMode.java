@@ -11,15 +11,16 @@ public interface DevMode {
      * @param port the first of its ports, 1024..65500
      * @param example true to start with the example configuration
      * @param witness true to make the third node a witness
+     * @param traffic true to simulate clients
      */
-    record Options(int port, boolean example, boolean witness) {
+    record Options(int port, boolean example, boolean witness, boolean traffic) {
         private static final int PORT_MIN = 1_024;
         /** The highest first port. */
         public static final int PORT_MAX = 65_500;
 
-        /** Creates the options of a cluster without a witness. */
+        /** Creates the options of a cluster without a witness and without traffic. */
         public Options(int port, boolean example) {
-            this(port, example, false);
+            this(port, example, false, false);
         }
 
         /** Checks the range of the port. */

@@ -17,6 +17,7 @@ import io.quorumlb.node.core.report.PoolHealthEvaluator;
 import io.quorumlb.node.core.report.PoolMembers;
 import io.quorumlb.node.core.report.ReportBuilder;
 import io.quorumlb.node.core.report.ServiceHealthEvaluator;
+import io.quorumlb.node.core.sourcenat.SourceNatCounts;
 import io.quorumlb.node.core.sourcenat.SourceNatProtection;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
@@ -229,6 +230,7 @@ public final class Controller {
                                 () -> LastCommit.millis(state().cluster())))
                 .withWebhooks(() -> state().cluster().webhooks())
                 .withSourceNat(() -> SourceNatProtection.status(state()))
+                .withOpenConnections(() -> SourceNatCounts.of(state()))
                 .withSharedLinks(() -> SharedLinkCheck.of(state()));
     }
 

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** Connects the source NAT thread to the node: the loop's rules go to the thread, and its status goes to the loop. */
-final class SourceNatController implements AutoCloseable {
+public final class SourceNatController implements AutoCloseable {
     /** The counters change with every copy, and each delivery costs the loop a step. */
     private static final Duration STATUS_PERIOD = Duration.ofMillis(500);
 
@@ -26,7 +26,8 @@ final class SourceNatController implements AutoCloseable {
     private Optional<NatStatus> status = Optional.empty();
     private MonotonicTime nextStatusAt;
 
-    SourceNatController(Controller controller, NatSwitch bridge, PeerLinks links) {
+    /** Starts the thread. */
+    public SourceNatController(Controller controller, NatSwitch bridge, PeerLinks links) {
         this.controller = controller;
         nextStatusAt = controller.now();
         thread = SourceNatThread.start(
@@ -36,7 +37,8 @@ final class SourceNatController implements AutoCloseable {
                 () -> NodeSourceNatRules.of(controller.state()));
     }
 
-    SourceNatTable table() {
+    /** Returns the connections, for the node's peers and its API. */
+    public SourceNatTable table() {
         return SourceNatTable.of(thread.replicator(), () -> NodeSourceNatRules.isInUse(controller.state()));
     }
 
@@ -46,7 +48,7 @@ final class SourceNatController implements AutoCloseable {
     }
 
     /** Runs on the loop's thread after each step. Never blocks. */
-    void onStep() {
+    public void onStep() {
         Optional<SourceNatRules> current = NodeSourceNatRules.of(controller.state());
         if (current.isPresent() && rules.filter(current.get()::isSameAs).isEmpty()) {
             thread.wakeUp();

@@ -1,6 +1,7 @@
 package io.quorumlb.node.telemetry;
 
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -20,6 +21,7 @@ import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.limits.LimitStatus;
 import io.quorumlb.ovs.connection.EntryCounts;
 import io.quorumlb.ovs.connection.NatStatus;
+import io.quorumlb.ovs.connection.OpenConnections;
 import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
 import java.time.Duration;
 import java.util.List;
@@ -54,6 +56,7 @@ public final class NodeMeters implements AutoCloseable {
     private Supplier<Webhooks> webhooks = () -> Webhooks.NONE;
     private Supplier<List<SharedLinkCheck.Status>> sharedLinks = List::of;
     private Supplier<Optional<NatStatus>> sourceNat = Optional::empty;
+    private Supplier<Optional<OpenConnections>> openConnections = Optional::empty;
     private Supplier<List<LimitStatus>> kernelLimits = List::of;
 
     /**
@@ -119,6 +122,20 @@ public final class NodeMeters implements AutoCloseable {
         return this;
     }
 
+    /** Adds the metrics of the open source NAT connections. */
+    public synchronized NodeMeters withOpenConnections(Supplier<Optional<OpenConnections>> open) {
+        openConnections = open;
+        return this;
+    }
+
+    /** Adds the metric that marks the traffic as simulated. */
+    public NodeMeters withSimulatedTraffic() {
+        Gauge.builder("quorumlb.traffic.simulated", () -> 1)
+                .description("1 in `lbnode dev`, whose packets and connections are simulated; absent on a real node")
+                .register(registry);
+        return this;
+    }
+
     /** Adds the metrics of the host's kernel limits. */
     public synchronized NodeMeters withKernelLimits(Supplier<List<LimitStatus>> limits) {
         kernelLimits = limits;
@@ -155,7 +172,7 @@ public final class NodeMeters implements AutoCloseable {
         sharedLinkMeters.update(sharedLinks.get());
         kernelLimitMeters.update(kernelLimits.get());
         Optional<TrafficView> traffic = counters.traffic().get();
-        traffic.ifPresent(trafficMeters::update);
+        traffic.ifPresent(view -> trafficMeters.update(view, openConnections.get()));
         TrackedConnections tracked = counters.tracked().get();
         Optional<NatStatus> translated = sourceNat.get();
         sourceNatMeters.update(translated);

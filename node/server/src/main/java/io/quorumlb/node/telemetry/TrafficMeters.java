@@ -5,12 +5,16 @@ import io.micrometer.core.instrument.Tags;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.node.core.install.state.TrafficView;
+import io.quorumlb.ovs.connection.OpenConnections;
 import io.quorumlb.ovs.pipeline.counter.PacketCount;
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 
 /**
- * Meters for the switch's traffic counters: two per listener and direction, two per listener, member and direction, and
- * one per drop location. The meters of a deleted object are removed at the next scrape.
+ * Meters for the switch's traffic counters: two per listener and direction, two per listener, member and direction, the
+ * connections of both with source NAT, and one per drop location. The meters of a deleted object are removed at the next scrape.
  */
 final class TrafficMeters {
     private static final String IN = "in";
@@ -22,10 +26,25 @@ final class TrafficMeters {
         meters = new ObjectMeters(registry);
     }
 
-    /** Updates the meters from the current counters. */
-    void update(TrafficView view) {
+    /**
+     * Updates the meters from the current counters.
+     *
+     * @param open empty while the node does not know its open connections
+     */
+    void update(TrafficView view, Optional<OpenConnections> open) {
+        Map<Integer, Long> openByListener = new HashMap<>();
+        open.ifPresent(known -> known.counts()
+                .forEach((key, count) -> openByListener.merge(key.listener(), count.attributed(), Long::sum)));
         view.listeners().forEach(of -> {
             Tags tags = tags(of.listener());
+            of.opened()
+                    .ifPresent(opened -> connectionMeters(
+                            "quorumlb.listener",
+                            "per listener",
+                            tags,
+                            opened,
+                            open.map(_ ->
+                                    openByListener.getOrDefault(of.listener().id(), 0L))));
             if (of.listener().filtersSources()) {
                 meters.counter(
                         "quorumlb.listener.filtered.packets",
@@ -46,6 +65,15 @@ final class TrafficMeters {
         });
         view.members().forEach(of -> {
             Tags tags = tags(of.listener()).and("member", of.member().name(), "pool", pool(of));
+            of.opened()
+                    .ifPresent(opened -> connectionMeters(
+                            "quorumlb.member",
+                            "per listener and member",
+                            tags,
+                            opened,
+                            open.map(known -> known.of(
+                                            of.member().id(), of.listener().id())
+                                    .attributed())));
             packetAndByteCounters(
                     "quorumlb.member",
                     "per listener, member and direction",
@@ -105,6 +133,16 @@ final class TrafficMeters {
             case Traffic.Ports ports -> ports.ports().toString();
             case Traffic.AllPorts _, Traffic.Everything _ -> "all";
         };
+    }
+
+    private void connectionMeters(String name, String of, Tags tags, long opened, Optional<Long> open) {
+        meters.counter(
+                name + ".new.connections", "Source NAT connections that this node has opened, " + of, tags, opened);
+        open.ifPresent(count -> meters.gauge(
+                name + ".open.connections",
+                "Open source NAT connections, %s. Each counts on one node only".formatted(of),
+                tags,
+                count.doubleValue()));
     }
 
     private void packetAndByteCounters(String name, String of, Tags tags, PacketCount count) {

@@ -184,6 +184,11 @@ public final class SecuredNode implements AutoCloseable {
         return api(credentials).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
+    /** Sets the node's share of the traffic. */
+    public void reportTraffic(TrafficReporter reporter) {
+        inner.traffic = reporter;
+    }
+
     @Override
     public void close() {
         channels.forEach(ManagedChannel::shutdownNow);

@@ -64,11 +64,14 @@ class AlertsTest {
         SortedMap<NodeId, Supplier<String>> withoutN3 = faults.deadNode(ClusterFixture.N3);
         FAULTS.put("quorumlb-node", withoutN3);
         FAULTS.put("quorumlb-silence", new TreeMap<>());
+        FAULTS.put("quorumlb-source-nat", faults.sourceNat());
         FAULTS.put("quorumlb-unseen", FaultyClusters.without(ClusterFixture.N2, none));
         FAULTS.put("quorumlb-vip", faults.vipConflict());
         FAULTS.put("quorumlb-whole", none);
         SortedMap<String, SortedMap<NodeId, Supplier<String>>> before = new TreeMap<>();
         FAULTS.keySet().forEach(job -> before.put(job, none));
+        // A rate needs two samples.
+        before.put("quorumlb-source-nat", FAULTS.get("quorumlb-source-nat"));
         prometheus = new PrometheusServer(directory, atOnce, before);
         whole = prometheus.alerts();
         FAULTS.forEach(prometheus::serve);

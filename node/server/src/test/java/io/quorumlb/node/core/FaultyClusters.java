@@ -1,5 +1,6 @@
 package io.quorumlb.node.core;
 
+import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
@@ -9,6 +10,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.PeerTls;
 import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.MetricsPages.Disk;
 import io.quorumlb.node.core.forwarding.state.RouteExports;
@@ -58,6 +60,13 @@ final class FaultyClusters {
 
     SortedMap<NodeId, Supplier<String>> none() {
         return pages.of(whole);
+    }
+
+    /** A healthy cluster with the metrics that only source NAT has. */
+    SortedMap<NodeId, Supplier<String>> sourceNat() {
+        SimCluster cluster = SimCluster.tracking();
+        cluster.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
+        return seen(cluster);
     }
 
     SortedMap<NodeId, Supplier<String>> drainedMember() {

@@ -15,6 +15,7 @@ import io.quorumlb.node.telemetry.NodeEnvironment;
 import io.quorumlb.node.telemetry.NodeMeters;
 import io.quorumlb.ovs.connection.EntryCounts;
 import io.quorumlb.ovs.connection.NatStatus;
+import io.quorumlb.ovs.connection.OpenConnections;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
 import java.io.File;
@@ -86,8 +87,9 @@ final class MetricsPages {
                 new NodeEnvironment(id, "1.0", disk, wall),
                 () -> Optional.of(ReportBuilder.report(state, now)),
                 counters)) {
-            String page =
-                    meters.withSourceNat(() -> Optional.of(NatStatus.NONE)).scrape();
+            String page = meters.withSourceNat(() -> Optional.of(NatStatus.NONE))
+                    .withOpenConnections(() -> Optional.of(OpenConnections.NONE))
+                    .scrape();
             return () ->
                     CLOCK.matcher(page).replaceFirst("quorumlb_clock_seconds " + wall.millis() / MILLIS_PER_SECOND);
         }

@@ -24,6 +24,7 @@ import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.limits.KernelLimit;
 import io.quorumlb.node.limits.LimitStatus;
 import io.quorumlb.ovs.connection.NatStatus;
+import io.quorumlb.ovs.connection.OpenConnections;
 import io.quorumlb.testing.GeneratedFile;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
@@ -112,6 +113,8 @@ class MetricsReferenceTest {
             return node.meters
                     .withKernelLimits(() -> List.of(limit))
                     .withSourceNat(() -> Optional.of(NatStatus.NONE))
+                    .withOpenConnections(() -> Optional.of(OpenConnections.NONE))
+                    .withSimulatedTraffic()
                     .withSharedLinks(() -> List.of(link))
                     .scrape();
         }

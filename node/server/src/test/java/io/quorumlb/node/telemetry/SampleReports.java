@@ -104,8 +104,8 @@ final class SampleReports {
         List<TrafficView.OfMember> ofMembers = new ArrayList<>();
         for (Listener listener : listeners) {
             ofListeners.add(new TrafficView.OfListener(
-                    listener, packets(10 + listener.id()), packets(3), packets(20), OptionalLong.empty()));
-            ofMembers.add(new TrafficView.OfMember(listener, be1, packets(7), packets(8), OptionalLong.empty()));
+                    listener, packets(10 + listener.id()), packets(3), packets(20), OptionalLong.of(5)));
+            ofMembers.add(new TrafficView.OfMember(listener, be1, packets(7), packets(8), OptionalLong.of(5)));
         }
         return new TrafficView(
                 Duration.ofSeconds(1),

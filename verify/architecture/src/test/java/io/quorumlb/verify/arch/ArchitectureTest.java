@@ -133,9 +133,12 @@ class ArchitectureTest {
     @Test
     void foreignMemoryOnlyInLinuxAndProcessesOnlyInCommands() {
         // A running controller uses neither.
-        List<String> starters = List.of("io.quorumlb.node.setup.Systemctl", "io.quorumlb.node.cli.FirewallCommand");
+        List<String> starters = List.of(
+                "io.quorumlb.node.setup.Systemctl",
+                "io.quorumlb.node.cli.FirewallCommand",
+                "io.quorumlb.lbctl.run.Terminal");
         assertNone(
-                "only the linux packages use foreign memory, and only Systemctl and FirewallCommand start processes",
+                "only the linux packages use foreign memory, and only Systemctl, FirewallCommand and Terminal start processes",
                 ProductClasses.classes().stream()
                         .flatMap(type -> ProductClasses.targets(type)
                                 .map(JavaClass::getName)

@@ -3,19 +3,22 @@ package io.quorumlb.node.api.traffic;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.ListQuery;
 import io.quorumlb.node.api.request.NodeNames;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.traffic.Figure;
 import io.quorumlb.node.traffic.TrafficSum;
+import io.quorumlb.proto.v1.GetClusterStatusResponse;
+import io.quorumlb.proto.v1.GetNodeStatusResponse;
 import io.quorumlb.proto.v1.GetTrafficRequest;
 import io.quorumlb.proto.v1.GetTrafficResponse;
 import io.quorumlb.proto.v1.ListMembersResponse;
-import io.quorumlb.proto.v1.ListNodesResponse;
 import io.quorumlb.proto.v1.ListServicesResponse;
 import io.quorumlb.proto.v1.MemberStatus;
 import io.quorumlb.proto.v1.MemberTraffic;
+import io.quorumlb.proto.v1.NodeStatus;
 import io.quorumlb.proto.v1.NodeTraffic;
 import io.quorumlb.proto.v1.ServiceStatus;
 import io.quorumlb.proto.v1.ServiceTraffic;
@@ -141,12 +144,28 @@ public final class CurrentTraffic {
         return response.build();
     }
 
-    /** Returns the nodes with their traffic. */
-    public static ListNodesResponse addTo(ListNodesResponse list, NodeState state, NodeReports reports) {
-        return list.toBuilder()
-                .addAllTraffic(nodes(ServiceSelection.visible(state.cluster()), reports))
-                .setTrafficSource(reports.source())
-                .build();
+    /** Returns the status with the traffic of each node. */
+    public static GetClusterStatusResponse addTo(
+            GetClusterStatusResponse status, NodeState state, NodeReports reports) {
+        var response = status.toBuilder().setTrafficSource(reports.source());
+        addTo(response.getNodesBuilderList(), state, reports);
+        return response.build();
+    }
+
+    /** Returns the status with the node's traffic. */
+    public static GetNodeStatusResponse addTo(GetNodeStatusResponse status, NodeState state, NodeReports all) {
+        NodeReports reports = all.only(new NodeId(status.getStatus().getNode()));
+        var response = status.toBuilder().setTrafficSource(reports.source());
+        addTo(List.of(response.getStatusBuilder()), state, reports);
+        return response.build();
+    }
+
+    private static void addTo(List<NodeStatus.Builder> statuses, NodeState state, NodeReports reports) {
+        for (NodeTraffic node : nodes(ServiceSelection.visible(state.cluster()), reports)) {
+            statuses.stream()
+                    .filter(status -> node.hasTraffic() && status.getNode().equals(node.getNode()))
+                    .forEach(status -> status.setTraffic(node.getTraffic()));
+        }
     }
 
     private static TrafficSum sum(Map<Integer, TrafficSum> sums, int id) {

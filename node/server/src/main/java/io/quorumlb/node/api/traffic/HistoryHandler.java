@@ -74,9 +74,10 @@ public final class HistoryHandler {
                 }
             }
             var point = TrafficPoint.newBuilder().setAgeMillis(age);
-            if (samples > 0) {
-                point.setTraffic(sum.toWire(figures))
-                        .setPartial(samples < reports.reports().size());
+            boolean partial = samples < reports.reports().size();
+            // One node carries all traffic of an owned VIP, so the others' zeros say nothing about it.
+            if (samples > 0 && (!partial || sum.bits() > 0)) {
+                point.setTraffic(sum.toWire(figures)).setPartial(partial);
             }
             points.add(point.build());
         }

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Queries all nodes for their traffic. Equal queries within one second share the result. Thread-safe. */
+/** Queries all nodes with a switch for their traffic. Equal queries within one second share the result. Thread-safe. */
 public final class TrafficCollector {
     /** Short, because status is an on-call operator's first command and must be fast even if a node has just frozen. */
     private static final Duration LISTENERS_TIMEOUT = Duration.ofMillis(250);
