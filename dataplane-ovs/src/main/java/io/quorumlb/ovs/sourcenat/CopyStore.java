@@ -126,7 +126,9 @@ final class CopyStore {
             return rival.is(CLOSED) || !rival.is(CARRIED);
         }
         // A fresh copy wins even if its sender's clock is behind, unless it may have waited while the rival was opened.
-        boolean recent = !rival.is(CLOSED) && Math.abs((long) (now - rival.stamp())) < RECENT_STAMPS;
-        return copy.stamp() - rival.stamp() > 0 || (copy.fresh() && (!recent || copy.stamp() == rival.stamp()));
+        // That is likely for a FIN, whatever the clocks say, because the ports are reused after it.
+        boolean overtaken = !rival.is(CLOSED)
+                && (copy.clientFin() || copy.memberFin() || Math.abs((long) (now - rival.stamp())) < RECENT_STAMPS);
+        return copy.stamp() - rival.stamp() > 0 || (copy.fresh() && (!overtaken || copy.stamp() == rival.stamp()));
     }
 }

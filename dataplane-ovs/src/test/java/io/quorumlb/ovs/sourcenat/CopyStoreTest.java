@@ -109,6 +109,15 @@ class CopyStoreTest {
     }
 
     @Test
+    void lateFinLeavesTheNextConnectionEvenIfThisNodesClockIsAhead() throws DatapathException {
+        store(open(4711, 80, 2001, 9));
+
+        store(withFins(open(4711, 80, 2000, 5), false, true));
+
+        assertEquals(List.of("4711>2001 9"), connections());
+    }
+
+    @Test
     void listedCopyReplacesOnlyAnOlderConnection() throws DatapathException {
         store(open(4711, 80, 2000, Integer.MAX_VALUE));
 
