@@ -50,6 +50,8 @@ public final class Sweep {
     /** A peer's held entry can be one pass older than the client's last packet. */
     private static final Duration HOLD_MARGIN = Duration.ofMinutes(5);
 
+    /** The longest timeout of an entry whose FIN this switch has seen in both directions. */
+    private static final Duration CLOSED_TIMEOUT = Duration.ofMinutes(2);
     /** No datapath keeps a closed entry longer, unless it is held or restored. */
     private static final Duration CLOSED_TIMEOUT_MAX = Duration.ofMinutes(15);
 
@@ -208,13 +210,10 @@ public final class Sweep {
                 hold.add(entry);
             }
         }
-        if (closed && expiresSoon) {
-            return Optional.empty();
-        }
-        if (relevance == Relevance.OBSOLETE) {
+        if (relevance == Relevance.OBSOLETE && !(closed && expiresAt - now <= CLOSED_TIMEOUT.toSeconds())) {
             return Optional.of(awaitGrace(entry, new Note(key, Phase.OBSOLETE, 0, now, expiresAt), note));
         }
-        if (!entry.is(ConnectionEntry.ESTABLISHED)) {
+        if ((closed && expiresSoon) || !entry.is(ConnectionEntry.ESTABLISHED)) {
             return Optional.empty();
         }
         if (current && !closed && entry.is(ConnectionEntry.CARRIED)) {

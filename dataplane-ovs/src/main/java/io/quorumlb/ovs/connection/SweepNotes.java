@@ -6,7 +6,7 @@ import io.quorumlb.net.Ipv6Address;
 import java.util.Optional;
 
 /**
- * What one sweep of a part remembers about its entries: a hash table of at most 16 MiB. Losing notes is safe: entries
+ * The notes of one sweep of a part, one per entry: a hash table of at most 16 MiB. Losing notes is safe: entries
  * are then repeated sooner and deleted later. Only the {@link Sweep} that creates the notes adds to them.
  */
 final class SweepNotes {

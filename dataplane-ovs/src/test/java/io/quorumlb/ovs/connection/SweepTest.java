@@ -134,6 +134,18 @@ class SweepTest {
     }
 
     @Test
+    void obsoleteClosedEntryIsDeletedOnlyIfItWouldLinger() {
+        rules = new Rules(false, Relevance.OBSOLETE);
+        ConnectionEntry restored = entry(TCP, 1, ESTABLISHED | CLOSED);
+        ConnectionEntry expiring = entry(TCP, 2, ESTABLISHED | CLOSED);
+
+        assertEquals(List.of(), sweep(0, 900, restored).obsolete());
+        assertEquals(List.of(restored), sweep(30, 870, restored).obsolete());
+        assertEquals(List.of(), sweep(40, 120, expiring).obsolete());
+        assertEquals(List.of(), sweep(70, 90, expiring).obsolete());
+    }
+
+    @Test
     void closedCopiesAreRefreshedOnlyWhileTheClientStillSends() {
         assertEquals(
                 List.of(10, 20),
