@@ -3,6 +3,7 @@ package io.quorumlb.simulation;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.net.Protocol;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -56,6 +57,7 @@ final class AffinityChecks {
                 && world.now() - binding.since > COPY_NANOS
                 && ambiguousAt.getOrDefault(client, Long.MIN_VALUE) < binding.since - 2 * timeout
                 && isPresent(binding.host)
+                && !(connection.tuple.protocol() == Protocol.UDP && isListenerLearning())
                 && traffic.exclusions
                         .find(binding.since, binding.host, client, true)
                         .isEmpty();
@@ -84,6 +86,12 @@ final class AffinityChecks {
         } else {
             ambiguousAt.put(client, world.now());
         }
+    }
+
+    /** Returns true while a listener's unknown UDP flows count as older than its handover. */
+    private boolean isListenerLearning() {
+        return world.checks.canon.latest().handovers().listeners().values().stream()
+                .anyMatch(change -> change.learningRevision() != 0);
     }
 
     private boolean isPresent(int host) {
