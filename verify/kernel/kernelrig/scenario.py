@@ -6,7 +6,8 @@ from collections.abc import Iterable
 from contextlib import AbstractContextManager
 
 from kernelrig import cluster, traffic
-from kernelrig.network import CLIENTS, MEMBERS, Host, Subnet
+from kernelrig.members import PORT
+from kernelrig.network import CLIENTS, LAN, MEMBERS, Host, Subnet
 from kernelrig.nodes import N1, NODES, Json, Node
 from kernelrig.system import until
 from kernelrig.traffic import TCP, UDP, Connection, Response, Target
@@ -57,6 +58,23 @@ class Scenario(unittest.TestCase):
         N1.call("Apply", {"site": manifest})
         self.await_serving(f"{name}4", f"{name}6", state=state)
         return [(vip, port) for vip in cluster.VIPS]
+
+    def member_vip_service(self, vip_number: int, members: tuple[Host, ...], pool: str) -> list[Target]:
+        """Creates a service on a VIP of each family, and prepares the members with the script that lbctl prints."""
+        vips = LAN.both(vip_number)
+        # A tunnel's outer header is always IPv4.
+        addresses = [[member.v4 for member in members], [member.v4 if "tunnel" in pool else f"[{member.v6}]" for member in members]]
+        manifest = ["pools:", *(f"- {{name: p{i}, slots: 256, monitor: tcp, {pool}}}" for i in (0, 1)), "members:"]
+        manifest += [f"- {{name: {member.name}, pool: p{i}, segment: lan, address: '{address}:{PORT}'}}"
+                     for i in (0, 1) for member, address in zip(members, addresses[i])]
+        manifest += ["listeners:", *(f"- {{name: l{i}, vip: '{vips[i]}', protocol: any, pool: p{i}, fragments: true}}" for i in (0, 1))]
+        cluster.lbctl("apply -f - --wait committed", "\n".join(manifest))
+        for i in 0, 1:
+            script = cluster.lbctl(f"pool member-setup p{i}")
+            for member in members:
+                member.shell(script)
+        self.await_serving("l0", "l1")
+        return [(vip, PORT) for vip in vips]
 
     @staticmethod
     def keeping_connections(targets: Iterable[Target] = cluster.TARGETS) -> AbstractContextManager[list[Connection]]:

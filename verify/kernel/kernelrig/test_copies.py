@@ -85,6 +85,7 @@ class Copies(Scenario):
             # ARP, ND and the nodes' own probes cause a few.
             self.assertLess(caused, 25)
             with traffic.kept([FAR], [target], 1, [Kind.IDLE]):
+                self.assertEqual(N2, cluster.owner(target[0]))
                 self.assertEqual([1, 1], [entries(node, target, "tcp") for node in (N1, N3)])
 
     def test_dns_queries_cause_no_copies(self) -> None:

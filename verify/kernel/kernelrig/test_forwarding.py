@@ -2,8 +2,7 @@
 
 from kernelrig import cluster, traffic
 from kernelrig.cluster import lbctl
-from kernelrig.members import PORT
-from kernelrig.network import CLIENTS, LAN, MEMBERS, NEAR, REMOTE_MEMBERS, SENDER, Host
+from kernelrig.network import CLIENTS, MEMBERS, NEAR, REMOTE_MEMBERS, SENDER, Host
 from kernelrig.nodes import N2, N3
 from kernelrig.scenario import REQUESTS, Scenario
 from kernelrig.system import until
@@ -15,23 +14,6 @@ TRANSFER_BYTES = 1_000_000
 
 
 class Forwarding(Scenario):
-    def serve(self, vip_number: int, members: tuple[Host, ...], pool: str) -> list[Target]:
-        """Creates a service on a VIP of each family, and prepares the members with the script that lbctl prints."""
-        vips = LAN.both(vip_number)
-        # A tunnel's outer header is always IPv4.
-        addresses = [[member.v4 for member in members], [member.v4 if "tunnel" in pool else f"[{member.v6}]" for member in members]]
-        manifest = ["pools:", *(f"- {{name: p{i}, slots: 256, monitor: tcp, {pool}}}" for i in (0, 1)), "members:"]
-        manifest += [f"- {{name: {member.name}, pool: p{i}, segment: lan, address: '{address}:{PORT}'}}"
-                     for i in (0, 1) for member, address in zip(members, addresses[i])]
-        manifest += ["listeners:", *(f"- {{name: l{i}, vip: '{vips[i]}', protocol: any, pool: p{i}, fragments: true}}" for i in (0, 1))]
-        lbctl("apply -f - --wait committed", "\n".join(manifest))
-        for i in 0, 1:
-            script = lbctl(f"pool member-setup p{i}")
-            for member in members:
-                member.shell(script)
-        self.await_serving("l0", "l1")
-        return [(vip, PORT) for vip in vips]
-
     def assert_members_see_clients(self, targets: list[Target], members: tuple[Host, ...]) -> None:
         for client in CLIENTS:
             sources = {response.source for response in self.assert_served(targets, members, [client])}
@@ -41,7 +23,7 @@ class Forwarding(Scenario):
                 self.assertTrue(traffic.echo(client, target, FRAGMENTED_BYTES, UDP), (client.name, target))
 
     def test_direct_return(self) -> None:
-        targets = self.serve(52, MEMBERS, "forwarding: direct")
+        targets = self.member_vip_service(52, MEMBERS, "forwarding: direct")
         self.assert_members_see_clients(targets, MEMBERS)
         vips = [vip for vip, _ in targets]
         cluster.move(N2, *vips)
@@ -58,7 +40,7 @@ class Forwarding(Scenario):
     def check_tunnel(self, vip_number: int, kind: str, inner_mtu: int) -> None:
         for member in REMOTE_MEMBERS:
             member.run("sysctl", "-w", "net.ipv4.conf.all.rp_filter=1")
-        targets = self.serve(vip_number, REMOTE_MEMBERS, f"forwarding: tunnel, tunnel: {{type: {kind}}}")
+        targets = self.member_vip_service(vip_number, REMOTE_MEMBERS, f"forwarding: tunnel, tunnel: {{type: {kind}}}")
         self.assert_members_see_clients(targets, REMOTE_MEMBERS)
         for vip, _ in targets:
             self.assertIn(f"mtu {inner_mtu}", NEAR.run("ip", "route", "get", vip))

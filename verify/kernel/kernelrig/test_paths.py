@@ -6,8 +6,8 @@ from collections.abc import Iterable
 from kernelrig import cluster, servers, traffic
 from kernelrig.cluster import TARGETS, VIPS
 from kernelrig.members import PORT
-from kernelrig.network import FAR, LAN, MEMBERS, NEAR, REMOTE, ROUTER, SENDER, Host
-from kernelrig.nodes import N1, N2, N3
+from kernelrig.network import FAR, LAN, MEMBERS, NEAR, ROUTER, SENDER, Host
+from kernelrig.nodes import N2, N3
 from kernelrig.scenario import Scenario
 from kernelrig.traffic import CLIENT_SENDS_NEXT, MEMBER_SENDS_NEXT, PROTECTED_AFTER_SECONDS, UDP, Kind
 
@@ -63,20 +63,18 @@ class Paths(Scenario):
         self.check_mac_change(ROUTER, FAR, Kind)
 
     def half_closed_targets(self) -> list[traffic.Target]:
-        """Returns a source NAT and a NAT service in each family. The members route their replies to FAR through n1."""
-        for member in MEMBERS:
-            for prefix, gateway in zip((REMOTE.prefix4, REMOTE.prefix6), LAN.both(14)):
-                member.ip(f"route add {prefix} via {gateway}")
-                self.addCleanup(member.ip, f"route delete {prefix}")
-        return [*TARGETS, *self.service("nat", 83, MEMBERS, PORT, forwarding="FORWARDING_NAT")]
+        """Returns a source NAT and a direct return service in each family, all on VIPs of n2."""
+        direct = self.member_vip_service(52, MEMBERS, "forwarding: direct")
+        cluster.move(N2, *(vip for vip, _ in direct))
+        return [*TARGETS, *direct]
 
     def test_half_closed_connections_outlast_a_drain(self) -> None:
         with traffic.kept([FAR], self.half_closed_targets(), 10, [Kind.HALF_CLOSED]):
-            for pool in "tcp4", "tcp6", "nat4", "nat6":
-                N1.call("DrainMember", {"pool": pool, "member": MEMBERS[0].name})
+            cluster.lbctl(f"member drain --host {MEMBERS[0].v4} --host {MEMBERS[0].v6}")
             time.sleep(HALF_CLOSED_SECONDS)
 
     def test_half_closed_connections_outlast_a_vip_move(self) -> None:
-        with traffic.kept([FAR], self.half_closed_targets(), 10, [Kind.HALF_CLOSED]):
-            cluster.move(N3, *VIPS)
+        targets = self.half_closed_targets()
+        with traffic.kept([FAR], targets, 10, [Kind.HALF_CLOSED]):
+            cluster.move(N3, *(vip for vip, _ in targets))
             time.sleep(HALF_CLOSED_SECONDS)
