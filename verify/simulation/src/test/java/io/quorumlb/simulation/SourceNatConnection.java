@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What source NAT adds to a {@link ConnectionScript} from its handshake on: two TCP ends that respond to probes and
+ * The source NAT part of a {@link ConnectionScript}, from its handshake on: two TCP ends that respond to probes and
  * accept exact resets, and the checks of its copies.
  */
 final class SourceNatConnection {

@@ -7,7 +7,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 
 /**
- * What this node knows and reports about the copies of its source NAT connections.
+ * The known and the reported state of the copies of this node's source NAT connections.
  *
  * @param status the source NAT controller's last status; empty before the first
  * @param exposedSince the time since which connections have been unprotected without a break

@@ -7,7 +7,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 
 /**
- * What this node has told its source NAT controller, and heard from it.
+ * The rules sent to this node's source NAT controller, and its last status.
  *
  * @param rules replaced only when they change
  * @param inUse true if a listener of the last rules uses source NAT
