@@ -67,6 +67,12 @@ def owner(address: str) -> Node | None:
     return next((node for node in NODES if node.name == state["owner"] and state["state"] == "VIP_STATE_ANSWERED"), None)
 
 
+def gateway_owner(home: Node) -> Node:
+    """Returns the node that holds the gateway and source addresses of a node."""
+    name = next(each["owner"] for each in N1.call("GetNodeMaintenance", {"node": home.name})["gateways"] if each["home"] == home.name)
+    return next(node for node in NODES if node.name == name)
+
+
 def move(node: Node, *addresses: str) -> None:
     """Makes a node the owner of VIPs, as soon as it is eligible."""
     for address in addresses:

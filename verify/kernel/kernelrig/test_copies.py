@@ -73,6 +73,8 @@ class Copies(Scenario):
             N2.power_off()
 
     def test_short_connections_cause_no_copies_and_no_upcalls(self) -> None:
+        # While another node holds the source address of n2, that node fetches each connection whose replies it relays.
+        until("n2 to hold its source addresses", lambda: cluster.gateway_owner(N2) == N2)
         for target in self.service("short", 81, MEMBERS, PORT):
             # The first connection of each slot installs a megaflow. This many leave hardly a slot out.
             for _ in range(6 * SLOTS):
@@ -85,7 +87,6 @@ class Copies(Scenario):
             # ARP, ND and the nodes' own probes cause a few.
             self.assertLess(caused, 25)
             with traffic.kept([FAR], [target], 1, [Kind.IDLE]):
-                self.assertEqual(N2, cluster.owner(target[0]))
                 self.assertEqual([1, 1], [entries(node, target, "tcp") for node in (N1, N3)])
 
     def test_dns_queries_cause_no_copies(self) -> None:
@@ -119,6 +120,20 @@ class Copies(Scenario):
 
     def test_reconnect_from_the_same_port(self) -> None:
         self.check_reconnect(700, N2)
+
+    def test_reconnect_from_the_same_port_while_another_node_gets_the_replies(self) -> None:
+        N2.power_off()
+        self.await_failover(N2, *VIPS)
+        N2.power_on()
+        cluster.move(N2, *VIPS)
+        ports = range(300, 340)
+        earlier = [Connection(FAR, TARGETS[0], Kind.IDLE, port) for port in ports]
+        time.sleep(PROTECTED_AFTER_SECONDS)
+        for connection in earlier:
+            connection.socket.setsockopt(*ENDINGS["crash"])
+            connection.socket.close()
+        with traffic.intact([Connection(FAR, TARGETS[0], Kind.IDLE, port) for port in ports]):
+            self.assertNotEqual(N2, cluster.gateway_owner(N2))
 
     def test_reconnect_from_the_same_port_after_a_vip_move(self) -> None:
         self.check_reconnect(800, N3)

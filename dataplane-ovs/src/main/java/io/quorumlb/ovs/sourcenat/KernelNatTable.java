@@ -1,6 +1,7 @@
 package io.quorumlb.ovs.sourcenat;
 
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.KNOWN;
 
 import io.quorumlb.linux.LinuxException;
@@ -75,10 +76,19 @@ final class KernelNatTable implements NatTable {
     @Override
     public boolean poll(Consumer<ClientSide> changed) throws DatapathException {
         try {
-            return events.read(entry -> ClientSide.of(entry).ifPresent(changed));
+            return events.read(entry ->
+                    ClientSide.of(entry).filter(KernelNatTable::isReport).ifPresent(changed));
         } catch (LinuxException failed) {
             throw failure(failed);
         }
+    }
+
+    /**
+     * Linux raises the event for a label that the controller has written at the entry's next packet, however late. Only
+     * such an event contains the label. A copy for it could replace the next connection from the same client port.
+     */
+    private static boolean isReport(ClientSide event) {
+        return !event.is(COPIED) || (event.labelHigh() == 0 && event.labelLow() == 0);
     }
 
     @Override
