@@ -21,6 +21,7 @@ import io.quorumlb.consensus.machine.state.ApplyResults;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.RequestCache;
 import io.quorumlb.consensus.machine.webhook.MemberEvents;
+import io.quorumlb.consensus.machine.webhook.VipEvents;
 import io.quorumlb.consensus.machine.webhook.WebhookCommands;
 import io.quorumlb.consensus.revision.FairShare;
 import io.quorumlb.consensus.revision.Revision;
@@ -65,6 +66,7 @@ public final class StateMachine {
     public static ApplyResult apply(ClusterState state, Command command, Runnable checkpoint) {
         ApplyResult applied = dispatch(state, command, checkpoint);
         ClusterState next = MemberEvents.publish(state, HandoverUpdate.after(state, applied.state()));
+        next = VipEvents.publish(state, next, command);
         boolean recorded = next.revision() != state.revision() && next.featureLevel() >= REVISIONS_SINCE;
         return new ApplyResult(recorded ? next.with(revision(state, next, command)) : next, applied.outcome());
     }

@@ -35,7 +35,7 @@ public record Webhook(
 
     /** Returns true if the webhook receives events of the type. */
     public boolean accepts(WebhookEventType type) {
-        return events.contains(type.kind()) || events.contains(type.text());
+        return events.containsAll(WebhookPatch.ALL) || events.contains(type.kind()) || events.contains(type.text());
     }
 
     /** Returns the webhook as an unencrypted backup has it. */

@@ -20,6 +20,7 @@ public enum WebhookEventType {
     NODE_DOWN,
     NODE_MAINTENANCE,
     NODE_DELETED,
+    VIP_OWNER,
     WEBHOOK_TEST;
 
     private final String text = name().toLowerCase(Locale.ROOT).replace('_', '.');

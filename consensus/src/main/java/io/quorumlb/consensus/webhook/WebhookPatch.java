@@ -22,7 +22,15 @@ public record WebhookPatch(
         Optional<Integer> attemptsMax,
         Optional<Boolean> paused)
         implements WebhookPatchBuilder.With {
-    private static final List<String> KINDS = List.of("member", "node", "service");
+    /** The kinds of events of feature level 2. Together they stand for all events, also those of later kinds. */
+    static final List<String> ALL = List.of("member", "node", "service");
+
+    private static final List<String> KINDS = Stream.of(WebhookEventType.values())
+            .filter(type -> type != WebhookEventType.WEBHOOK_TEST)
+            .map(WebhookEventType::kind)
+            .distinct()
+            .sorted()
+            .toList();
     private static final int SECRETS_MAX = 2;
     private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(15);
     private static final int ATTEMPTS_DEFAULT = 60;
@@ -50,6 +58,11 @@ public record WebhookPatch(
         events.forEach(WebhookPatch::requireEvent);
         timeout.ifPresent(time -> requireRange("timeout_millis", time.toMillis(), 1_000, 60_000));
         attemptsMax.ifPresent(count -> requireRange("max_attempts", Integer.toUnsignedLong(count), 1, 10_000));
+    }
+
+    /** Returns true if nodes below feature level 3 do not know a kind or type of event. */
+    public static boolean needsLevelThree(String event) {
+        return !ALL.contains(event.split("\\.", 2)[0]);
     }
 
     private static void requireEvent(String event) {
@@ -102,7 +115,7 @@ public record WebhookPatch(
                 ObjectName.require("webhook name", name),
                 url.get(),
                 secrets,
-                KINDS,
+                ALL,
                 Optional.empty(),
                 TIMEOUT_DEFAULT,
                 ATTEMPTS_DEFAULT,

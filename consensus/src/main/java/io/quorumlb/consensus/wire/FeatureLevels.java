@@ -7,9 +7,11 @@ import com.google.protobuf.Message;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.ObjectName;
+import io.quorumlb.consensus.webhook.WebhookPatch;
 import io.quorumlb.proto.v1.LevelProto;
 import io.quorumlb.proto.v1.UpdateMember;
 import io.quorumlb.proto.v1.UpdatePool;
+import io.quorumlb.proto.v1.WebhookSettings;
 import java.util.List;
 import java.util.OptionalInt;
 
@@ -65,6 +67,10 @@ public final class FeatureLevels {
                 Math.max(required(update), requiredByMask(update.getUpdateMask(), update.getValues()));
             case UpdateMember update ->
                 Math.max(required(update), requiredByMask(update.getUpdateMask(), update.getValues()));
+            case WebhookSettings settings ->
+                Math.max(
+                        required(settings),
+                        settings.getEventsList().stream().anyMatch(WebhookPatch::needsLevelThree) ? 3 : 0);
             case Message part -> required(part);
             case EnumValueDescriptor enumValue -> enumValue.getOptions().getExtension(LevelProto.valueSince);
             case List<?> parts ->

@@ -132,6 +132,8 @@ public final class WebhookCodec {
                 .setAddress(event.address())
                 .setReason(event.reason())
                 .setAtMillis(event.atMillis())
+                .setOwner(event.owner())
+                .setPreviousOwner(event.previousOwner())
                 .build();
     }
 
@@ -146,7 +148,9 @@ public final class WebhookCodec {
                         event.getPool(),
                         event.getAddress(),
                         event.getReason(),
-                        event.getAtMillis()))
+                        event.getAtMillis(),
+                        event.getOwner(),
+                        event.getPreviousOwner()))
                 .toList();
     }
 }

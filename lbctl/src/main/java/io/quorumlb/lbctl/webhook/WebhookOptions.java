@@ -33,7 +33,8 @@ final class WebhookOptions {
             names = "--events",
             split = ",",
             paramLabel = "EVENT",
-            description = "Events to send: service, member, node, or types such as member.down. Default: all.")
+            description =
+                    "Events to send: kinds such as service, member, node and vip, or types such as member.down. Default: all.")
     private List<String> events = new ArrayList<>();
 
     @Option(

@@ -174,7 +174,16 @@ final class WebhookReceivers {
     private void requireEveryChange(List<WebhookEvent> events) {
         List<String> reported = new ArrayList<>();
         Map<String, Optional<WebhookEventType>> states = new TreeMap<>();
+        Map<String, String> owners = new TreeMap<>();
         for (WebhookEvent event : events) {
+            if (event.type() == WebhookEventType.VIP_OWNER) {
+                // A VIP that was deleted and created again has no previous owner.
+                String before = owners.put(event.name(), event.owner());
+                require(
+                        before == null || event.previousOwner().isEmpty() || before.equals(event.previousOwner()),
+                        "an owner is missing before " + event);
+                continue;
+            }
             require(
                     states.getOrDefault(event.subject(), event.previous()).equals(event.previous()),
                     "a change is missing before " + event);
@@ -185,6 +194,14 @@ final class WebhookReceivers {
                 reported.add("-" + event.name());
             }
         }
+        world.checks
+                .canon
+                .latest()
+                .vipOwners()
+                .forEach((vip, owner) -> require(
+                        owners.getOrDefault(vip.toString(), owner.node().value())
+                                .equals(owner.node().value()),
+                        "no event names %s as the owner of %s".formatted(owner.node(), vip)));
         Comparator<String> byMember = Comparator.comparing(change -> change.substring(1));
         reported.sort(byMember);
         tableChanges.sort(byMember);

@@ -24,6 +24,10 @@ import io.quorumlb.consensus.ownership.NodeLink;
 import io.quorumlb.consensus.ownership.Ownership;
 import io.quorumlb.consensus.ownership.VipAssignment;
 import io.quorumlb.consensus.ownership.VipOwner;
+import io.quorumlb.consensus.webhook.TestWebhooks;
+import io.quorumlb.consensus.webhook.Webhook;
+import io.quorumlb.consensus.webhook.WebhookCommand;
+import io.quorumlb.consensus.webhook.WebhookQueue;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.consensus.wire.StateDigest;
@@ -107,6 +111,36 @@ class VipOwnershipTest {
         assertEquals(new VipOwner(N3, 3, Optional.of(N2)), owner(VIP));
         assertEquals(state, SnapshotCodec.fromWire(SnapshotCodec.toWire(state)));
         assertEquals(revision, state.revision());
+    }
+
+    @Test
+    void eachNewOwnerIsQueuedForWebhooksFromLevelThree() {
+        Webhook selective = TestWebhooks.webhook("vips").withEvents(List.of("vip.owner"));
+        Command create = new Command.OnWebhooks(new WebhookCommand.Create(selective, 1));
+        assertEquals(OptionalInt.of(3), FeatureLevels.unmetLevel(create, 2));
+        commit(new Command.OnWebhooks(new WebhookCommand.Create(TestWebhooks.webhook("all"), 2)));
+        commit(move(OTHER, N1));
+        assertEquals(0, state.webhooks().find("all").orElseThrow().size());
+        commit(new Command.SetFeatureLevel(3));
+        commit(create);
+        commit(new Command.OnWebhooks(
+                new WebhookCommand.Create(TestWebhooks.webhook("nodes").withEvents(List.of("node")), 3)));
+
+        commit(new Command.AssignVips(List.of(VipAssignment.move(VIP, N1), VipAssignment.move(OTHER, N2)), "why"));
+        commit(move(VIP, N1));
+
+        for (String name : List.of("all", "vips")) {
+            WebhookQueue queue = state.webhooks().find(name).orElseThrow();
+            assertEquals(2, queue.size());
+            assertEquals(
+                    List.of("10.20.0.50  -> n1: why", "10.20.0.51 n1 -> n2: why"),
+                    queue.head().orElseThrow().events().stream()
+                            .map(event -> "%s %s -> %s: %s"
+                                    .formatted(event.name(), event.previousOwner(), event.owner(), event.reason()))
+                            .toList());
+        }
+        assertEquals(0, state.webhooks().find("nodes").orElseThrow().size());
+        assertEquals(state, SnapshotCodec.fromWire(SnapshotCodec.toWire(state)));
     }
 
     @Test

@@ -7,14 +7,20 @@ import static io.quorumlb.node.core.ClusterFixture.N3;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.webhook.DeliveryResult;
 import io.quorumlb.consensus.webhook.TestWebhooks;
 import io.quorumlb.consensus.webhook.Webhook;
 import io.quorumlb.consensus.webhook.WebhookCommand;
 import io.quorumlb.consensus.webhook.WebhookMessage;
 import io.quorumlb.consensus.webhook.WebhookPatch;
+import io.quorumlb.maglev.HashAlgoVersion;
+import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
@@ -88,6 +94,30 @@ class WebhookDeliveryTest {
         cluster.admin("be1", AdminState.ENABLED);
         cluster.run(Duration.ofSeconds(5));
         assertEquals(List.of("member.drained", "member.pending", "member.up"), types("ops"));
+    }
+
+    @Test
+    void aNewServiceIsReportedDownOnlyIfItDoesNotComeUpInTime() {
+        create(TestWebhooks.webhook("ops").withEvents(List.of("service")));
+        cluster.log.operator(new Command.DeleteListener("web-http"));
+        awaitEvents(1);
+        var monitor = TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
+        cluster.log.operator(new Command.CreatePool(TestObjects.pool(0, "new", HashAlgoVersion.V2, 256, monitor)));
+        cluster.answers(5, false);
+        cluster.log.operator(new Command.CreateMember(
+                "new", "p2", new Member(0, 0, 0, "m", MemberKey.parse("10.20.0.2:9090"), 1, AdminState.ENABLED)));
+        for (String pool : List.of("web", "new")) {
+            cluster.log.operator(new Command.CreateListener(
+                    pool,
+                    TestObjects.listener(0, pool, ClusterFixture.VIP, Protocol.TCP, pool.equals("web") ? 81 : 82, 0)));
+        }
+
+        cluster.run(Duration.ofSeconds(55));
+        assertEquals(List.of("service.deleted"), types("ops"));
+        awaitEvents(2);
+
+        assertEquals(List.of("service.deleted", "service.down"), types("ops"));
+        assertEquals("new", sent("ops").getLast().events().getFirst().name());
     }
 
     @Test

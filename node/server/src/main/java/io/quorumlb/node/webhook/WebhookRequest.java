@@ -85,7 +85,7 @@ final class WebhookRequest {
                 .putArray("events");
         for (WebhookEvent event : message.events()) {
             long sequence = message.first() + events.size();
-            events.addObject()
+            ObjectNode object = events.addObject()
                     .put("sequence", sequence)
                     .put("type", event.type().text())
                     .put("timestamp", Instant.ofEpochMilli(event.atMillis()).toString())
@@ -96,6 +96,9 @@ final class WebhookRequest {
                             "previous",
                             event.previous().map(WebhookEventType::state).orElse(""))
                     .put("reason", event.reason());
+            if (!event.owner().isEmpty()) {
+                object.put("owner", event.owner()).put("previousOwner", event.previousOwner());
+            }
         }
         return JSON.writeValueAsString(root);
     }

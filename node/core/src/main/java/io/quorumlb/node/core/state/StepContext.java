@@ -389,7 +389,7 @@ public final class StepContext {
         leaderTasks = leaderTasks.withWebhooks(leaderTasks.webhooks().withAttempts(next));
     }
 
-    public void setStatusObservation(MonotonicTime nextAt, SortedSet<String> unconfirmed) {
+    public void setStatusObservation(MonotonicTime nextAt, SortedMap<String, MonotonicTime> unconfirmed) {
         leaderTasks = leaderTasks.withWebhooks(
                 leaderTasks.webhooks().withObserveAt(nextAt).withUnconfirmed(unconfirmed));
     }

@@ -19,13 +19,14 @@ import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -44,6 +45,9 @@ public final class StatusEvents {
 
     /** A node that has just started needs this long to receive every peer's report. */
     private static final Duration LEADER_SETTLES = Duration.ofSeconds(2);
+
+    /** The time, beyond its members' first probes, in which a new service may come up before it counts as failed. */
+    private static final Duration START_GRACE = Duration.ofSeconds(60);
 
     private static final int EVENTS_PER_ENTRY_MAX = 1000;
 
@@ -112,13 +116,16 @@ public final class StatusEvents {
     public static void onObserved(StepContext step, List<WebhookEvent> changes) {
         WebhookTasks tasks = step.leaderTasks().webhooks();
         List<WebhookEvent> confirmed = new ArrayList<>();
-        SortedSet<String> unconfirmed = new TreeSet<>();
+        SortedMap<String, MonotonicTime> unconfirmed = new TreeMap<>();
         if (canObserve(step)) {
             for (WebhookEvent change : changes) {
-                if (tasks.unconfirmed().contains(change.subject()) && confirmed.size() < EVENTS_PER_ENTRY_MAX) {
+                MonotonicTime firstSeen = tasks.unconfirmed().get(change.subject());
+                if (firstSeen != null
+                        && step.now.reached(firstSeen.plus(delay(step.log().cluster(), change)))
+                        && confirmed.size() < EVENTS_PER_ENTRY_MAX) {
                     confirmed.add(change);
                 } else {
-                    unconfirmed.add(change.subject());
+                    unconfirmed.put(change.subject(), firstSeen == null ? step.now : firstSeen);
                 }
             }
         }
@@ -133,5 +140,19 @@ public final class StatusEvents {
                     ProposalTopic.STATUS_EVENTS.key(),
                     new Command.OnWebhooks(new WebhookCommand.RecordStatus(confirmed, 0)));
         }
+    }
+
+    /** Returns the time for which a change must last. A service that is new or was idle gets time to come up. */
+    private static Duration delay(ClusterState cluster, WebhookEvent change) {
+        boolean failing =
+                change.type() == WebhookEventType.SERVICE_DOWN || change.type() == WebhookEventType.SERVICE_DEGRADED;
+        if (!failing || change.previous().orElse(WebhookEventType.SERVICE_IDLE) != WebhookEventType.SERVICE_IDLE) {
+            return Duration.ZERO;
+        }
+        return START_GRACE.plus(cluster.model()
+                .pool(change.pool())
+                .map(pool ->
+                        pool.monitor().interval().multipliedBy(pool.monitor().rise()))
+                .orElse(Duration.ZERO));
     }
 }

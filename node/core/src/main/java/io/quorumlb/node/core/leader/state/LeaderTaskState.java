@@ -95,7 +95,7 @@ public record LeaderTaskState(
         return with().noGossipQuorumSince(Optional.empty())
                 .dnsNames(IdMap.empty())
                 .noneServingSince(Optional.empty())
-                .webhooks(webhooks.withUnconfirmed(new TreeSet<>()))
+                .webhooks(webhooks.withUnconfirmed(new TreeMap<>()))
                 .leaderless(new TreeMap<>())
                 .steppedDownFor(left)
                 .build();

@@ -6,19 +6,19 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * The leader's progress with webhooks. Losing it costs at most one duplicate message per webhook.
  *
  * @param attempts the latest attempt per stream
  * @param observeAt the earliest time of the next observation of services and nodes
- * @param unconfirmed the subjects that differed from their recorded state in the last observation
+ * @param unconfirmed the subjects that differed from their recorded state in the last observation, each with the
+ *     time since which it does
  */
 @RecordBuilder
-public record WebhookTasks(SortedMap<Long, Attempt> attempts, MonotonicTime observeAt, SortedSet<String> unconfirmed)
+public record WebhookTasks(
+        SortedMap<Long, Attempt> attempts, MonotonicTime observeAt, SortedMap<String, MonotonicTime> unconfirmed)
         implements WebhookTasksBuilder.With {
     /** An attempt to send the head of a queue. */
     public sealed interface Attempt {
@@ -37,10 +37,10 @@ public record WebhookTasks(SortedMap<Long, Attempt> attempts, MonotonicTime obse
 
     public WebhookTasks {
         attempts = Collections.unmodifiableSortedMap(new TreeMap<>(attempts));
-        unconfirmed = Collections.unmodifiableSortedSet(new TreeSet<>(unconfirmed));
+        unconfirmed = Collections.unmodifiableSortedMap(new TreeMap<>(unconfirmed));
     }
 
     static WebhookTasks initial(MonotonicTime now) {
-        return new WebhookTasks(new TreeMap<>(), now, new TreeSet<>());
+        return new WebhookTasks(new TreeMap<>(), now, new TreeMap<>());
     }
 }
