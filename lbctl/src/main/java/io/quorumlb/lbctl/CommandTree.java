@@ -19,6 +19,7 @@ import io.quorumlb.lbctl.config.ConfigList;
 import io.quorumlb.lbctl.config.ConfigSetContext;
 import io.quorumlb.lbctl.config.ConfigShow;
 import io.quorumlb.lbctl.config.ConfigUseContext;
+import io.quorumlb.lbctl.deploy.MemberRun;
 import io.quorumlb.lbctl.dev.DevFail;
 import io.quorumlb.lbctl.dev.DevFaults;
 import io.quorumlb.lbctl.dev.DevFreeze;
@@ -96,6 +97,7 @@ import io.quorumlb.lbctl.service.ServiceDelete;
 import io.quorumlb.lbctl.service.ServiceList;
 import io.quorumlb.lbctl.service.ServiceShow;
 import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.lbctl.simulate.MaglevSimulate;
 import io.quorumlb.lbctl.top.Top;
 import io.quorumlb.lbctl.vip.VipList;
@@ -109,6 +111,7 @@ import io.quorumlb.lbctl.webhook.WebhookTestCommand;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SortedSet;
@@ -117,6 +120,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * The hierarchy of lbctl's commands. picocli reads the annotations of every registered command, which takes longer than
@@ -158,6 +162,9 @@ final class CommandTree {
      * @param verbs evaluated only if the group is used, because linking a constructor reference loads its class
      */
     private record Noun(String name, String description, Supplier<List<Verb>> verbs) implements Entry {}
+
+    /** The option that every {@link WriteCommand} gets. */
+    static final String DRY_RUN = "--dry-run";
 
     private static final String HELP = "help";
 
@@ -307,6 +314,7 @@ final class CommandTree {
                 new Verb("hold", MemberHoldCommand::new),
                 new Verb("release", MemberRelease::new),
                 new Verb("replace", MemberReplace::new),
+                new Verb("run", MemberRun::new),
                 new Verb("set-mac", MemberSetMac::new),
                 new Verb("explain", MemberExplain::new),
                 new Verb("stats", MemberStats::new));
@@ -469,5 +477,13 @@ final class CommandTree {
     private static void add(CommandLine parent, Verb verb, Predicate<Verb> scanned) {
         SessionCommand command = verb.command().get();
         parent.addSubcommand(verb.name(), scanned.test(verb) ? command : CommandSpec.wrapWithoutInspection(command));
+        if (command instanceof WriteCommand) {
+            Objects.requireNonNull(parent.getSubcommands().get(verb.name()))
+                    .getCommandSpec()
+                    .addOption(OptionSpec.builder(DRY_RUN)
+                            .type(boolean.class)
+                            .description("Check the change and show its effect, without making it.")
+                            .build());
+        }
     }
 }

@@ -8,6 +8,7 @@ import io.quorumlb.lbctl.run.StandardOutput;
 import io.quorumlb.lbctl.session.GlobalOptions;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -137,8 +138,11 @@ final class Lbctl {
         if (!(last.getCommand() instanceof SessionCommand command)) {
             throw new ParameterException(last, "missing command");
         }
+        if (command instanceof WriteCommand && last.getParseResult().matchedOptionValue(CommandTree.DRY_RUN, false)) {
+            session.startDryRun();
+        }
         try {
-            return command.run(session).status();
+            return session.run(command).status();
         } catch (CommandFailure failure) {
             failure.lines().forEach(console::printMessage);
             return failure.code().status();

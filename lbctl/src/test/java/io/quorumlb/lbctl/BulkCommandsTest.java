@@ -128,10 +128,8 @@ class BulkCommandsTest {
             member drain --host 10.20.0.77          | FAILURE | no member matches host 10.20.0.77
             member drain                            | USAGE   | specify either POOL/MEMBER or
             member enable shop/a -l rack=7          | USAGE   | specify either POOL/MEMBER or
-            member drain shop/a --dry-run           | USAGE   | --dry-run requires -l
             member drain --pool shop --selector=    | USAGE   | must not be empty
             member enable -l rack=7 --wait gone     | USAGE   | applies only to 'lbctl member drain'
-            pool delete shop --dry-run              | USAGE   | --dry-run requires --cascade
             lb delete nil --cascade                 | FAILURE | load balancer 'nil' does not exist
             segment delete nil --cascade            | FAILURE | segment 'nil' does not exist
             """)

@@ -14,6 +14,7 @@ import java.io.PipedOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -25,6 +26,7 @@ final class RunningDevCluster {
 
     private final Thread program;
     private final String endpoint;
+    private final String endpoints;
 
     /** Starts the cluster on the ports from the given one on, and returns once it serves. */
     RunningDevCluster(int port) throws IOException {
@@ -46,6 +48,7 @@ final class RunningDevCluster {
             if (line.contains(ENDPOINTS_LINE)) {
                 // One node only: it reads its own writes, and gets the whole timeout.
                 endpoint = line.substring(line.indexOf('=') + 1, line.indexOf(','));
+                endpoints = line.substring(line.indexOf('=') + 1);
                 return;
             }
         }
@@ -68,6 +71,14 @@ final class RunningDevCluster {
     /** Runs a command exactly as given. */
     CommandResult runWithDefaultTimeout(String line) {
         return CommandResult.with(Map.of(GlobalOptions.ENDPOINTS_VARIABLE, endpoint), Console.Colour.OFF, line);
+    }
+
+    /** Runs a command through all nodes, starting with the first. */
+    CommandResult runWithFailover(List<String> arguments) {
+        return CommandResult.of(
+                Map.of(GlobalOptions.ENDPOINTS_VARIABLE, endpoints),
+                Console.Colour.OFF,
+                arguments.toArray(String[]::new));
     }
 
     /** Repeats a command until its result meets the condition, and returns that result. */

@@ -7,6 +7,7 @@ import io.quorumlb.consensus.machine.command.Outcome.Cause;
 import io.quorumlb.consensus.machine.edit.DiscoveryCommands;
 import io.quorumlb.consensus.machine.edit.Edits;
 import io.quorumlb.consensus.machine.edit.MemberEdits;
+import io.quorumlb.consensus.machine.edit.MemberRuns;
 import io.quorumlb.consensus.machine.edit.MemberTimerCommands;
 import io.quorumlb.consensus.machine.edit.MemberTimerExpiry;
 import io.quorumlb.consensus.machine.generation.GenerationCommits;
@@ -142,6 +143,7 @@ public final class StateMachine {
             case Command.Requested write -> IdempotentWrites.apply(state, write, checkpoint);
             case Command.OverrideGuards(String pool, var override) -> GenerationCommits.override(state, pool, override);
             case Command.Timed timed -> MemberTimerCommands.apply(state, timed);
+            case Command.StepMemberRun step -> MemberRuns.apply(state, step);
             case Command.AdvanceClock(long millis) -> MemberTimerExpiry.advanceClock(state, millis);
         };
     }

@@ -12,12 +12,15 @@ import java.util.OptionalLong;
  * @param hold a health override; empty if the quorum's verdict applies
  * @param drain the drain deadline; empty if the member is not drained, or is drained indefinitely
  * @param ramp the ramp in progress; empty if the ceiling is fixed
+ * @param claim the claim of a run, which has no deadline
  */
 @RecordBuilder
-public record MemberTimers(Optional<Hold> hold, Optional<DrainDeadline> drain, Optional<Ramp> ramp)
+public record MemberTimers(
+        Optional<Hold> hold, Optional<DrainDeadline> drain, Optional<Ramp> ramp, Optional<MemberClaim> claim)
         implements MemberTimersBuilder.With {
     /** No timers. */
-    public static final MemberTimers NONE = new MemberTimers(Optional.empty(), Optional.empty(), Optional.empty());
+    public static final MemberTimers NONE =
+            new MemberTimers(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
     /**
      * An operator's temporary override of a member's health.
@@ -101,9 +104,13 @@ public record MemberTimers(Optional<Hold> hold, Optional<DrainDeadline> drain, O
         return millis > Long.MAX_VALUE - duration ? Long.MAX_VALUE : millis + duration;
     }
 
-    /** Returns true if no timer is set. */
+    /** Returns true if there is no timer and no claim. */
     public boolean isEmpty() {
-        return hold.isEmpty() && drain.isEmpty() && ramp.isEmpty();
+        return !hasDeadline() && claim.isEmpty();
+    }
+
+    private boolean hasDeadline() {
+        return hold.isPresent() || drain.isPresent() || ramp.isPresent();
     }
 
     /** Returns the time of the earliest timer, or empty if there is none. */
@@ -113,6 +120,6 @@ public record MemberTimers(Optional<Hold> hold, Optional<DrainDeadline> drain, O
                 Math.min(
                         drain.map(DrainDeadline::untilMillis).orElse(Long.MAX_VALUE),
                         ramp.map(Ramp::nextMillis).orElse(Long.MAX_VALUE)));
-        return isEmpty() ? OptionalLong.empty() : OptionalLong.of(next);
+        return hasDeadline() ? OptionalLong.of(next) : OptionalLong.empty();
     }
 }

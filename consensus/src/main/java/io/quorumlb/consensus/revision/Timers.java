@@ -69,7 +69,8 @@ public record Timers(SortedMap<Integer, MemberTimers> members) {
             return this;
         }
         SortedMap<Integer, MemberTimers> present = new TreeMap<>(members);
-        unlinkedMembers(before, after).forEach(member -> present.put(member.id(), of(before, member)));
+        unlinkedMembers(before, after)
+                .forEach(member -> present.put(member.id(), of(before, member).withClaim(Optional.empty())));
         SortedMap<Integer, MemberTimers> kept = new TreeMap<>();
         present.forEach((id, timers) -> {
             Member now = after.members().get(id);
@@ -88,9 +89,20 @@ public record Timers(SortedMap<Integer, MemberTimers> members) {
                     || isLinked(after, now)) {
                 remaining = remaining.withRamp(Optional.empty());
             }
-            kept.put(id, remaining);
+            kept.put(
+                    id,
+                    remaining.withClaim(
+                            timers.claim().filter(_ -> !isLinked(after, now)).flatMap(claim -> retained(claim, now))));
         });
         return new Timers(kept);
+    }
+
+    /** An operator who enables a member that a stopped run left drained has dealt with it. */
+    private static Optional<MemberClaim> retained(MemberClaim claim, Member member) {
+        if (!claim.drainedByRun() || member.admin() == AdminState.DRAINED) {
+            return Optional.of(claim);
+        }
+        return claim.stopped() ? Optional.empty() : Optional.of(claim.withDrainedByRun(false));
     }
 
     private static boolean isLinked(Model model, Member member) {

@@ -108,6 +108,7 @@ public final class EntryCodec {
             case Command.ReleaseMember(String pool, String member) -> entry.setReleaseMember(name(pool, member));
             case Command.DrainMember drain -> entry.setDrainMember(TimersCodec.toWire(drain));
             case Command.RampMember ramp -> entry.setRampMember(TimersCodec.toWire(ramp));
+            case Command.StepMemberRun step -> entry.setStepMemberRun(MemberRunCodec.toWire(step));
             case Command.RampWeight ramp -> entry.setRampWeight(TimersCodec.toWire(ramp));
             case Command.AdvanceClock(long millis) ->
                 entry.setPassTime(PassTime.newBuilder().setMillis(millis));
@@ -251,6 +252,7 @@ public final class EntryCodec {
                         entry.getReleaseMember().getMember());
             case DRAIN_MEMBER -> TimersCodec.fromWire(entry.getDrainMember());
             case RAMP_MEMBER -> TimersCodec.fromWire(entry.getRampMember());
+            case STEP_MEMBER_RUN -> MemberRunCodec.fromWire(entry.getStepMemberRun());
             case RAMP_WEIGHT -> TimersCodec.fromWire(entry.getRampWeight());
             case PASS_TIME ->
                 new Command.AdvanceClock(

@@ -42,6 +42,7 @@ public final class TimersCodec {
                         .setSteps(ramp.steps())
                         .setDone(ramp.done())
                         .setFrom(ramp.from())));
+        timers.claim().map(MemberRunCodec::toWire).ifPresent(message::setClaim);
         return message.build();
     }
 
@@ -73,7 +74,8 @@ public final class TimersCodec {
                                 "timers.drain_end.until_millis",
                                 message.getDrainEnd().getUntilMillis())))
                         : Optional.empty(),
-                message.hasRamp() ? Optional.of(fromWire(message.getRamp())) : Optional.empty());
+                message.hasRamp() ? Optional.of(fromWire(message.getRamp())) : Optional.empty(),
+                message.hasClaim() ? Optional.of(MemberRunCodec.fromWire(message.getClaim())) : Optional.empty());
     }
 
     private static Hold fromWire(MemberHold message) {

@@ -18,11 +18,13 @@ import io.quorumlb.consensus.monitor.ProbeAddress;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Remembered;
+import io.quorumlb.consensus.revision.MemberClaim;
 import io.quorumlb.consensus.revision.Revision;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.Forwarding;
+import io.quorumlb.proto.v1.ClaimPhase;
 import io.quorumlb.proto.v1.DiscoveryState;
 import io.quorumlb.proto.v1.GenerationFooting;
 import io.quorumlb.proto.v1.HashAlgorithm;
@@ -56,6 +58,9 @@ public final class WireEnums {
 
     /** The health that a hold forces on a member. */
     public static final WireEnum<Health, HeldAs> HELD_AS = WireEnum.of(Health.class, HeldAs.class, "up or down");
+
+    static final WireEnum<MemberClaim.Phase, ClaimPhase> CLAIM_PHASE =
+            WireEnum.of(MemberClaim.Phase.class, ClaimPhase.class, "reserved, drained or returning");
 
     public static final WireEnum<Role, io.quorumlb.proto.v1.Role> ROLE = WireEnum.of(
             Role.class, io.quorumlb.proto.v1.Role.class, "ROLE_VIEWER, ROLE_TENANT, ROLE_OPERATOR or ROLE_ADMIN");

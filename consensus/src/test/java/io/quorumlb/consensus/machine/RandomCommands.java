@@ -6,6 +6,7 @@ import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.command.AuditInfo;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Origin;
+import io.quorumlb.consensus.machine.command.RunAction;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Caller;
@@ -16,6 +17,7 @@ import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
 import io.quorumlb.consensus.model.LoadBalancer.State;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
@@ -55,6 +57,7 @@ public final class RandomCommands {
     private final SplittableRandom updating;
     private final SplittableRandom owning;
     private final SplittableRandom tracking;
+    private final SplittableRandom running;
     private final RandomObjects updateValues;
     private final RandomObjects objects;
     private final RandomGenerations generations;
@@ -70,6 +73,7 @@ public final class RandomCommands {
         objects = new RandomObjects(random, labelling, new SplittableRandom(seed + 5_000_000));
         owning = new SplittableRandom(seed + 40_000_000);
         tracking = new SplittableRandom(seed + 50_000_000);
+        running = new SplittableRandom(seed + 270_000_000);
         generations = new RandomGenerations(random, upgrading, objects);
         filters = new RandomFilters(new SplittableRandom(seed + 140_000_000));
     }
@@ -113,6 +117,7 @@ public final class RandomCommands {
             case Command.UpdateMember(String pool, String member, var _)
             when updating.nextInt(4) == 0 ->
                 new Command.UpdateMember(pool, member, Patch.copying(someOf(MemberFields.ALL), updateValues.member()));
+            case Command.Timed timed when running.nextInt(3) == 0 -> runStep(state, timed);
             case Command.UpdateMember _ when owning.nextInt(6) == 0 -> ownership(state);
             case Command.UpdatePool _
             when tracking.nextInt(4) == 0 -> new Command.SetConnectionTag(tracking.nextLong());
@@ -120,6 +125,31 @@ public final class RandomCommands {
             when state.connectionTag().isPresent() && tracking.nextInt(4) == 0 -> handover(state, commit);
             default -> command;
         };
+    }
+
+    /** Mostly continues a run that has a claim, so that histories reach the later phases. */
+    private Command runStep(ClusterState state, Command.Timed timed) {
+        Model model = state.model();
+        List<Member> claimed = model.members().values().stream()
+                .filter(member -> state.timers().of(member.id()).claim().isPresent())
+                .toList();
+        String run = "r" + running.nextInt(3);
+        if (claimed.isEmpty() || running.nextInt(4) == 0) {
+            return new Command.StepMemberRun(
+                    run,
+                    List.of(timed.pool() + "/" + timed.member()),
+                    new RunAction.Claim("owner", running.nextInt(4) == 0 ? "r0" : ""));
+        }
+        Member member = claimed.get(running.nextInt(claimed.size()));
+        return new Command.StepMemberRun(
+                state.timers().of(member.id()).claim().orElseThrow().run(),
+                List.of(model.pools().find(member.poolId()).orElseThrow().name() + "/" + member.name()),
+                switch (running.nextInt(6)) {
+                    case 0 -> new RunAction.Release();
+                    case 1 -> new RunAction.Stop();
+                    case 2 -> new RunAction.Enable(running.nextInt(2) * 5_000L);
+                    default -> new RunAction.Drain(running.nextInt(1, 3));
+                });
     }
 
     private Command handover(ClusterState state, Command.CommitGeneration commit) {

@@ -97,7 +97,11 @@ class UndoPlannerTest {
                 ApplyResult back = StateMachine.apply(after, command);
                 if (back.outcome() instanceof Outcome.Rejected refused) {
                     // All that a configuration that was there a moment ago can fail for: too many would retire at once.
-                    assertEquals(Outcome.Cause.LIMIT, refused.cause(), refused::message);
+                    // A run keeps the member that it has drained.
+                    assertEquals(
+                            refused.field().endsWith(".admin") ? Outcome.Cause.IN_USE : Outcome.Cause.LIMIT,
+                            refused.cause(),
+                            refused::message);
                     yield false;
                 }
                 assertEquals(requested(before.model()), requested(back.state().model()));

@@ -3,7 +3,7 @@ package io.quorumlb.lbctl.cluster;
 import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.SetSlotFunctionRequest;
 import io.quorumlb.proto.v1.SlotFunction;
 import picocli.CommandLine.Command;
@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
         description = "Set the hash that maps connections to slots. All nodes switch at once. Established"
                 + " connections are kept from feature level 2; below it most of them can break.",
         footer = "lbctl cluster slot-function dp-hash")
-public final class ClusterSlotFunction implements SessionCommand {
+public final class ClusterSlotFunction implements WriteCommand {
     @Parameters(
             paramLabel = "multipath|dp-hash|packet-mark",
             description = "multipath: works everywhere and uses one datapath flow per connection. dp-hash: uses one per"

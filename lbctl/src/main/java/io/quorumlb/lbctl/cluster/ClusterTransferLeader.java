@@ -2,7 +2,7 @@ package io.quorumlb.lbctl.cluster;
 
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.TransferLeadershipRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         description = "Transfer leadership to another node. The configuration and forwarding do not change.",
         footer = {"# Make n2 the leader", "lbctl cluster transfer-leader n2"})
-public final class ClusterTransferLeader implements SessionCommand {
+public final class ClusterTransferLeader implements WriteCommand {
     @Parameters(arity = "0..1", paramLabel = "NODE", description = "New leader. Default: any other node.")
     private String node = "";
 

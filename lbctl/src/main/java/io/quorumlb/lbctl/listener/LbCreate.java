@@ -5,7 +5,7 @@ import io.quorumlb.lbctl.option.LabelOptions;
 import io.quorumlb.lbctl.option.TakeOverOption;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.CreateLoadBalancerRequest;
 import io.quorumlb.proto.v1.LoadBalancer;
 import io.quorumlb.proto.v1.LoadBalancerState;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         description = "Create a load balancer. It owns one VIP, or one VIP per address family.",
         footer = {"# Create a dual-stack load balancer", "lbctl lb create shop 10.99.0.10 --vip6 fd00:99::10"})
-public final class LbCreate implements SessionCommand {
+public final class LbCreate implements WriteCommand {
     @Parameters(
             index = "0",
             paramLabel = "NAME",

@@ -3,7 +3,7 @@ package io.quorumlb.lbctl.listener;
 import io.quorumlb.lbctl.object.DeleteOptions;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.DeleteLoadBalancerRequest;
 import io.quorumlb.proto.v1.ObjectKind;
 import picocli.CommandLine.Command;
@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         description = "Delete a load balancer. Without --cascade it must have no listeners.",
         footer = {"lbctl lb delete shop", "# Also delete its listeners", "lbctl lb delete shop --cascade"})
-public final class LbDelete implements SessionCommand {
+public final class LbDelete implements WriteCommand {
     @Parameters(paramLabel = "LB", description = "Load balancer name.")
     private String name = "";
 

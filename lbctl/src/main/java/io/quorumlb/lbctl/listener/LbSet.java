@@ -5,7 +5,7 @@ import io.quorumlb.lbctl.option.TakeOverOption;
 import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.LoadBalancer;
 import io.quorumlb.proto.v1.LoadBalancerState;
 import java.util.Optional;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Update a load balancer. Sets the state, description and labels in one revision. Omitted options keep their current values.",
         footer = {"# Withdraw the VIPs", "lbctl lb set shop --state disabled"})
-public final class LbSet implements SessionCommand {
+public final class LbSet implements WriteCommand {
     @Parameters(paramLabel = "LB", description = "Load balancer name.")
     private String name = "";
 

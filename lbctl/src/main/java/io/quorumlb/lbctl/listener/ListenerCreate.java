@@ -7,7 +7,7 @@ import io.quorumlb.lbctl.option.ListenerOptions;
 import io.quorumlb.lbctl.option.TakeOverOption;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.CreateListenerRequest;
 import io.quorumlb.proto.v1.HashFields;
 import io.quorumlb.proto.v1.Listener;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
             "# Forward a port range",
             "lbctl listener create ftp-data 10.99.0.10 --port 50000-50100 --pool ftp"
         })
-public final class ListenerCreate implements SessionCommand {
+public final class ListenerCreate implements WriteCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Listener name, unique in the cluster.")
     private String name = "";
 

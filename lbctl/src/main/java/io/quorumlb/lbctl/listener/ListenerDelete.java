@@ -3,7 +3,7 @@ package io.quorumlb.lbctl.listener;
 import io.quorumlb.lbctl.option.CommitWait;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.DeleteListenerRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 
 /** Deletes a listener. */
 @Command(description = "Delete a listener.", footer = "lbctl listener delete web-http")
-public final class ListenerDelete implements SessionCommand {
+public final class ListenerDelete implements WriteCommand {
     @Parameters(paramLabel = "LISTENER", description = "Listener name.")
     private String name = "";
 

@@ -5,7 +5,7 @@ import io.quorumlb.lbctl.option.ListenerOptions;
 import io.quorumlb.lbctl.option.TakeOverOption;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.Listener;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
                 "Update a listener. Sets the pool, hash fields, affinity, connection rate, source filters, fragments, when-empty policy and labels"
                         + " in one revision. Omitted options keep their current values.",
         footer = {"# Switch a listener to another pool", "lbctl listener set web-http --pool web-green"})
-public final class ListenerSet implements SessionCommand {
+public final class ListenerSet implements WriteCommand {
     @Parameters(paramLabel = "LISTENER", description = "Listener name.")
     private String name = "";
 

@@ -4,7 +4,7 @@ import io.quorumlb.lbctl.option.CommitWait;
 import io.quorumlb.lbctl.option.EmptyPolicyText;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.SetListenerWhenEmptyRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
             "# Reject new connections",
             "lbctl listener when-empty web-http reject"
         })
-public final class ListenerWhenEmpty implements SessionCommand {
+public final class ListenerWhenEmpty implements WriteCommand {
     @Parameters(index = "0", paramLabel = "LISTENER", description = "Listener name.")
     private String name = "";
 

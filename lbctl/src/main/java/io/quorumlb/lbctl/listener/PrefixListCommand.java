@@ -3,7 +3,7 @@ package io.quorumlb.lbctl.listener;
 import io.quorumlb.lbctl.file.InputFile;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.net.Cidr;
 import io.quorumlb.net.PrefixSet;
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** A command that takes prefixes after a list's name, and from files. */
-abstract class PrefixListCommand implements SessionCommand {
+abstract class PrefixListCommand implements WriteCommand {
     private static final int FILE_BYTES_MAX = 8 << 20;
 
     @Parameters(

@@ -11,7 +11,7 @@ import io.quorumlb.lbctl.option.MemberPath;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.CreateMemberRequest;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
             "# Add a member and wait until it receives traffic",
             "lbctl member create be5 10.20.0.6:8080 --pool web --wait serving"
         })
-public final class MemberCreate implements SessionCommand {
+public final class MemberCreate implements WriteCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Member name, unique within the pool.")
     private String name = "";
 

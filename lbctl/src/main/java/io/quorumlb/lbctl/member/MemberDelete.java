@@ -3,7 +3,7 @@ package io.quorumlb.lbctl.member;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.DeleteMemberRequest;
 import io.quorumlb.proto.v1.DeleteMemberResponse;
 import picocli.CommandLine.Command;
@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 
 /** Deletes a member. */
 @Command(description = "Delete a member.", footer = "lbctl member delete web/be1")
-public final class MemberDelete implements SessionCommand {
+public final class MemberDelete implements WriteCommand {
     @Mixin
     private final MemberWriteOptions member = new MemberWriteOptions();
 

@@ -8,7 +8,7 @@ import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.ChangeMembersRequest;
 import io.quorumlb.proto.v1.DrainAction;
 import io.quorumlb.proto.v1.DrainMemberRequest;
@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
 /** Stops sending new connections to a member. */
 @Command(
         description = "Stop sending new connections to a member. Established TCP connections continue until they close."
-                + " --wait gone returns after 30 s without traffic, so allow enough time, for example --timeout 1h.",
+                + " The command reports the remaining connections. --wait gone waits for them, so allow enough time, for example --timeout 1h."
+                + " For a deploy, use 'lbctl member run'.",
         footer = {
             "# Drain a member",
             "lbctl member drain web/be1",
@@ -37,7 +38,7 @@ import picocli.CommandLine.Option;
             "# Preview draining a rack",
             "lbctl member drain -l rack=7 --dry-run"
         })
-public final class MemberDrain implements SessionCommand {
+public final class MemberDrain implements WriteCommand {
     @Mixin
     private final MemberTargets targets = new MemberTargets(new DrainWaitOption());
 
@@ -91,6 +92,9 @@ public final class MemberDrain implements SessionCommand {
                 stub -> stub.drainMember(request.build()),
                 DrainMemberResponse::getRevision,
                 done);
+        if (!member.untilGone() && written == ExitCode.SUCCESS && member.awaitsInstall()) {
+            session.reportConnections(List.of(member.path()));
+        }
         return member.untilGone() && written == ExitCode.SUCCESS
                 ? session.awaitDrained(List.of(member.path()))
                 : written;

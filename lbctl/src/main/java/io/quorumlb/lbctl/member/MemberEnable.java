@@ -6,7 +6,7 @@ import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.ChangeMembersRequest;
 import io.quorumlb.proto.v1.EnableMemberRequest;
 import io.quorumlb.proto.v1.EnableMemberResponse;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
             "# Enable a host in all pools",
             "lbctl member enable --host 10.20.0.2"
         })
-public final class MemberEnable implements SessionCommand {
+public final class MemberEnable implements WriteCommand {
     @Mixin
     private final MemberTargets targets = new MemberTargets();
 

@@ -6,7 +6,7 @@ import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.ChangeMembersRequest;
 import io.quorumlb.proto.v1.HeldAs;
 import io.quorumlb.proto.v1.HoldMemberRequest;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
             "# Do the same for a rack",
             "lbctl member hold -l rack=7 --down --for 30m"
         })
-public final class MemberHoldCommand implements SessionCommand {
+public final class MemberHoldCommand implements WriteCommand {
     @Mixin
     private final MemberTargets targets = new MemberTargets();
 

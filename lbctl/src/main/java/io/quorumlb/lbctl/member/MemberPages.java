@@ -5,10 +5,11 @@ import io.quorumlb.proto.v1.ListMembersRequest;
 import io.quorumlb.proto.v1.ListMembersResponse;
 
 /** Reads all pages of a member list. */
-final class MemberPages {
+public final class MemberPages {
     private MemberPages() {}
 
-    static PagedList<ListMembersResponse> of(ListMembersRequest request) {
+    /** Returns the paged list for a request. */
+    public static PagedList<ListMembersResponse> of(ListMembersRequest request) {
         return PagedList.of(
                 (stub, token) ->
                         stub.listMembers(request.toBuilder().setPageToken(token).build()),

@@ -4,7 +4,7 @@ import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.SetMemberCeilingRequest;
 import io.quorumlb.proto.v1.SetMemberCeilingResponse;
 import picocli.CommandLine.Command;
@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         description = "Cap a member's effective weight. No slots move between the other members.",
         footer = {"# Limit a canary to effective weight 10", "lbctl member ramp web/be1 10"})
-public final class MemberRamp implements SessionCommand {
+public final class MemberRamp implements WriteCommand {
     @Mixin
     private final MemberWriteOptions member = new MemberWriteOptions();
 

@@ -3,7 +3,7 @@ package io.quorumlb.lbctl.member;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.ChangeMembersRequest;
 import io.quorumlb.proto.v1.ReleaseMemberRequest;
 import io.quorumlb.proto.v1.ReleaseMemberResponse;
@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         description = "End a member's hold early. Health checks apply again.",
         footer = {"lbctl member release web/be1", "lbctl member release -l rack=7"})
-public final class MemberRelease implements SessionCommand {
+public final class MemberRelease implements WriteCommand {
     @Mixin
     private final MemberTargets targets = new MemberTargets();
 

@@ -10,7 +10,7 @@ import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.run.Rejection;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.CreateMemberRequest;
@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
                         + " until it serves, then drains the old member and deletes it at the deadline. The old member is unchanged"
                         + " until the new one serves. After an interruption, repeat the command to resume.",
         footer = "lbctl member replace web/be1 10.20.0.9 --deadline 30m")
-public final class MemberReplace implements SessionCommand {
+public final class MemberReplace implements WriteCommand {
     @SuppressWarnings("NullAway.Init") // required, so picocli sets it before the command runs
     @Parameters(
             index = "0",
@@ -101,8 +101,13 @@ public final class MemberReplace implements SessionCommand {
                 old.pool(),
                 existing.map(Member::getName)
                         .orElseGet(() -> name.isEmpty() ? defaultName(before.get(), members) : name));
+        if (session.isDryRun()) {
+            session.report("once %s serves, %s would be drained, and deleted %s later"
+                    .formatted(next, old, DurationText.of(deadline)));
+        }
         ExitCode created = existing.isPresent() ? ExitCode.SUCCESS : create(session, before.get(), next);
-        if (created != ExitCode.SUCCESS || session.awaitServing(List.of(next)) != ExitCode.SUCCESS) {
+        if (created != ExitCode.SUCCESS
+                || (!session.isDryRun() && session.awaitServing(List.of(next)) != ExitCode.SUCCESS)) {
             session.report("%s is unchanged; repeat the command to resume, or remove %s with 'lbctl member delete %s'"
                     .formatted(old, next.member(), next));
             return ExitCode.FAILURE;

@@ -7,7 +7,7 @@ import io.quorumlb.lbctl.option.LabelUpdateOptions;
 import io.quorumlb.lbctl.option.MemberPath;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.ListMembersRequest;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Update a member. Sets the weight, priority, connection limit, MAC address and labels in one revision. Omitted options keep their current values.",
         footer = "lbctl member set web/be1 --weight 50 --label rack=7")
-public final class MemberSet implements SessionCommand {
+public final class MemberSet implements WriteCommand {
     private static final String NONE = "none";
 
     @SuppressWarnings("NullAway.Init") // required, so picocli sets it before the command runs

@@ -3,7 +3,7 @@ package io.quorumlb.lbctl.member;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.SetMemberMacRequest;
 import io.quorumlb.proto.v1.SetMemberMacResponse;
 import picocli.CommandLine.Command;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
             "# Return to ARP/ND",
             "lbctl member set-mac web/be1 none"
         })
-public final class MemberSetMac implements SessionCommand {
+public final class MemberSetMac implements WriteCommand {
     private static final String NONE = "none";
 
     @Mixin

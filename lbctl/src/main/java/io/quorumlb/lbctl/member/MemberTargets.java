@@ -50,9 +50,6 @@ final class MemberTargets {
     @Option(names = "--pool", paramLabel = "POOL", description = "Select only members of this pool.")
     private Optional<String> pool = Optional.empty();
 
-    @Option(names = "--dry-run", description = "Show the effect on the selected members without changing them.")
-    private boolean dryRun;
-
     @Mixin
     private final WaitOption wait;
 
@@ -75,9 +72,6 @@ final class MemberTargets {
             throw new CommandFailure(
                     ExitCode.USAGE, "specify either POOL/MEMBER or at least one of -l, --host and --pool");
         }
-        if (dryRun && !selects) {
-            throw new CommandFailure(ExitCode.USAGE, "--dry-run requires -l, --host or --pool");
-        }
         // An unset shell variable must not widen the selection.
         if (Stream.concat(labels.stream(), pool.stream()).anyMatch(String::isBlank)) {
             throw new CommandFailure(ExitCode.USAGE, "-l and --pool must not be empty");
@@ -95,13 +89,8 @@ final class MemberTargets {
                         .setLabelSelector(labels.orElse(""))
                         .addAllHosts(hosts)
                         .setPool(pool.orElse("")))
-                .setDryRun(dryRun)
                 .build();
         WaitLevel level = request.hasDrain() && wait.untilGone() ? WaitLevel.GONE : wait.level(WaitLevel.INSTALLED);
-        if (dryRun) {
-            session.show(stub -> stub.changeMembers(request), ApplyView.PLANNED.converting());
-            return ExitCode.SUCCESS;
-        }
         if (level == WaitLevel.NONE || level == WaitLevel.COMMITTED) {
             session.writeAndCheckGuards(
                     stub -> stub.changeMembers(request),
@@ -127,6 +116,9 @@ final class MemberTargets {
                 _ -> level == WaitLevel.SERVING ? selected : List.of(),
                 ChangeMembersResponse::getRevision,
                 ApplyView.DONE.converting());
+        if (request.hasDrain() && level == WaitLevel.INSTALLED && installed == ExitCode.SUCCESS && listed.get()) {
+            session.reportConnections(selected);
+        }
         if (level != WaitLevel.GONE || installed != ExitCode.SUCCESS) {
             return installed;
         }

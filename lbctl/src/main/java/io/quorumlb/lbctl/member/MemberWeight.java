@@ -6,7 +6,7 @@ import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.SetMemberWeightRequest;
 import io.quorumlb.proto.v1.SetMemberWeightResponse;
 import java.time.Duration;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         description = "Set a member's weight.",
         footer = {"# Double the default share over one minute", "lbctl member weight web/be1 200 --ramp 60s"})
-public final class MemberWeight implements SessionCommand {
+public final class MemberWeight implements WriteCommand {
     @Mixin
     private final MemberWriteOptions member = new MemberWriteOptions();
 

@@ -46,6 +46,11 @@ final class MemberWriteOptions {
         return wait.untilGone();
     }
 
+    /** Returns true if a command that waits for the switches by default does so. */
+    boolean awaitsInstall() {
+        return wait.level(WaitLevel.INSTALLED) == WaitLevel.INSTALLED;
+    }
+
     /**
      * Sends the write, waits for the requested level and returns the exit code.
      *

@@ -6,7 +6,7 @@ import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.AddNodeRequest;
 import io.quorumlb.proto.v1.AddNodeResponse;
 import io.quorumlb.proto.v1.ListNodesRequest;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
             "Repeat the command to get a new token for a node that has not joined yet."
         },
         footer = {"lbctl node add n4 --address 192.0.2.14", "lbctl node add witness --address 198.51.100.5 --witness"})
-public final class NodeAdd implements SessionCommand {
+public final class NodeAdd implements WriteCommand {
     @Parameters(
             paramLabel = "ID",
             converter = NodeIdConverter.class,

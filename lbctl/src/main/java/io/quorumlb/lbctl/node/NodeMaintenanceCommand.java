@@ -3,7 +3,7 @@ package io.quorumlb.lbctl.node;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.GetNodeMaintenanceRequest;
 import io.quorumlb.proto.v1.GetNodeMaintenanceResponse;
 import io.quorumlb.proto.v1.ListVipsRequest;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
             "# Return the node to service",
             "lbctl node maintenance off n2"
         })
-public final class NodeMaintenanceCommand implements SessionCommand {
+public final class NodeMaintenanceCommand implements WriteCommand {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(3);
 
     /** Allows time for a leader election, since the command waits for minutes anyway. */

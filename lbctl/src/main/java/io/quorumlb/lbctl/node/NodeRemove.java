@@ -3,7 +3,7 @@ package io.quorumlb.lbctl.node;
 import io.quorumlb.lbctl.option.NodeIdConverter;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.RemoveNodeRequest;
 import java.time.Duration;
 import picocli.CommandLine.Command;
@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
             "Rejected if the remaining nodes cannot continue without it. To move its traffic gracefully, run 'lbctl node maintenance on NODE' first."
         },
         footer = "lbctl node remove n4")
-public final class NodeRemove implements SessionCommand {
+public final class NodeRemove implements WriteCommand {
     /** The responding node first waits up to 3 s for the new owners of the VIPs; three endpoints share this time. */
     static final Duration VIP_TAKEOVER = Duration.ofSeconds(10);
 

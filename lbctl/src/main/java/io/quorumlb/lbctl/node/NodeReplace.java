@@ -4,7 +4,7 @@ import io.quorumlb.lbctl.ca.NodeCredentials;
 import io.quorumlb.lbctl.option.NodeIdConverter;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.ReplaceNodeRequest;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
             "# Move a node to a new host",
             "lbctl node replace n2 --address 192.0.2.22"
         })
-public final class NodeReplace implements SessionCommand {
+public final class NodeReplace implements WriteCommand {
     @Parameters(paramLabel = "NODE", converter = NodeIdConverter.class, description = "Node ID.")
     private String node = "";
 

@@ -3,14 +3,14 @@ package io.quorumlb.lbctl.node;
 import io.quorumlb.lbctl.option.NodeIdConverter;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.SetNodeRoleRequest;
 import io.quorumlb.proto.v1.VotingRole;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Changes the voting role of a node. */
-public abstract class NodeSetRole implements SessionCommand {
+public abstract class NodeSetRole implements WriteCommand {
     private final VotingRole role;
     private final String successMessage;
 

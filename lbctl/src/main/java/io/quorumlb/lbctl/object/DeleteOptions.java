@@ -22,9 +22,6 @@ public final class DeleteOptions {
                     + " Warns about each service that goes down.")
     private boolean cascade;
 
-    @Option(names = "--dry-run", description = "With --cascade: show the objects and services, but delete nothing.")
-    private boolean dryRun;
-
     @Mixin
     private final CommitWait wait = new CommitWait();
 
@@ -36,25 +33,15 @@ public final class DeleteOptions {
     public ExitCode delete(Session session, ObjectKind kind, String name, Supplier<ExitCode> alone) {
         wait.check();
         if (!cascade) {
-            if (dryRun) {
-                throw new CommandFailure(ExitCode.USAGE, "--dry-run requires --cascade");
-            }
             return withCascadeHint(alone);
         }
-        var request = DeleteCascadeRequest.newBuilder()
-                .setKind(kind)
-                .setName(name)
-                .setDryRun(dryRun)
-                .build();
-        if (dryRun) {
-            session.show(stub -> stub.deleteCascade(request), ApplyView.PLANNED.converting());
-        } else {
-            session.writeAndCheckGuards(
-                    stub -> stub.deleteCascade(request),
-                    response -> ApplyView.affectedPools(response.getChangesList()),
-                    DeleteCascadeResponse::getRevision,
-                    ApplyView.DONE.converting());
-        }
+        var request =
+                DeleteCascadeRequest.newBuilder().setKind(kind).setName(name).build();
+        session.writeAndCheckGuards(
+                stub -> stub.deleteCascade(request),
+                response -> ApplyView.affectedPools(response.getChangesList()),
+                DeleteCascadeResponse::getRevision,
+                ApplyView.DONE.converting());
         return ExitCode.SUCCESS;
     }
 

@@ -9,7 +9,7 @@ public final class DrainWaitOption extends WaitOption {
             names = "--wait",
             paramLabel = "none|committed|installed|gone",
             description =
-                    "Wait until the change is committed (none is the same), until every reachable node has verified it in its switch (installed), or until the member has also received no traffic for 30 s (gone).")
+                    "Wait until the change is committed (none is the same), until every reachable node has verified it in its switch (installed), or until the member also has no open connections (gone); without source NAT, that is after 30 s without traffic.")
     private Optional<WaitLevel> level = Optional.empty();
 
     @Override

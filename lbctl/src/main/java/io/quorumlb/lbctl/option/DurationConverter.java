@@ -124,6 +124,13 @@ public class DurationConverter implements ITypeConverter<Duration> {
         }
     }
 
+    /** Parses the time limit of a wait that may be skipped. */
+    public static final class Deadline extends DurationConverter {
+        Deadline() {
+            super(LONG, "0s", "7d");
+        }
+    }
+
     /** Parses an age. */
     public static final class Past extends DurationConverter {
         Past() {

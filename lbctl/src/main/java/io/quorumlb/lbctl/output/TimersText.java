@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl.output;
 
 import io.quorumlb.proto.v1.HeldAs;
+import io.quorumlb.proto.v1.MemberClaim;
 import io.quorumlb.proto.v1.MemberTimers;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +49,25 @@ public final class TimersText {
                             timers.getRamp().getSteps(),
                             DurationText.ofMillis(timers.getRamp().getLeftMillis())));
         }
+        if (timers.hasClaim()) {
+            phrases.add(describe(timers.getClaim()));
+        }
         return phrases;
+    }
+
+    private static String describe(MemberClaim claim) {
+        if (claim.getStopped()) {
+            return "%s by run %s, which stopped; see 'lbctl member run --help'"
+                    .formatted(claim.getDrainedByRun() ? "left drained" : "not finished", claim.getRun());
+        }
+        return "%s run %s (%s)"
+                .formatted(
+                        switch (claim.getPhase()) {
+                            case CLAIM_PHASE_DRAINED -> "out of service for";
+                            case CLAIM_PHASE_RETURNING -> "returning from";
+                            default -> "reserved for";
+                        },
+                        claim.getRun(),
+                        claim.getOwner());
     }
 }

@@ -4,7 +4,7 @@ import io.quorumlb.lbctl.option.MonitorOptions;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.ListHealthMonitorsRequest;
 import io.quorumlb.proto.v1.ListHealthMonitorsResponse;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
             "# Probe over HTTPS with a private CA",
             "lbctl monitor set web --monitor https --probe-ca members-ca.crt"
         })
-public final class MonitorSet implements SessionCommand {
+public final class MonitorSet implements WriteCommand {
     @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String pool = "";
 

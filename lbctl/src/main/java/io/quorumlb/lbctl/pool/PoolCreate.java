@@ -8,7 +8,7 @@ import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.ForwardingText;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.CreatePoolRequest;
 import io.quorumlb.proto.v1.CreatePoolResponse;
 import io.quorumlb.proto.v1.HashAlgorithm;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
             "# Serve port 8443 of the same members, with its own health check",
             "lbctl pool create web-tls --follow web --port 8443 --monitor tls"
         })
-public final class PoolCreate implements SessionCommand {
+public final class PoolCreate implements WriteCommand {
     @Parameters(paramLabel = "NAME", description = "Pool name: 1..63 characters from A-Z, a-z, 0-9, '.', '_' and '-'.")
     private String name = "";
 

@@ -3,7 +3,7 @@ package io.quorumlb.lbctl.pool;
 import io.quorumlb.lbctl.object.DeleteOptions;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.DeletePoolRequest;
 import io.quorumlb.proto.v1.ObjectKind;
 import picocli.CommandLine.Command;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
             "# Also delete its members, listeners and linked pools",
             "lbctl pool delete web --cascade"
         })
-public final class PoolDelete implements SessionCommand {
+public final class PoolDelete implements WriteCommand {
     @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String name = "";
 

@@ -7,7 +7,7 @@ import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.ListPoolsRequest;
 import io.quorumlb.proto.v1.ListPoolsResponse;
 import io.quorumlb.proto.v1.PoolGuards;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
             "# Let a change move up to 80%% of the slots",
             "lbctl pool guards web --max-moved 80%%"
         })
-public final class PoolGuardsCommand implements SessionCommand {
+public final class PoolGuardsCommand implements WriteCommand {
     @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String pool = "";
 

@@ -4,7 +4,7 @@ import io.quorumlb.lbctl.option.CommitWait;
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.SetPoolMinEligibleRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         description = "Set how many members an empty pool needs to serve again.",
         footer = "lbctl pool min-eligible web 2")
-public final class PoolMinEligible implements SessionCommand {
+public final class PoolMinEligible implements WriteCommand {
     @Parameters(index = "0", paramLabel = "POOL", description = "Pool name.")
     private String pool = "";
 

@@ -3,7 +3,7 @@ package io.quorumlb.lbctl.pool;
 import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.Guard;
 import io.quorumlb.proto.v1.OverrideGuardsRequest;
 import java.util.List;
@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         description = "Bypass a pool's guards for one generation. Review the change first with 'lbctl pool plan'.",
         footer = {"# Release the change that is held after generation 12", "lbctl pool override web --generation 12"})
-public final class PoolOverride implements SessionCommand {
+public final class PoolOverride implements WriteCommand {
     @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String pool = "";
 

@@ -3,7 +3,7 @@ package io.quorumlb.lbctl.pool;
 import io.quorumlb.lbctl.option.LabelUpdateOptions;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.DnsSource;
 import io.quorumlb.proto.v1.Pool;
 import picocli.CommandLine.Command;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
             "# Replace a label",
             "lbctl pool set web --label team=shop --unlabel owner"
         })
-public final class PoolSet implements SessionCommand {
+public final class PoolSet implements WriteCommand {
     @Parameters(paramLabel = "POOL", description = "Pool name.")
     private String name = "";
 

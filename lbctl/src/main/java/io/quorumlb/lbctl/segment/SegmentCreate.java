@@ -5,7 +5,7 @@ import io.quorumlb.lbctl.option.LabelOptions;
 import io.quorumlb.lbctl.option.TakeOverOption;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.CreateSegmentRequest;
 import io.quorumlb.proto.v1.Segment;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
             "# Create a segment with one gateway address per node",
             "lbctl segment create rack1 10.20.0.0/24 --gateway n1=10.20.0.251 --gateway n2=10.20.0.252"
         })
-public final class SegmentCreate implements SessionCommand {
+public final class SegmentCreate implements WriteCommand {
     @Parameters(
             index = "0",
             paramLabel = "NAME",

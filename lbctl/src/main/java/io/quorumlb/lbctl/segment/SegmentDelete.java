@@ -3,7 +3,7 @@ package io.quorumlb.lbctl.segment;
 import io.quorumlb.lbctl.object.DeleteOptions;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.DeleteSegmentRequest;
 import io.quorumlb.proto.v1.ObjectKind;
 import picocli.CommandLine.Command;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
             "# Preview deleting it with its members",
             "lbctl segment delete rack1 --cascade --dry-run"
         })
-public final class SegmentDelete implements SessionCommand {
+public final class SegmentDelete implements WriteCommand {
     @Parameters(paramLabel = "SEGMENT", description = "Segment name.")
     private String name = "";
 

@@ -7,7 +7,7 @@ import io.quorumlb.lbctl.output.NameList;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.Gateway;
 import io.quorumlb.proto.v1.Segment;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
             "# Give n1 more ports for source NAT",
             "lbctl segment set lan --add-source n1=192.0.2.61"
         })
-public final class SegmentSet implements SessionCommand {
+public final class SegmentSet implements WriteCommand {
     private static final String NONE = SegmentAddresses.NONE;
 
     @Parameters(paramLabel = "SEGMENT", description = "Segment name.")

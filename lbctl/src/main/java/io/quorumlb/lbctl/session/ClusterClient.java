@@ -2,6 +2,7 @@ package io.quorumlb.lbctl.session;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.grpc.ClientInterceptor;
 import io.quorumlb.client.ChangeWatch;
 import io.quorumlb.client.ClientBuilder;
 import io.quorumlb.client.CredentialsException;
@@ -39,15 +40,16 @@ final class ClusterClient implements AutoCloseable {
     private final int endpoints;
     private final TimeBudget budget;
     private final Console console;
-    private final TakeOverInterceptor takeOver;
+    private final List<ClientInterceptor> interceptors;
 
     /**
      * Creates the client without connecting. It tries each endpoint once, so that a command fails fast.
      *
+     * @param interceptors see every request, the last one first
      * @throws CommandFailure if the settings are inconsistent or a file is unusable
      */
-    ClusterClient(GlobalOptions options, TimeBudget budget, Console console, List<String> takeOver) {
-        this.takeOver = new TakeOverInterceptor(takeOver);
+    ClusterClient(GlobalOptions options, TimeBudget budget, Console console, List<ClientInterceptor> interceptors) {
+        this.interceptors = interceptors;
         ClusterConnection connection = options.connection(console.environment());
         this.endpoints = connection.endpoints().size();
         this.budget = budget;
@@ -98,6 +100,11 @@ final class ClusterClient implements AutoCloseable {
         return send(() -> call.apply(within(budget.remaining())), "nothing was written; ");
     }
 
+    /** Sends a write request with a timeout per node. */
+    <R> R writeEach(Duration each, Function<ControlServiceBlockingStub, R> call) {
+        return send(() -> call.apply(within(each.multipliedBy(endpoints))), "nothing was written; ");
+    }
+
     /** Returns a watch of the changes after a Raft log index. */
     ChangeWatch watch(long afterIndex) {
         return client.watch(afterIndex);
@@ -110,10 +117,9 @@ final class ClusterClient implements AutoCloseable {
 
     private ControlServiceBlockingStub within(Duration limit) {
         return control.withDeadlineAfter(limit)
-                .withInterceptors(
-                        takeOver,
-                        new FeatureLevelCheck(() ->
-                                read(stub -> stub.getClusterStatus(GetClusterStatusRequest.getDefaultInstance()))));
+                .withInterceptors(interceptors.toArray(ClientInterceptor[]::new))
+                .withInterceptors(new FeatureLevelCheck(() -> readWithin(
+                        limit, stub -> stub.getClusterStatus(GetClusterStatusRequest.getDefaultInstance()))));
     }
 
     /** Runs a request; {@code unavailableNote} is added to the error if no node serves it. */
@@ -122,6 +128,9 @@ final class ClusterClient implements AutoCloseable {
             R response = request.get();
             printWarnings(response);
             return response;
+        } catch (DryRunInterceptor.Completed dryRun) {
+            printWarnings(dryRun.response());
+            throw dryRun;
         } catch (QuorumlbException failure) {
             throw switch (failure) {
                 case RejectedException e -> {

@@ -9,6 +9,7 @@ import io.quorumlb.lbctl.option.MemberPath;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.output.Cell;
+import io.quorumlb.lbctl.output.DryRunView;
 import io.quorumlb.lbctl.output.JsonOutput;
 import io.quorumlb.lbctl.output.Output;
 import io.quorumlb.lbctl.output.Page;
@@ -54,6 +55,7 @@ public final class Session {
     private Duration requestTime = Duration.ZERO;
     private Duration waitTime = Duration.ZERO;
     private List<String> takeOver = List.of();
+    private boolean dryRun;
 
     /** Creates the session. The options are read only when the command runs, after parsing. */
     public Session(GlobalOptions options, Console console) {
@@ -75,6 +77,36 @@ public final class Session {
     /** Lets the command's writes claim addresses that another host answers for. */
     public void takeOver(List<String> addresses) {
         takeOver = List.copyOf(addresses);
+    }
+
+    /** Runs a command. If it is a dry run, prints the effect of its first write instead of committing it. */
+    public ExitCode run(SessionCommand command) {
+        try {
+            return command.run(this);
+        } catch (DryRunInterceptor.Completed completed) {
+            output().print(completed.response(), new DryRunView());
+            return ExitCode.SUCCESS;
+        }
+    }
+
+    /** Turns the command's next write into a dry run that ends the command. */
+    public void startDryRun() {
+        dryRun = true;
+    }
+
+    /** Returns true if the command must not change anything. */
+    public boolean isDryRun() {
+        return dryRun;
+    }
+
+    /** Returns the value of {@code --timeout}, or the given default. */
+    public Duration timeout(Duration fallback) {
+        return options.timeout(fallback);
+    }
+
+    /** Opens a client for a command that sends many requests over a long time. */
+    public LongLivedClient openClient() {
+        return new LongLivedClient(connect(requestBudget()));
     }
 
     /** Returns true if the user has set {@code --timeout}. */
@@ -406,11 +438,20 @@ public final class Session {
         DrainWait.requireTimeout(options.timeout());
     }
 
-    /** Waits until no node has forwarded a packet to the members for the quiet period, and reports the result. */
+    /** Waits until the members have no connections left, and reports the result. */
     public ExitCode awaitDrained(List<MemberPath> members) {
         TimeBudget budget = waitBudget();
         try (ClusterClient client = connect(budget)) {
-            return new DrainWait(client, budget, console).await(members);
+            return new DrainWait(client, console, members).await(budget);
+        }
+    }
+
+    /** Prints the connections that drained members still have. The drain is committed, so this never fails the command. */
+    public void reportConnections(List<MemberPath> members) {
+        try (ClusterClient client = connect(requestBudget())) {
+            new DrainWait(client, console, members).report();
+        } catch (CommandFailure _) {
+            console.printMessage("could not read the remaining connections: see 'lbctl member stats'");
         }
     }
 
@@ -494,7 +535,9 @@ public final class Session {
         if (options.interval().isPresent()) {
             throw new CommandFailure(ExitCode.USAGE, "--watch applies only to read-only commands: remove it");
         }
-        return new ClusterClient(options, budget, console, takeOver);
+        var addresses = new TakeOverInterceptor(takeOver);
+        return new ClusterClient(
+                options, budget, console, dryRun ? List.of(new DryRunInterceptor(), addresses) : List.of(addresses));
     }
 
     private Output output() {

@@ -5,7 +5,7 @@ import io.quorumlb.lbctl.file.InputFile;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.CreateWebhookRequest;
 import io.quorumlb.proto.v1.WebhookSettings;
 import java.nio.file.Files;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         description = "Send state changes of services, members and nodes to a URL. Requires the admin role.",
         footer = {"lbctl webhook create ops --url https://ops.example.com/lb --secret-file ops.secret"})
-public final class WebhookCreate implements SessionCommand {
+public final class WebhookCreate implements WriteCommand {
     private static final int SECRET_BYTES = 32;
 
     @Parameters(paramLabel = "NAME", description = "Name of the new webhook.")
@@ -45,24 +45,30 @@ public final class WebhookCreate implements SessionCommand {
             throw new CommandFailure(ExitCode.USAGE, "the receiver is missing: add --url or --url-file");
         }
         var file = new InputFile("--secret-file", secretFile);
-        if (!secretFile.equals(InputFile.STANDARD_INPUT) && Files.notExists(file.path())) {
+        boolean missing = !secretFile.equals(InputFile.STANDARD_INPUT) && Files.notExists(file.path());
+        if (missing && !session.isDryRun()) {
             writeSecret(file.path());
             session.report(
                     "wrote a new secret to %s; the receiver needs it to verify signatures".formatted(secretFile));
         }
         var request = CreateWebhookRequest.newBuilder()
                 .setName(name)
-                .setSettings(settings.addAllSecrets(WebhookOptions.readSecrets(file)))
+                .setSettings(settings.addAllSecrets(
+                        missing && session.isDryRun() ? List.of(newSecret()) : WebhookOptions.readSecrets(file)))
                 .build();
         return session.write(
                 stub -> stub.createWebhook(request),
                 (_, page) -> page.line("webhook %1$s created; try it with 'lbctl webhook test %1$s'".formatted(name)));
     }
 
-    private static void writeSecret(Path file) {
+    private static String newSecret() {
         byte[] key = new byte[SECRET_BYTES];
         new SecureRandom().nextBytes(key);
-        String line = "whsec_" + Base64.getEncoder().encodeToString(key) + "\n";
+        return "whsec_" + Base64.getEncoder().encodeToString(key);
+    }
+
+    private static void writeSecret(Path file) {
+        String line = newSecret() + "\n";
         AtomicFiles.write(
                 List.of(new AtomicFiles.NewFile(file, line, AtomicFiles.Readers.NONE)), AtomicFiles.Existing.KEPT);
     }

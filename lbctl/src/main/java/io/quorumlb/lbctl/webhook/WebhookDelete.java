@@ -2,7 +2,7 @@ package io.quorumlb.lbctl.webhook;
 
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.DeleteWebhookRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         description = "Delete a webhook and its queued events. This cannot be undone.",
         footer = "lbctl webhook delete ops")
-public final class WebhookDelete implements SessionCommand {
+public final class WebhookDelete implements WriteCommand {
     @Parameters(paramLabel = "WEBHOOK", description = "Webhook name.")
     private String name = "";
 

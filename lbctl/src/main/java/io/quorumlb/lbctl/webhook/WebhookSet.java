@@ -4,7 +4,7 @@ import io.quorumlb.lbctl.file.InputFile;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.UpdateWebhookRequest;
 import io.quorumlb.proto.v1.WebhookSettings;
 import java.util.Optional;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
             "# Queue events during the receiver's maintenance",
             "lbctl webhook set ops --pause"
         })
-public final class WebhookSet implements SessionCommand {
+public final class WebhookSet implements WriteCommand {
     @Parameters(paramLabel = "WEBHOOK", description = "Webhook name.")
     private String name = "";
 

@@ -39,6 +39,7 @@ import io.quorumlb.proto.v1.HoldMemberRequest;
 import io.quorumlb.proto.v1.HoldSpec;
 import io.quorumlb.proto.v1.LoadBalancerState;
 import io.quorumlb.proto.v1.Member;
+import io.quorumlb.proto.v1.MemberRunStep;
 import io.quorumlb.proto.v1.MemberSelector;
 import io.quorumlb.proto.v1.MoveVipRequest;
 import io.quorumlb.proto.v1.ObjectKind;
@@ -50,6 +51,7 @@ import io.quorumlb.proto.v1.ReleaseSpec;
 import io.quorumlb.proto.v1.RemoveNodeRequest;
 import io.quorumlb.proto.v1.ReplaceNodeRequest;
 import io.quorumlb.proto.v1.RollbackPoolRequest;
+import io.quorumlb.proto.v1.RunAction;
 import io.quorumlb.proto.v1.SetHealthMonitorRequest;
 import io.quorumlb.proto.v1.SetLabelsRequest;
 import io.quorumlb.proto.v1.SetListenerWhenEmptyRequest;
@@ -64,6 +66,7 @@ import io.quorumlb.proto.v1.SetPoolMinEligibleRequest;
 import io.quorumlb.proto.v1.SetSlotFunctionRequest;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.SlotFunction;
+import io.quorumlb.proto.v1.StepMemberRunRequest;
 import io.quorumlb.proto.v1.TestWebhookRequest;
 import io.quorumlb.proto.v1.TransferLeadershipRequest;
 import io.quorumlb.proto.v1.UndoRequest;
@@ -146,6 +149,21 @@ final class WriteRequests {
     /** Returns a request of a random write RPC. */
     Message next() {
         return of(dice.pick(names)).build();
+    }
+
+    /** Mostly continues a run that has a claim in the pool. */
+    private MemberRunStep.Builder runStep(String pool) {
+        var step = MemberRunStep.newBuilder().setRun("run" + dice.below(2));
+        return model().pool(pool).stream()
+                .flatMap(found -> model().presentMembersOf(found.id()).stream())
+                .flatMap(member -> state().timers().of(member.id()).claim().stream()
+                        .filter(_ -> dice.percent(80))
+                        .map(claim -> step.setRun(claim.run())
+                                .addMembers(pool + "/" + member.name())
+                                .setActionValue(RunAction.RUN_ACTION_DRAIN_VALUE + dice.below(4))))
+                .findFirst()
+                .orElseGet(() -> step.addMembers(pool + "/" + member(pool))
+                        .setAction(dice.percent(80) ? RunAction.RUN_ACTION_CLAIM : RunAction.RUN_ACTION_RELEASE));
     }
 
     private Message.Builder of(String rpc) {
@@ -297,6 +315,7 @@ final class WriteRequests {
                                     default -> ownPool;
                                 });
             }
+            case "StepMemberRun" -> StepMemberRunRequest.newBuilder().setStep(runStep(ownPool));
             case "ChangeMembers" -> changeMembers(pool);
             case "DeleteCascade" ->
                 switch (dice.below(3)) {

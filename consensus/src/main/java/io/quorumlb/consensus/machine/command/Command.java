@@ -569,6 +569,18 @@ public sealed interface Command {
     record RampWeight(String pool, String member, int weight, long lengthMillis, int steps) implements Timed {}
 
     /**
+     * Applies one step of a run, such as a deploy, to all the members or to none.
+     *
+     * @param run the ID of the run
+     * @param members qualified by their pools: {@code web/be1}
+     */
+    record StepMemberRun(String run, List<String> members, RunAction action) implements Command {
+        public StepMemberRun {
+            members = List.copyOf(members);
+        }
+    }
+
+    /**
      * Advances the replicated clock and fires the member timers that are due.
      *
      * @param millis milliseconds since 1970; an earlier time does not move the clock

@@ -64,6 +64,7 @@ final class ConfigValidator {
                 .or(() -> ForwardingChecks.validate(transaction, next))
                 .or(() -> BalanceChecks.validate(validator.before, next))
                 .or(() -> MemberChecks.validate(transaction, next))
+                .or(() -> MemberRuns.validate(transaction, next))
                 .or(() -> ListenerEdits.validate(transaction, next))
                 .or(() -> LoadBalancerEdits.validate(transaction, next))
                 .or(() -> transaction.prefixLists().validate(next))

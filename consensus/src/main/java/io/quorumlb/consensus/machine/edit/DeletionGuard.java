@@ -115,7 +115,7 @@ final class DeletionGuard {
     }
 
     /** Counts the slots that would move, ignoring those that had no owner. */
-    private static int moved(PoolGeneration serving, SortedSet<Integer> present) {
+    static int moved(PoolGeneration serving, SortedSet<Integer> present) {
         List<TableMember> staying = serving.members().stream()
                 .map(member -> present.contains(member.id())
                         ? member

@@ -109,7 +109,8 @@ public final class MemberTimerExpiry {
         return new MemberTimers(
                 timers.hold().filter(hold -> hold.untilMillis() > clock),
                 timers.drain().filter(end -> end.untilMillis() > clock),
-                timers.ramp().flatMap(ramp -> ramp.at(clock)));
+                timers.ramp().flatMap(ramp -> ramp.at(clock)),
+                timers.claim());
     }
 
     private static Optional<Command.Edit> rampStep(Ramp ramp, Member member, String pool, long clock) {

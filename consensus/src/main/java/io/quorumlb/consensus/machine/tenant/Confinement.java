@@ -159,6 +159,8 @@ public final class Confinement {
             case Command.Edit edit -> checkTarget(ObjectRef.of(edit));
             case Command.Timed timed ->
                 checkTarget(new ObjectRef(ObjectKind.MEMBER, timed.pool() + "/" + timed.member()));
+            case Command.StepMemberRun step ->
+                first(step.members().stream(), member -> checkTarget(new ObjectRef(ObjectKind.MEMBER, member)));
             case Command.CompactPool(String pool, int _) -> checkTarget(new ObjectRef(ObjectKind.POOL, pool));
             case Command.OverrideGuards(String pool, var _) -> checkTarget(new ObjectRef(ObjectKind.POOL, pool));
             default -> forbid("", "cannot make cluster-wide changes: ask an operator");

@@ -189,7 +189,7 @@ final class AuthenticatedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             var author = new AuditInfo(caller, method.getName(), RequestSubject.of(request), self);
             received = Optional.of(new ReceivedRequest(
                     author, required, required == Role.VIEWER ? Optional.empty() : RequestSubject.options(request)));
-            if (!RequiredRole.admits(caller, method, required)) {
+            if (!RequiredRole.admits(caller, method, request, required)) {
                 blocked = true;
                 reject(AccessErrors.denied(caller, method.getName(), required));
                 return;

@@ -8,8 +8,10 @@ import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.proto.v1.AccessProto;
+import io.quorumlb.proto.v1.DryRunRequest;
 import io.quorumlb.proto.v1.LinearizableReadRequest;
 import java.util.Map;
+import java.util.Optional;
 
 /** Reads the role that a call requires from the proto options. The default is admin. */
 final class RequiredRole {
@@ -35,8 +37,10 @@ final class RequiredRole {
 
     /** Returns the role that a method requires for this request. */
     static Role of(MethodDescriptor method, Message request) {
-        if (request instanceof LinearizableReadRequest read) {
-            return ofWrapped(method, read);
+        if (request instanceof LinearizableReadRequest || request instanceof DryRunRequest) {
+            return unwrap(method, request)
+                    .map(inner -> of(inner.getKey(), inner.getValue()))
+                    .orElseGet(() -> of(method));
         }
         Role required = of(method);
         for (Map.Entry<FieldDescriptor, Object> field : request.getAllFields().entrySet()) {
@@ -53,21 +57,24 @@ final class RequiredRole {
     }
 
     /** Returns true if the caller may make a call that requires the role. The state machine confines a tenant's write. */
-    static boolean admits(Caller caller, MethodDescriptor method, Role required) {
+    static boolean admits(Caller caller, MethodDescriptor method, Message request, Role required) {
+        MethodDescriptor called = request instanceof DryRunRequest
+                ? unwrap(method, request).map(Map.Entry::getKey).orElse(method)
+                : method;
         return caller.role().covers(required)
-                || (caller.isConfined() && method.getOptions().getExtension(AccessProto.tenantAllowed));
+                || (caller.isConfined() && called.getOptions().getExtension(AccessProto.tenantAllowed));
     }
 
-    /** Returns the role that the wrapped request requires of its own method. */
-    private static Role ofWrapped(MethodDescriptor wrapper, LinearizableReadRequest read) {
-        for (Object field : read.getAllFields().values()) {
+    /** Returns the request inside a wrapper, with its own method. */
+    private static Optional<Map.Entry<MethodDescriptor, Message>> unwrap(MethodDescriptor wrapper, Message outer) {
+        for (Object field : outer.getAllFields().values()) {
             for (MethodDescriptor method : wrapper.getService().getMethods()) {
                 if (field instanceof Message request && method.getInputType().equals(request.getDescriptorForType())) {
-                    return of(method, request);
+                    return Optional.of(Map.entry(method, request));
                 }
             }
         }
-        return of(wrapper);
+        return Optional.empty();
     }
 
     private static Role role(io.quorumlb.proto.v1.Role role) {

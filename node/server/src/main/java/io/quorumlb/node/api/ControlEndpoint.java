@@ -90,6 +90,7 @@ public final class ControlEndpoint implements BindableService {
         var transfer = new LeadershipTransferHandler(watch, log, routes);
         new NodeRpcs(rpcs, watch, writes, offers, maintenance, transfer).register();
         new WebhookRpcs(rpcs, watch).register();
+        rpcs.dryRun();
         rpcs.linearizableRead();
     }
 

@@ -68,6 +68,10 @@ record MemberRpcs(
         rpcs.write(ControlServiceGrpc.getHoldMemberMethod(), MemberCommands::of);
         rpcs.write(ControlServiceGrpc.getReleaseMemberMethod(), MemberCommands::of);
         rpcs.planOrDryRun(ControlServiceGrpc.getChangeMembersMethod(), configPlanner::changeMembers);
+        rpcs.plan(
+                ControlServiceGrpc.getStepMemberRunMethod(),
+                (request, _) -> WritePlan.of(MemberCommands.of(request))
+                        .withObjects("run " + request.getStep().getRun()));
     }
 
     /** Waits for this node's state only if the plan depends on it, so that other requests are forwarded at once. */

@@ -71,6 +71,7 @@ record NodeRpcs(
         rpcs.plan(ControlServiceGrpc.getSetNodeMaintenanceMethod(), maintenance::set);
         rpcs.unary(ControlServiceGrpc.getGetNodeMaintenanceMethod(), maintenance::get);
         rpcs.unary(ControlServiceGrpc.getTransferLeadershipMethod(), this::transferLeadership);
+        rpcs.dryRun(ControlServiceGrpc.getTransferLeadershipMethod(), leadershipTransfer::dryRun);
         rpcs.read(
                 ControlServiceGrpc.getListVipsMethod(),
                 request -> VipListing.list(watch.current(), request, rpcs.now()));

@@ -10,6 +10,8 @@ import io.quorumlb.node.api.call.LinearizableReadHandler;
 import io.quorumlb.node.api.call.MethodRegistry;
 import io.quorumlb.node.api.call.ReadConsistency;
 import io.quorumlb.node.api.call.RoleThreads;
+import io.quorumlb.node.api.config.DryRunHandler;
+import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.error.ErrorHints;
 import io.quorumlb.node.api.write.WriteExecutor;
 import io.quorumlb.node.api.write.WriteMethod;
@@ -18,6 +20,10 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
+import io.quorumlb.proto.v1.DryRunResponse;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -26,6 +32,8 @@ import java.util.function.LongSupplier;
 final class RpcRegistry {
     private final MethodRegistry calls =
             new MethodRegistry(ControlServiceGrpc.getServiceDescriptor(), this::withNameHints);
+    private final Map<Class<?>, MethodRegistry.UnaryHandler<Object, DryRunResponse>> dryRuns =
+            new ConcurrentHashMap<>();
     private final RolePermits readPermits = new RolePermits(Runtime.getRuntime().availableProcessors());
     private final StateWatch watch;
     private final ReadConsistency reads;
@@ -60,6 +68,28 @@ final class RpcRegistry {
     <Q extends Message, A> void plan(MethodDescriptor<Q, A> method, WriteExecutor.Planner<Q> planner) {
         var writeMethod = new WriteMethod<>(method);
         calls.unary(method, request -> writes.execute(writeMethod, request, planner));
+        dryRun(method, request -> {
+            WriteExecutor.Planned planned = writes.dryRun(writeMethod, request, planner);
+            return computeThreads.compute(() -> DryRunHandler.respond(planned, watch.current(), now()));
+        });
+    }
+
+    /** Registers the handler of a method's requests inside the RPC DryRun. */
+    <Q> void dryRun(MethodDescriptor<Q, ?> method, MethodRegistry.UnaryHandler<Q, DryRunResponse> handler) {
+        Class<Q> type = ((MethodDescriptor.ReflectableMarshaller<Q>) method.getRequestMarshaller()).getMessageClass();
+        dryRuns.put(type, request -> handler.handle(type.cast(request)));
+    }
+
+    /** Registers the RPC DryRun. It is an RPC and not a field, because an older node would ignore a field and commit. */
+    void dryRun() {
+        fromApplied(ControlServiceGrpc.getDryRunMethod(), request -> {
+            Object write = request.getAllFields().values().stream()
+                    .findFirst()
+                    .orElseThrow(() -> ApiErrors.invalid(
+                            "request",
+                            "the request has no write that this node knows: set one field, such as create_pool"));
+            return Objects.requireNonNull(dryRuns.get(write.getClass())).handle(write);
+        });
     }
 
     /** Registers a write that is planned from the applied state and has a field {@code dry_run}. */
@@ -68,7 +98,8 @@ final class RpcRegistry {
         calls.unary(method, request -> {
             if (writeMethod.isDryRun(request)) {
                 reads.awaitCurrent();
-                return writes.dryRun(writeMethod, request, planner);
+                return writeMethod.dryRunResponse(
+                        writes.dryRun(writeMethod, request, planner).plan());
             }
             return writes.execute(writeMethod, request, (sameRequest, origin) -> {
                 reads.awaitCurrent();

@@ -164,6 +164,7 @@ public final class RevisionChanges {
         compare("hold", hold(before), hold(after), fields);
         compare("deleted_at", deletion(before), deletion(after), fields);
         compare("ramp", ramp(before), ramp(after), fields);
+        compare("run", claim(before), claim(after), fields);
         return fields;
     }
 
@@ -190,6 +191,17 @@ public final class RevisionChanges {
     private static String deletion(MemberTimers timers) {
         return timers.drain()
                 .map(end -> Instant.ofEpochMilli(end.untilMillis()).toString())
+                .orElse("");
+    }
+
+    private static String claim(MemberTimers timers) {
+        return timers.claim()
+                .map(claim -> "%s %s"
+                        .formatted(
+                                claim.run(),
+                                claim.stopped()
+                                        ? "stopped"
+                                        : claim.phase().name().toLowerCase(Locale.ROOT)))
                 .orElse("");
     }
 

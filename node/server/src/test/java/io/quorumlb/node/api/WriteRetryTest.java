@@ -101,6 +101,7 @@ class WriteRetryTest {
         write("ReleaseMember", BE1);
         write("DrainMember", "pool: 'spare' member: 'be3'");
         write("EnableMember", BE1);
+        write("StepMemberRun", "step { run: 'a' action: RUN_ACTION_CLAIM members: 'spare/be3' }");
         write("ChangeMembers", "selector { pool: 'spare' } hold { held_as: HELD_AS_UP duration_millis: 600000 }");
         Message labelled = write("SetLabels", "kind: OBJECT_KIND_SEGMENT name: 'p3' labels { key: 'a' value: 'b' }");
         write("Undo", "revision: " + field(labelled, "revision"));

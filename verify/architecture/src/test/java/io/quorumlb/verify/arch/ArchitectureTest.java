@@ -136,9 +136,10 @@ class ArchitectureTest {
         List<String> starters = List.of(
                 "io.quorumlb.node.setup.Systemctl",
                 "io.quorumlb.node.cli.FirewallCommand",
-                "io.quorumlb.lbctl.run.Terminal");
+                "io.quorumlb.lbctl.run.Terminal",
+                "io.quorumlb.lbctl.deploy.ExternalCommand");
         assertNone(
-                "only the linux packages use foreign memory, and only Systemctl, FirewallCommand and Terminal start processes",
+                "only the linux packages use foreign memory, and only Systemctl, FirewallCommand, Terminal and ExternalCommand start processes",
                 ProductClasses.classes().stream()
                         .flatMap(type -> ProductClasses.targets(type)
                                 .map(JavaClass::getName)

@@ -522,6 +522,7 @@ final class PackageTable {
             lbctl(commands, "context", "file", "object", "option", "output", "run", "session");
         }
         lbctl("top", "listener", "output", "run", "session");
+        lbctl("deploy", "member", "option", "output", "run", "session");
         lbctl("service", "listener", "member", "object", "option", "output", "run", "session");
         lbctl("node", "ca", "context", "file", "object", "option", "output", "run", "session");
         shell(

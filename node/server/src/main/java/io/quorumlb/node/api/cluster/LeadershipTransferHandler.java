@@ -8,6 +8,7 @@ import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.peer.LeaderRoutes;
 import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.proto.v1.DryRunResponse;
 import io.quorumlb.proto.v1.TransferLeadershipRequest;
 import io.quorumlb.proto.v1.TransferLeadershipResponse;
 import java.time.Duration;
@@ -35,8 +36,7 @@ public final class LeadershipTransferHandler {
     public TransferLeadershipResponse respond(TransferLeadershipRequest request) throws InterruptedException {
         NodeState state = watch.current();
         Optional<NodeId> to = MembershipHandler.transferTarget(request.getTo(), state);
-        NodeId before =
-                state.leader().orElseThrow(() -> ApiErrors.noLeader("there is no leader to transfer leadership from"));
+        NodeId before = leader(state);
         if (!to.equals(Optional.of(before))) {
             String error = transfer(state, before, to);
             if (!error.isEmpty()) {
@@ -53,6 +53,26 @@ public final class LeadershipTransferHandler {
         return TransferLeadershipResponse.newBuilder()
                 .setLeader(leader.map(NodeId::value).orElse(""))
                 .build();
+    }
+
+    /** Checks the target and reports the change of leader, without making it. */
+    public DryRunResponse dryRun(TransferLeadershipRequest request) {
+        NodeState state = watch.current();
+        Optional<NodeId> to = MembershipHandler.transferTarget(request.getTo(), state);
+        NodeId before = leader(state);
+        var response = DryRunResponse.newBuilder().setRevision(state.cluster().revision());
+        if (!to.equals(Optional.of(before))) {
+            response.addOtherChangesBuilder()
+                    .setObject("cluster")
+                    .setField("leader")
+                    .setBefore(before.value())
+                    .setAfter(to.map(NodeId::value).orElse("any other voter"));
+        }
+        return response.build();
+    }
+
+    private static NodeId leader(NodeState state) {
+        return state.leader().orElseThrow(() -> ApiErrors.noLeader("there is no leader to transfer leadership from"));
     }
 
     private static StatusRuntimeException rejected(String message) {

@@ -56,7 +56,9 @@ public final class VipEvacuation {
         });
         SortedMap<IpAddress, NodeId> moves = plan.moves();
         List<String> warnings = new ArrayList<>();
-        if (!moves.isEmpty()) {
+        if (!moves.isEmpty() && writes.isDryRun()) {
+            warnings.add("VIP %s would first move to other nodes".formatted(Vips.names(moves.keySet())));
+        } else if (!moves.isEmpty()) {
             writes.prepare(Vips.command(moves, "node %s is leaving".formatted(node)));
             if (!watch.await(later -> haveLeft(later, moves.keySet(), node), TAKEOVER_TIMEOUT)) {
                 warnings.add("the new owners have not confirmed VIP %s yet; see 'lbctl vip list'"

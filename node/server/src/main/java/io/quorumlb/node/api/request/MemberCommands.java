@@ -6,6 +6,7 @@ import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.revision.MemberTimers.Hold;
 import io.quorumlb.consensus.revision.MemberTimers.Ramp;
+import io.quorumlb.consensus.wire.MemberRunCodec;
 import io.quorumlb.consensus.wire.TimersCodec;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.maglev.TableMember;
@@ -19,6 +20,7 @@ import io.quorumlb.proto.v1.HoldMemberRequest;
 import io.quorumlb.proto.v1.MemberTimers;
 import io.quorumlb.proto.v1.ReleaseMemberRequest;
 import io.quorumlb.proto.v1.SetMemberWeightRequest;
+import io.quorumlb.proto.v1.StepMemberRunRequest;
 import java.util.OptionalLong;
 
 /**
@@ -42,19 +44,28 @@ public final class MemberCommands {
 
     /** Rejects a reason that is not a single short line. */
     public static void requireReason(String reason) {
-        if (reason.length() > Hold.REASON_MAX) {
+        requireLine("reason", reason);
+    }
+
+    private static void requireLine(String field, String text) {
+        if (text.length() > Hold.REASON_MAX) {
             throw ApiErrors.invalid(
-                    "reason", "reason has %d characters, the limit is %d".formatted(reason.length(), Hold.REASON_MAX));
+                    field, "%s has %d characters, the limit is %d".formatted(field, text.length(), Hold.REASON_MAX));
         }
-        reason.codePoints()
+        text.codePoints()
                 .filter(codePoint -> Character.isISOControl(codePoint) || codePoint == 0x2028 || codePoint == 0x2029)
                 .findFirst()
                 .ifPresent(codePoint -> {
                     throw ApiErrors.invalid(
-                            "reason",
-                            "reason contains the control character U+%04X: use a single line of text"
-                                    .formatted(codePoint));
+                            field,
+                            "%s contains the control character U+%04X: use a single line of text"
+                                    .formatted(field, codePoint));
                 });
+    }
+
+    public static Command of(StepMemberRunRequest request) {
+        requireLine("step.owner", request.getStep().getOwner());
+        return Commands.validated("step", () -> MemberRunCodec.fromWire(request.getStep()));
     }
 
     public static Command of(ReleaseMemberRequest request) {

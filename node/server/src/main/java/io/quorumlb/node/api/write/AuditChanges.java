@@ -30,7 +30,7 @@ public final class AuditChanges {
     private AuditChanges() {}
 
     /** Returns a command's changes to nodes, VIP owners, webhooks and the slot function, which no revision records. */
-    static List<AuditChange> outsideConfiguration(ClusterState before, Command command) {
+    public static List<AuditChange> outsideConfiguration(ClusterState before, Command command) {
         if (command instanceof Command.OnWebhooks(var change)) {
             return WebhookAudit.changes(before.webhooks(), change);
         }

@@ -45,6 +45,8 @@ public final class WriteExecutor {
     /** The size up to which it does no harm if the Raft log rejects a write. */
     private static final int SMALL_BYTES_MAX = 4_096;
 
+    private static final ScopedValue<Boolean> DRY_RUN = ScopedValue.newInstance();
+
     private final StateWatch watch;
     private final ReadConsistency reads;
     private final WriteProposer writes;
@@ -63,16 +65,24 @@ public final class WriteExecutor {
         WritePlan plan(Q request, Origin origin) throws InterruptedException;
     }
 
-    /** Plans and checks a request like {@link #execute}, and returns its response without committing it. */
-    public <Q extends Message, A> A dryRun(WriteMethod<Q, A> method, Q request, Planner<Q> planner)
+    /** A write that is not committed, and the origin that it would have. */
+    public record Planned(WritePlan plan, Origin origin) {}
+
+    /** Plans and checks a request like {@link #execute}, without committing it. */
+    public <Q extends Message> Planned dryRun(WriteMethod<Q, ?> method, Q request, Planner<Q> planner)
             throws InterruptedException {
         WriteOptions options = method.options(request);
         // A dry run is never a retry, whatever request ID it has.
         Origin origin = Commands.origin(options, "")
                 .withRequest(new RequestId(UUID.randomUUID().toString()));
-        WritePlan plan = planner.plan(request, origin);
+        WritePlan plan = ScopedValue.where(DRY_RUN, true).call(() -> planner.plan(request, origin));
         var _ = addresses.check(options, origin).require(plan.command());
-        return method.dryRunResponse(plan);
+        return new Planned(plan, origin);
+    }
+
+    /** Returns true while the calling thread plans a dry run. */
+    public boolean isDryRun() {
+        return DRY_RUN.isBound();
     }
 
     /** Commits a request, unless an earlier attempt did, and returns its response. */
@@ -164,6 +174,10 @@ public final class WriteExecutor {
      * @throws StatusRuntimeException if the command was not committed
      */
     public void prepare(Command command) throws InterruptedException {
+        if (isDryRun()) {
+            throw new IllegalStateException(
+                    "a dry run must not commit " + command.getClass().getSimpleName());
+        }
         Origin origin = Commands.origin(WriteOptions.getDefaultInstance(), OriginCodec.content(command));
         if (writes.propose(entry(WritePlan.of(command), origin, origin.content()))
                 instanceof Outcome.Rejected rejection) {

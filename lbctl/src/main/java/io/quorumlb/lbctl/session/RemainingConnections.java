@@ -1,0 +1,197 @@
+package io.quorumlb.lbctl.session;
+
+import io.quorumlb.lbctl.option.MemberPath;
+import io.quorumlb.lbctl.run.TimeBudget;
+import io.quorumlb.proto.v1.Count;
+import io.quorumlb.proto.v1.Forwarding;
+import io.quorumlb.proto.v1.GetCountersRequest;
+import io.quorumlb.proto.v1.ListMembersRequest;
+import io.quorumlb.proto.v1.ListMembersResponse;
+import io.quorumlb.proto.v1.ListPoolsRequest;
+import io.quorumlb.proto.v1.ListPoolsResponse;
+import io.quorumlb.proto.v1.MemberCounters;
+import io.quorumlb.proto.v1.MemberStatus;
+import io.quorumlb.proto.v1.NodeCounters;
+import io.quorumlb.proto.v1.Pool;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Observes the connections of drained members, also in linked pools. Source NAT pools have exact counts, which include
+ * idle connections. In other pools, a member is free once it has received no packet for {@link #QUIET}.
+ */
+public final class RemainingConnections {
+    /** The time without packets after which connections that are not counted are taken to have ended. */
+    static final Duration QUIET = Duration.ofSeconds(30);
+
+    /** A count can be this old, so an earlier one may lack connections that began just before the drain. */
+    private static final Duration COUNT_AGE_MAX = Duration.ofMillis(2500);
+
+    private static final Duration COUNT_PERIOD = Duration.ofMillis(500);
+    private static final Duration COUNTER_PERIOD = Duration.ofSeconds(2);
+
+    private final ClusterReader cluster;
+    private final String subject;
+    private final Set<MemberPath> watched;
+    private final Set<String> countedPools;
+    private final TimeBudget settling = new TimeBudget(COUNT_AGE_MAX);
+    private TimeBudget silence = new TimeBudget(QUIET);
+    private long packets = -1;
+
+    /**
+     * One observation.
+     *
+     * @param ended true if no connection remains
+     * @param exact true if all connections are counted
+     * @param text a sentence about the members
+     */
+    public record Sample(boolean ended, boolean exact, String text) {
+        /** Returns the time to wait before the next sample. */
+        public Duration period() {
+            return exact ? COUNT_PERIOD : COUNTER_PERIOD;
+        }
+    }
+
+    /** Starts to observe members whose drain has taken effect. */
+    public RemainingConnections(ClusterReader cluster, List<MemberPath> members, String subject) {
+        this.cluster = cluster;
+        this.subject = subject;
+        this.watched = new LinkedHashSet<>(members);
+        List<Pool> pools = cluster.readAll(PagedList.of(
+                        (stub, token) -> stub.listPools(ListPoolsRequest.newBuilder()
+                                .setPageToken(token)
+                                .build()),
+                        ListPoolsResponse::getNextPageToken))
+                .getPoolsList();
+        for (Pool linked : pools) {
+            members.stream()
+                    .filter(member -> member.pool().equals(linked.getFollow()))
+                    .forEach(member -> watched.add(new MemberPath(linked.getName(), member.member())));
+        }
+        this.countedPools = pools.stream()
+                .filter(pool -> pool.getForwarding() == Forwarding.FORWARDING_SOURCE_NAT)
+                .map(Pool::getName)
+                .collect(Collectors.toSet());
+    }
+
+    /** Reads the current state. */
+    public Sample sample() {
+        boolean settled = !settling.remaining().isPositive();
+        long open = 0;
+        List<String> uncounted = new ArrayList<>();
+        for (String pool : watched.stream().map(MemberPath::pool).distinct().toList()) {
+            Optional<Long> count = countedPools.contains(pool) ? count(pool) : Optional.empty();
+            open += count.orElse(0L);
+            if (count.isEmpty()) {
+                uncounted.add(pool);
+            }
+        }
+        String counted = "%s open connection%s".formatted(open == 0 ? "no" : open, open == 1 ? "" : "s");
+        if (uncounted.isEmpty()) {
+            return new Sample(open == 0 && settled, true, "%s has %s".formatted(subject, counted));
+        }
+        Sample other = sampleCounters(uncounted);
+        return open == 0 ? other : new Sample(false, false, "%s has at least %s".formatted(subject, counted));
+    }
+
+    /** Returns the open connections of the watched members of a pool; empty if the nodes do not report them all. */
+    private Optional<Long> count(String pool) {
+        List<MemberPath> members =
+                watched.stream().filter(member -> member.pool().equals(pool)).toList();
+        var request = ListMembersRequest.newBuilder()
+                .setPool(pool)
+                .setName(members.size() == 1 ? members.getFirst().member() : "")
+                .setIncludeTraffic(true);
+        List<MemberStatus> found = cluster
+                .readAll(PagedList.of(
+                        (stub, token) ->
+                                stub.listMembers(request.setPageToken(token).build()),
+                        ListMembersResponse::getNextPageToken))
+                .getMembersList()
+                .stream()
+                .filter(status ->
+                        watched.contains(new MemberPath(pool, status.getMember().getName())))
+                .toList();
+        return found.stream().allMatch(status -> status.getTraffic().hasOpenConnections())
+                ? Optional.of(found.stream()
+                        .mapToLong(status -> status.getTraffic().getOpenConnections())
+                        .sum())
+                : Optional.empty();
+    }
+
+    private Sample sampleCounters(List<String> pools) {
+        List<NodeCounters> nodes = pools.stream()
+                .map(pool -> GetCountersRequest.newBuilder().setPool(pool).build())
+                .flatMap(request -> cluster.read(stub -> stub.getCounters(request)).getNodesList().stream())
+                .filter(node -> !node.getNode().isEmpty())
+                .toList();
+        List<Count> sent = forwardedCounts(nodes, watched);
+        long now = sent.stream().mapToLong(Count::getPackets).sum();
+        if (now != packets) {
+            silence = new TimeBudget(QUIET);
+            packets = now;
+        } else if (!silence.remaining().isPositive()) {
+            return new Sample(
+                    true,
+                    false,
+                    "%s has received no packets for %d s%s"
+                            .formatted(subject, QUIET.toSeconds(), unreachableNote(nodes)));
+        }
+        return new Sample(
+                false,
+                false,
+                "%s has %s, %s"
+                        .formatted(
+                                subject,
+                                describeConnections(nodes, watched),
+                                describeTraffic(sent, QUIET.minus(silence.remaining()))));
+    }
+
+    /** Describes the open connections on which the switches have seen packets since the drain. */
+    private static String describeConnections(List<NodeCounters> nodes, Set<MemberPath> watched) {
+        SortedMap<String, Long> byNode = new TreeMap<>();
+        nodes.forEach(node -> node.getLeavingList().stream()
+                .filter(of -> watched.contains(new MemberPath(of.getPool(), of.getMember())) && of.getConnections() > 0)
+                .forEach(of -> byNode.merge(node.getNode(), of.getConnections(), Long::sum)));
+        long connections = byNode.values().stream().mapToLong(Long::longValue).sum();
+        return connections == 0
+                ? "no connections active since the drain"
+                : "%d connection%s on %d node%s"
+                        .formatted(
+                                connections, connections == 1 ? "" : "s", byNode.size(), byNode.size() == 1 ? "" : "s");
+    }
+
+    private static String describeTraffic(List<Count> sent, Duration silence) {
+        return silence.compareTo(COUNTER_PERIOD) > 0
+                ? "idle for %d s".formatted(silence.toSeconds())
+                : "%.0f packets/s"
+                        .formatted(sent.stream()
+                                .mapToDouble(Count::getPacketsPerSecond)
+                                .sum());
+    }
+
+    private static List<Count> forwardedCounts(List<NodeCounters> nodes, Set<MemberPath> watched) {
+        return nodes.stream()
+                .flatMap(node -> node.getMembersList().stream())
+                .filter(of -> watched.contains(new MemberPath(of.getPool(), of.getMember())))
+                .map(MemberCounters::getForwarded)
+                .toList();
+    }
+
+    /** Names the nodes that did not respond; they may still be forwarding to the member. */
+    private static String unreachableNote(List<NodeCounters> nodes) {
+        String unreachable = nodes.stream()
+                .filter(node -> !node.getAnswered())
+                .map(NodeCounters::getNode)
+                .distinct()
+                .collect(Collectors.joining(", "));
+        return unreachable.isEmpty() ? "" : " on the nodes that responded; no response from %s".formatted(unreachable);
+    }
+}

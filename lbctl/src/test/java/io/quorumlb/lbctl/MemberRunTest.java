@@ -1,0 +1,286 @@
+package io.quorumlb.lbctl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.lbctl.run.ExitCode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs {@code lbctl member run} with real processes against a cluster of {@code lbnode dev}. Each test has its own pools. */
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class MemberRunTest {
+    private static final Pattern RESUME = Pattern.compile("--resume (\\w+)");
+
+    /** Announces its start, and waits until the test lets it end. */
+    private static final String GATED = "touch started.$LB_MEMBER; until [ -e go ]; do sleep 0.05; done";
+
+    private RunningDevCluster cluster;
+    private int lastPort = 9000;
+
+    @TempDir
+    Path directory = Path.of("");
+
+    @BeforeAll
+    void start() throws IOException {
+        cluster = new RunningDevCluster(27100);
+    }
+
+    @AfterAll
+    void stop() throws InterruptedException {
+        cluster.stop();
+    }
+
+    /** Creates a pool whose members m1, m2, ... serve at 10.20.0.101, 10.20.0.102, ... */
+    private void pool(String name, int size) {
+        int port = ++lastPort;
+        cluster.run("pool create %s --slots 256 --monitor tcp --interval 200ms --probe-timeout 100ms --flap-limit 0"
+                        .formatted(name))
+                .endsWith(ExitCode.SUCCESS);
+        for (int i = 1; i <= size; i++) {
+            cluster.run("member create m%d 10.20.0.%d:%d --pool %s --label app=%s"
+                            .formatted(i, 100 + i, port, name, name.substring(0, name.length() - 1)))
+                    .endsWith(ExitCode.SUCCESS);
+        }
+        cluster.run("member enable --pool %s --wait serving".formatted(name)).endsWith(ExitCode.SUCCESS);
+    }
+
+    private CommandResult run(String options, String script) {
+        List<String> arguments = new ArrayList<>(List.of(("member run " + options).split(" ")));
+        if (!options.contains("--deadline")) {
+            arguments.addAll(List.of("--deadline", "0"));
+        }
+        arguments.addAll(List.of("--", "sh", "-c", "cd \"$0\" && " + script, directory.toString()));
+        return cluster.runWithFailover(arguments);
+    }
+
+    private CompletableFuture<CommandResult> start(String options, String script) {
+        return CompletableFuture.supplyAsync(() -> run(options, script), Thread.ofPlatform()::start);
+    }
+
+    private void awaitFile(String name) {
+        cluster.runUntil("cluster leader", _ -> Files.exists(directory.resolve(name)));
+    }
+
+    private void touch(String name) throws IOException {
+        Files.writeString(directory.resolve(name), "");
+    }
+
+    private List<String> log() {
+        try {
+            return Files.readAllLines(directory.resolve("log"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the names of a pool's drained members. */
+    private List<String> drained(String pool) {
+        return cluster.run("member list --linearizable " + pool)
+                .out()
+                .lines()
+                .filter(line -> line.matches(pool + " .* drained .*"))
+                .map(line -> line.split(" +", -1)[1])
+                .toList();
+    }
+
+    private static String runId(CommandResult stopped) {
+        Matcher matcher = RESUME.matcher(stopped.err());
+        assertTrue(matcher.find(), stopped::err);
+        return matcher.group(1);
+    }
+
+    @Test
+    @Tag("long")
+    void hostInSeveralPoolsHasOneTurn() {
+        pool("shop1", 2);
+        int port = lastPort;
+        pool("shop2", 2);
+        run("-l app=shop --dry-run", "false")
+                .endsWith(ExitCode.SUCCESS)
+                .writes("turn 1: shop1/m1, shop2/m1\nturn 2: shop1/m2, shop2/m2\n");
+
+        run("-l app=shop", "echo $LB_POOL $LB_MEMBER $LB_ADDRESS $LB_HOST $LB_PORT $LB_MEMBERS >> log")
+                .endsWith(ExitCode.SUCCESS)
+                .prints("shop2/m2 is serving");
+
+        assertEquals(
+                IntStream.of(1, 2)
+                        .mapToObj(i -> "shop1 m%1$d 10.20.0.10%1$d:%2$d 10.20.0.10%1$d %2$d shop1/m%1$d shop2/m%1$d"
+                                .formatted(i, port))
+                        .toList(),
+                log());
+        assertFalse(cluster.run("member list shop1").out().contains("run "));
+    }
+
+    @Test
+    void failureLeavesItsMemberDrainedAndTheRunCanBeResumed() {
+        pool("fail1", 3);
+
+        CommandResult stopped = run("--pool fail1", "echo $LB_MEMBER >> log; [ $LB_MEMBER != m2 ] || exit 7")
+                .endsWith(ExitCode.FAILURE)
+                .prints("sh exited with status 7")
+                .prints("fail1/m2 stays drained");
+        assertEquals(List.of("m2"), drained("fail1"));
+        run("--resume " + runId(stopped), "echo $LB_MEMBER >> log").endsWith(ExitCode.SUCCESS);
+
+        assertEquals(List.of("m1", "m2", "m2", "m3"), log());
+        assertEquals(List.of(), drained("fail1"));
+    }
+
+    @Test
+    @Tag("long")
+    void memberThatBreaksWithTheCommandIsNotEnabledOnItsOldVerdict() throws IOException {
+        pool("sick1", 2);
+        // The verdict stays up for 100 failures.
+        cluster.run("pool set sick1 --fall 100").endsWith(ExitCode.SUCCESS);
+        var running = start("sick1/m1 --health-timeout 2s", GATED);
+        awaitFile("started.m1");
+        cluster.run("dev fail sick1/m1").endsWith(ExitCode.SUCCESS);
+        touch("go");
+
+        running.join().endsWith(ExitCode.FAILURE).prints("(--health-timeout): sick1/m1 ");
+        assertEquals(List.of("m1"), drained("sick1"));
+        cluster.run("dev heal sick1/m1").endsWith(ExitCode.SUCCESS);
+    }
+
+    @Test
+    void concurrentRunsNeverOverlapInAPoolThatCanSpareOneMember() {
+        pool("race1", 2);
+        String exclusive = "mkdir lock && echo $LB_MEMBER >> log && sleep 0.3 && rmdir lock";
+
+        Stream.of("race1/m1", "race1/m2", "race1/m1", "--pool race1")
+                .map(target -> start(target + " --max-concurrent 9", exclusive))
+                .toList()
+                .forEach(running -> running.join().endsWith(ExitCode.SUCCESS));
+
+        assertEquals(
+                List.of("m1", "m1", "m1", "m2", "m2"), log().stream().sorted().toList());
+        assertEquals(List.of(), drained("race1"));
+    }
+
+    @Test
+    @Tag("long")
+    void runningCommandBlocksOtherRunsAndEnables() throws IOException {
+        pool("busy1", 4);
+        var running = start("busy1/m1", GATED);
+        awaitFile("started.m1");
+
+        cluster.run("member enable busy1/m1").endsWith(ExitCode.FAILURE).prints("which will enable it");
+        run("busy1/m1 --timeout 2s", "touch wrong").endsWith(ExitCode.FAILURE).prints("is claimed by run");
+        run("busy1/m2 --timeout 2s", "touch wrong")
+                .endsWith(ExitCode.FAILURE)
+                .prints("max_concurrent is 1")
+                .prints("no member was changed");
+        run("busy1/m2 --max-concurrent 2", "true").endsWith(ExitCode.SUCCESS);
+        touch("go");
+
+        running.join().endsWith(ExitCode.SUCCESS);
+        assertFalse(Files.exists(directory.resolve("wrong")));
+    }
+
+    @Test
+    @Tag("long")
+    void onlyMemberNeedsAnOverrideAndAnOperatorsDrainIsKept() {
+        pool("solo1", 2);
+        cluster.run("member drain solo1/m2").endsWith(ExitCode.SUCCESS);
+
+        run("--pool solo1", "echo $LB_MEMBER >> log")
+                .endsWith(ExitCode.FAILURE)
+                .prints("solo1/m2 stays drained, because an operator drained it")
+                .prints("would leave pool 'solo1' without a serving member");
+        assertEquals(List.of("m2"), log());
+        cluster.run("pool override solo1 --guard disruption").endsWith(ExitCode.SUCCESS);
+        run("solo1/m1", "true").endsWith(ExitCode.SUCCESS);
+
+        assertEquals(List.of("m2"), drained("solo1"));
+    }
+
+    @Test
+    @Tag("long")
+    void commandNeverRunsIfConnectionsOutlastAStrictDeadline() {
+        pool("slow1", 2);
+
+        CommandResult stopped = run("slow1/m1 --deadline 1s --on-deadline stop", "touch wrong")
+                .endsWith(ExitCode.FAILURE)
+                .prints("the deadline of 1.0s has passed");
+
+        assertFalse(Files.exists(directory.resolve("wrong")));
+        cluster.run("member run --cancel " + runId(stopped))
+                .endsWith(ExitCode.SUCCESS)
+                .prints("slow1/m1 stays drained");
+        assertFalse(cluster.run("member list slow1").out().contains("run "));
+    }
+
+    @Test
+    @Tag("long")
+    void interruptEndsTheCommandAndFreesThePoolForOtherRuns() throws IOException {
+        pool("intr1", 3);
+        var result = new CompletableFuture<CommandResult>();
+        Thread thread = Thread.ofPlatform().start(() -> result.complete(run("intr1/m1", "echo $$ > log; " + GATED)));
+        awaitFile("started.m1");
+
+        thread.interrupt();
+
+        result.join().endsWith(ExitCode.FAILURE).prints("sh was interrupted").prints("intr1/m1 stays drained");
+        assertTrue(ProcessHandle.of(Long.parseLong(log().getFirst())).stream().noneMatch(ProcessHandle::isAlive));
+        run("intr1/m2 --command-timeout 1s", "sleep 100")
+                .endsWith(ExitCode.FAILURE)
+                .prints("--command-timeout");
+    }
+
+    @Test
+    @Tag("long")
+    void runSurvivesTheLossOfItsNode() throws IOException {
+        pool("lost1", 2);
+        var running = start("--pool lost1", GATED);
+        awaitFile("started.m1");
+        cluster.runWithFailover(List.of("dev", "fail", "node", "n1")).endsWith(ExitCode.SUCCESS);
+        try {
+            touch("go");
+            running.join()
+                    .endsWith(ExitCode.SUCCESS)
+                    .prints("trying the next node")
+                    .prints("lost1/m2 is serving");
+        } finally {
+            cluster.runWithFailover(List.of("dev", "heal", "--timeout", "60s")).endsWith(ExitCode.SUCCESS);
+            cluster.runUntil("cluster status", status -> status.status() == 0);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            web/be1                          | the command is missing
+            web/be1 true                     | put two dashes before the command
+            web -- true                      | for a whole pool use --pool
+            -- true                          | specify one of
+            web/be1 --pool web -- true       | specify one of
+            --pool= -- true                  | must not be empty
+            --cancel a -- true               | --cancel takes no command
+            --host be1 -- true               | --host:
+            --pool web --group-by x -- true  | --group-by: 'x'
+            web/be1 -- ./no-such-script --help | './no-such-script' is not an executable file
+            """)
+    void invalidCommandLineSendsNoRequest(String line, String message) {
+        CommandResult.line("member run " + line).endsWith(ExitCode.USAGE).prints(message);
+    }
+}
