@@ -19,6 +19,8 @@ import io.quorumlb.lbctl.config.ConfigList;
 import io.quorumlb.lbctl.config.ConfigSetContext;
 import io.quorumlb.lbctl.config.ConfigShow;
 import io.quorumlb.lbctl.config.ConfigUseContext;
+import io.quorumlb.lbctl.connection.ConnectionList;
+import io.quorumlb.lbctl.connection.ConnectionResetCommand;
 import io.quorumlb.lbctl.deploy.MemberRun;
 import io.quorumlb.lbctl.dev.DevFail;
 import io.quorumlb.lbctl.dev.DevFaults;
@@ -177,6 +179,7 @@ final class CommandTree {
                     new Verb("trace", Trace::new),
                     new Verb("events", Events::new),
                     new Verb("watch", Watch::new),
+                    new Noun("connection", "List and reset source NAT connections.", CommandTree::connection),
                     new Noun("neigh", "Inspect ARP/ND neighbours.", CommandTree::neigh)),
             new Section(
                     "Load balancing",
@@ -219,6 +222,10 @@ final class CommandTree {
             SECTIONS.stream().flatMap(section -> section.entries().stream()).toList();
 
     private CommandTree() {}
+
+    private static List<Verb> connection() {
+        return List.of(new Verb("list", ConnectionList::new), new Verb("reset", ConnectionResetCommand::new));
+    }
 
     private static List<Verb> neigh() {
         return List.of(new Verb("list", NeighbourList::new));

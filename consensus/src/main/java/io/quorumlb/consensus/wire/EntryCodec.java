@@ -73,6 +73,7 @@ public final class EntryCodec {
             case Command.SetMaintenance set -> entry.setSetMaintenance(NodesCodec.toWire(set));
             case Command.AssignGateways assign -> entry.setAssignGateways(toWire(assign));
             case Command.AssignVips assign -> entry.setAssignVips(OwnershipCodec.toWire(assign));
+            case Command.ResetConnections(var reset) -> entry.setResetConnections(ConnectionResetCodec.toWire(reset));
             case Command.OnWebhooks(var change) -> entry.setWebhook(WebhookCodec.toWire(change));
             case Command.SetNodeLinks set -> entry.setSetNodeLinks(OwnershipCodec.toWire(set));
             case Command.CommitGeneration commit -> entry.setCommitGeneration(toWire(commit));
@@ -210,6 +211,8 @@ public final class EntryCodec {
             case SET_MAINTENANCE -> NodesCodec.fromWire(entry.getSetMaintenance());
             case ASSIGN_GATEWAYS -> fromWire(entry.getAssignGateways());
             case ASSIGN_VIPS -> OwnershipCodec.fromWire(entry.getAssignVips());
+            case RESET_CONNECTIONS ->
+                new Command.ResetConnections(ConnectionResetCodec.fromWire(entry.getResetConnections()));
             case WEBHOOK -> new Command.OnWebhooks(WebhookCodec.fromWire(entry.getWebhook()));
             case SET_NODE_LINKS -> OwnershipCodec.fromWire(entry.getSetNodeLinks());
             case COMMIT_GENERATION -> fromWire(entry.getCommitGeneration());

@@ -64,6 +64,7 @@ public final class SnapshotCodec {
         WebhookSnapshotCodec.toWire(state.webhooks(), message);
         OwnershipCodec.toWire(state.ownership(), message);
         HandoverCodec.toWire(state.handovers(), message);
+        state.resets().forEach(reset -> message.addConnectionResets(ConnectionResetCodec.toWire(reset)));
         OriginCodec.toWire(state.requests(), message);
         message.addAllTimers(TimersCodec.toWire(state.timers()));
         message.addAllRevisions(RevisionCodec.toWire(state.revisions()));
@@ -117,7 +118,10 @@ public final class SnapshotCodec {
                 RevisionCodec.fromWire(message.getRevisionsList()),
                 WebhookSnapshotCodec.fromWire(message.getWebhooks()),
                 OwnershipCodec.fromWire(message),
-                HandoverCodec.fromWire(message));
+                HandoverCodec.fromWire(message),
+                message.getConnectionResetsList().stream()
+                        .map(ConnectionResetCodec::fromWire)
+                        .toList());
     }
 
     /** Decodes objects and indexes them by ID; rejects duplicate IDs. */

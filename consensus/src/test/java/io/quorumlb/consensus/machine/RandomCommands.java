@@ -32,6 +32,9 @@ import io.quorumlb.consensus.wire.OriginCodec;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
+import io.quorumlb.net.Cidr;
+import io.quorumlb.net.ConnectionFilter;
+import io.quorumlb.net.ConnectionReset;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
@@ -58,6 +61,7 @@ public final class RandomCommands {
     private final SplittableRandom owning;
     private final SplittableRandom tracking;
     private final SplittableRandom running;
+    private final SplittableRandom resetting;
     private final RandomObjects updateValues;
     private final RandomObjects objects;
     private final RandomGenerations generations;
@@ -72,6 +76,7 @@ public final class RandomCommands {
         updateValues = new RandomObjects(updating, updating, new SplittableRandom(seed + 4_000_000));
         objects = new RandomObjects(random, labelling, new SplittableRandom(seed + 5_000_000));
         owning = new SplittableRandom(seed + 40_000_000);
+        resetting = new SplittableRandom(seed + 200_000_000);
         tracking = new SplittableRandom(seed + 50_000_000);
         running = new SplittableRandom(seed + 270_000_000);
         generations = new RandomGenerations(random, upgrading, objects);
@@ -119,6 +124,7 @@ public final class RandomCommands {
                 new Command.UpdateMember(pool, member, Patch.copying(someOf(MemberFields.ALL), updateValues.member()));
             case Command.Timed timed when running.nextInt(3) == 0 -> runStep(state, timed);
             case Command.UpdateMember _ when owning.nextInt(6) == 0 -> ownership(state);
+            case Command.UpdateMember _ when resetting.nextInt(8) == 0 -> reset(state);
             case Command.UpdatePool _
             when tracking.nextInt(4) == 0 -> new Command.SetConnectionTag(tracking.nextLong());
             case Command.CommitGeneration commit
@@ -162,6 +168,18 @@ public final class RandomCommands {
             case 3 -> new Command.MoveListeners(revision);
             default -> new Command.TrackSlots(commit);
         };
+    }
+
+    private Command reset(ClusterState state) {
+        var filter = new ConnectionFilter(
+                new TreeSet<>(state.model().listeners().keySet()),
+                new TreeSet<>(state.model().members().keySet()),
+                Optional.of(Cidr.parse("2001:db8::/32")),
+                resetting.nextInt(65_536),
+                new TreeSet<>(List.of(IpAddress.parse("192.0.2.14"))),
+                resetting.nextInt(65_536));
+        return new Command.ResetConnections(
+                new ConnectionReset(resetting.nextInt(4) == 0 ? ConnectionFilter.ALL : filter, resetting.nextInt()));
     }
 
     private Command ownership(ClusterState state) {

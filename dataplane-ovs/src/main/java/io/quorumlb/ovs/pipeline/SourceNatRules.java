@@ -1,9 +1,11 @@
 package io.quorumlb.ovs.pipeline;
 
+import io.quorumlb.net.ConnectionReset;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.ovs.flow.ConntrackTimeouts;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -15,9 +17,14 @@ import java.util.TreeMap;
  * @param timeouts the time for which a copy must outlast its connection's last report
  * @param peers the other forwarding nodes, by name
  * @param current false if the intent may be outdated or partial. The search for connections to end then waits
+ * @param resets the latest resets by operators, oldest first
  */
 public record SourceNatRules(
-        SwitchIntent intent, ConntrackTimeouts timeouts, SortedMap<String, Peer> peers, boolean current) {
+        SwitchIntent intent,
+        ConntrackTimeouts timeouts,
+        SortedMap<String, Peer> peers,
+        boolean current,
+        List<ConnectionReset> resets) {
     /** The state of another node. */
     public enum Peer {
         /** Its switch may forward, even if its controller is down. */
@@ -30,6 +37,13 @@ public record SourceNatRules(
 
     public SourceNatRules {
         peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
+        resets = List.copyOf(resets);
+    }
+
+    /** Creates rules without resets. */
+    public SourceNatRules(
+            SwitchIntent intent, ConntrackTimeouts timeouts, SortedMap<String, Peer> peers, boolean current) {
+        this(intent, timeouts, peers, current, List.of());
     }
 
     /** Returns true if a listener uses source NAT. */
@@ -43,6 +57,7 @@ public record SourceNatRules(
         return intent == other.intent
                 && timeouts.equals(other.timeouts)
                 && peers.equals(other.peers)
-                && current == other.current;
+                && current == other.current
+                && resets.equals(other.resets);
     }
 }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.Collectors;
 
 /** Turns the reports of the flows into copies. A TCP connection gets its first one only if it lasts. */
@@ -40,11 +41,13 @@ final class Announcer {
         void add(NatCopy copy, boolean first, boolean own);
     }
 
+    private record Young(long checkAt, int member) {}
+
     private final NatContext context;
     private final Sink sink;
 
     /** The requests of young connections with the time of their check, the earliest first. */
-    private final LinkedHashMap<Tuple, Long> young = new LinkedHashMap<>();
+    private final LinkedHashMap<Tuple, Young> young = new LinkedHashMap<>();
 
     private final LinkedHashSet<Tuple> due = new LinkedHashSet<>();
     private boolean overflowed;
@@ -56,7 +59,7 @@ final class Announcer {
 
     /** Reads the table's reports, and shows each to an observer. Returns false if some were lost. */
     boolean poll(Consumer<ClientSide> observer) throws DatapathException {
-        Long checkAt = context.now() + DELAY;
+        long checkAt = context.now() + DELAY;
         boolean complete = context.table().poll(client -> {
                     observer.accept(client);
                     if (client.is(COPIED) || (client.is(CARRIED) && !client.isTcp())) {
@@ -66,7 +69,7 @@ final class Announcer {
                     } else if (client.is(CARRIED) && hasRoom()) {
                         // A client that reuses its port starts the time again, but a FIN does not.
                         if ((client.mark() & CLOSED) == 0 || !young.containsKey(client.request())) {
-                            young.putLast(client.request(), checkAt);
+                            young.putLast(client.request(), new Young(checkAt, client.member()));
                         }
                     }
                 })
@@ -82,9 +85,9 @@ final class Announcer {
     }
 
     /** Checks a connection of unknown age once it has certainly lasted. */
-    void checkLater(Tuple request) {
+    void checkLater(ClientSide client) {
         if (hasRoom()) {
-            young.putIfAbsent(request, context.now() + DELAY);
+            young.putIfAbsent(client.request(), new Young(context.now() + DELAY, client.member()));
         }
     }
 
@@ -98,6 +101,11 @@ final class Announcer {
         return young.size() + due.size();
     }
 
+    /** Passes on the request and the member of each open connection that is too young for a copy. */
+    void forEachYoung(ObjIntConsumer<Tuple> consumer) {
+        young.forEach((request, entry) -> consumer.accept(request, entry.member()));
+    }
+
     /** Checks the connections that are due. Returns true if there are more. */
     boolean step() throws DatapathException {
         List<Tuple> requests = new ArrayList<>();
@@ -108,7 +116,7 @@ final class Announcer {
         var entries = young.entrySet().iterator();
         while (requests.size() < CHECKS_PER_STEP && entries.hasNext()) {
             var oldest = entries.next();
-            if (now - oldest.getValue() < 0) {
+            if (now - oldest.getValue().checkAt() < 0) {
                 break;
             }
             requests.add(oldest.getKey());

@@ -74,6 +74,8 @@ final class NatContext {
 
     void use(NatScope current) {
         scope = current;
+        // No later connection may get a stamp that a reset covers.
+        current.rules().resets().forEach(reset -> stamps.observe(reset.stamp() + 1));
     }
 
     /** Calls a peer. The consumer runs in a later {@link #deliverResults}. */
@@ -102,7 +104,15 @@ final class NatContext {
 
     void store(List<NatCopy> copies) throws DatapathException {
         copies.forEach(copy -> stamps.observe(copy.stamp()));
-        CopyStore.store(table(), scope(), stamp(), copies);
+        CopyStore.store(
+                table(),
+                scope(),
+                stamp(),
+                // A peer that has not executed a reset yet must not bring its connections back.
+                copies.stream()
+                        .filter(copy -> copy.isClosed()
+                                || !scope().isReset(scope().rules().resets(), copy))
+                        .toList());
         received += copies.size();
     }
 

@@ -7,6 +7,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.connection.EntryCounts;
 import io.quorumlb.ovs.connection.NatStatus;
+import io.quorumlb.ovs.connection.OpenConnections;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.NatSwitch;
@@ -17,6 +18,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntPredicate;
@@ -43,7 +45,7 @@ public final class NatReplicator implements AutoCloseable {
     private static final Duration POLL_DELAY = Duration.ofMillis(100);
 
     private static final Duration WAITING_DELAY = Duration.ofMillis(50);
-    /** The time for which a change of the flows waits for a step to end. A slow step usually waits for the switch too. */
+    /** The time for which a change of the flows or a query waits for a step to end. A slow step usually waits for the switch too. */
     private static final Duration CHANGE_WAIT = Duration.ofSeconds(1);
 
     private static final Duration DELAY_MIN = Duration.ofMillis(1);
@@ -61,11 +63,13 @@ public final class NatReplicator implements AutoCloseable {
 
     private final ConntrackSockets sockets;
     private final LongSupplier nanoTime;
+    private final Runnable wakeUp;
     private final NatContext context;
     private final ReentrantLock lock = new ReentrantLock(true);
     private @Nullable NatScope scope;
     private @Nullable NatSession session;
     private volatile NatStatus status = NatStatus.NONE;
+    private volatile Optional<OpenConnections> counts = Optional.empty();
 
     /**
      * Creates a replicator that has not contacted the switch yet.
@@ -84,6 +88,7 @@ public final class NatReplicator implements AutoCloseable {
             Runnable wakeUp) {
         this.sockets = sockets;
         this.nanoTime = nanoTime;
+        this.wakeUp = wakeUp;
         context = new NatContext(bridge, peers, nanoTime, wallClock, wakeUp);
         bridge.onPacket(wakeUp);
         bridge.clients().onChange(pools -> endLeases(pools::contains));
@@ -127,6 +132,7 @@ public final class NatReplicator implements AutoCloseable {
         }
         Optional<Duration> pause = open.step();
         status = open.status();
+        counts = open.open();
         Duration delay = open.isWaiting() ? WAITING_DELAY : POLL_DELAY;
         return pause.filter(time -> time.compareTo(delay) < 0)
                 .map(time -> time.plus(DELAY_MIN))
@@ -187,6 +193,24 @@ public final class NatReplicator implements AutoCloseable {
      */
     public Transfer transfer() throws DatapathException {
         return withSession(first -> new SessionTransfer(first, context.table().list(COPIED, COPIED)));
+    }
+
+    /**
+     * Starts a query, which the following steps run. Cancelling the result ends it. It fails with a {@link
+     * DatapathException} if the switch is not ready, too many queries run, or this one takes too long.
+     */
+    public CompletableFuture<ConnectionQuery.Result> query(ConnectionQuery query) throws InterruptedException {
+        if (!lock.tryLock(CHANGE_WAIT.toNanos(), TimeUnit.NANOSECONDS)) {
+            return CompletableFuture.failedFuture(notReady());
+        }
+        try {
+            return withSession(open -> open.query(query));
+        } catch (DatapathException failed) {
+            return CompletableFuture.failedFuture(failed);
+        } finally {
+            lock.unlock();
+            wakeUp.run();
+        }
     }
 
     private final class SessionTransfer implements Transfer {
@@ -284,10 +308,19 @@ public final class NatReplicator implements AutoCloseable {
         return status;
     }
 
+    /**
+     * Returns the open connections, which keep their identity while they are unchanged. They are empty without source NAT,
+     * and until the switch has been listed. Never blocks.
+     */
+    public Optional<OpenConnections> openConnections() {
+        return counts;
+    }
+
     private void closeSession() {
         if (session != null) {
             session.close();
             session = null;
+            counts = Optional.empty();
             status = new NatStatus(0, new TreeMap<>(), EntryCounts.NONE, context.totals());
         }
     }

@@ -7,6 +7,8 @@ import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.KNOWN;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.MEMBER_FIN;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.REPORTING;
 
+import io.quorumlb.net.ConnectionFilter;
+import io.quorumlb.net.ConnectionReset;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.hash.Tuple;
@@ -21,9 +23,11 @@ import io.quorumlb.ovs.pipeline.listener.ListenerSelection;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatFlows;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +41,7 @@ final class NatScope {
     private final boolean active;
     private final SortedSet<IpAddress> sources = new TreeSet<>();
     private final SortedSet<IpAddress> ownSources = new TreeSet<>();
+    private final Set<IpAddress> gateways = new HashSet<>();
     private final Map<IpAddress, List<ServedListener>> listenersByVip = new HashMap<>();
     private final Map<Integer, Placed> members = new HashMap<>();
     private boolean indexed;
@@ -46,6 +51,7 @@ final class NatScope {
         intent = rules.intent();
         active = rules.isInUse();
         for (SegmentPort segment : intent.segments().values()) {
+            gateways.addAll(segment.gateways());
             ownSources.addAll(segment.sources());
             sources.addAll(segment.sources());
             sources.addAll(segment.peerSources());
@@ -68,6 +74,11 @@ final class NatScope {
     /** Returns the source addresses of all nodes. */
     SortedSet<IpAddress> sources() {
         return sources;
+    }
+
+    /** Returns true if this node currently responds for a source address, which attributes its connections to it. */
+    boolean respondsFor(IpAddress source) {
+        return gateways.contains(source);
     }
 
     /** Returns the time for which a closed connection stays. Only this node gives its own source ports to others. */
@@ -93,6 +104,41 @@ final class NatScope {
         index();
         return ListenerSelection.of(listenersByVip.getOrDefault(request.destination(), List.of()), request)
                 .filter(this::translates);
+    }
+
+    /** Returns the ID of a request's source NAT listener; 0 if it has none. */
+    int listenerId(Tuple request) {
+        return listener(request).map(ServedListener::id).orElse(0);
+    }
+
+    /** Returns the listeners that use source NAT. */
+    List<ServedListener> listeners() {
+        return intent.listeners().stream().filter(this::translates).toList();
+    }
+
+    /** Returns the members that may have connections of a listener. */
+    List<ServedMember> membersOf(ServedListener listener) {
+        return listener.pools().stream()
+                .flatMap(pool -> intent.pool(pool).stream())
+                .flatMap(pool -> pool.members().stream())
+                .toList();
+    }
+
+    /** Returns true if one of the resets ends a connection. */
+    boolean isReset(List<ConnectionReset> resets, NatCopy copy) {
+        for (ConnectionReset reset : resets) {
+            ConnectionFilter filter = reset.filter();
+            if (reset.covers(copy.stamp())
+                    && filter.matchesMember(copy.member())
+                    && filter.matchesClient(
+                            copy.request().source(), copy.request().sourcePort())
+                    && filter.matchesSource(
+                            copy.reply().destination(), copy.reply().destinationPort())
+                    && filter.matchesListener(listenerId(copy.request()))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns true if the flows pass a connection's requests. Those of a pool that is not served stay as they are. */

@@ -4,6 +4,7 @@ import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 
 import io.quorumlb.ovs.connection.NatStatus;
+import io.quorumlb.ovs.connection.OpenConnections;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.openflow.IncomingFrame;
 import io.quorumlb.ovs.pipeline.SourceNatRules;
@@ -16,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,13 +38,17 @@ final class NatSession implements AutoCloseable {
     private final NeighbourScan neighbours;
     private final ClientRecorder clients;
     private final ActivityScan activity;
+    private final ResetScan operatorResets;
+    private final ConnectionCounts counts;
+    private final ConnectionQueries queries;
 
     /** The listings pause for as long as they have worked. */
     private long listAt;
 
-    NatSession(NatContext context, NatTable table) {
+    NatSession(NatContext context, NatTable opened) {
         this.context = context;
-        this.table = table;
+        counts = new ConnectionCounts(context);
+        table = new CountingTable(opened, counts);
         context.use(table);
         announcer = new Announcer(context, this::sendToAll);
         resets = new Resets(context, this::sendToAll);
@@ -50,7 +56,9 @@ final class NatSession implements AutoCloseable {
         clients = new ClientRecorder(context);
         activity = new ActivityScan(context, clients, announcer);
         recovery = new RecoveryScan(context, announcer, clients);
-        refresh = new RefreshScan(context, announcer, peers);
+        refresh = new RefreshScan(context, announcer, peers, counts);
+        operatorResets = new ResetScan(context, resets);
+        queries = new ConnectionQueries(context, announcer);
         evictions = new EvictionScan(context, resets);
         neighbours = new NeighbourScan(context);
         listAt = context.now();
@@ -60,6 +68,8 @@ final class NatSession implements AutoCloseable {
     /** Applies new rules, which the context has already. */
     void onChange(NatScope before) {
         evictions.onChange(before);
+        operatorResets.onChange(before);
+        counts.onChange();
         clients.onChange();
         updatePeers();
     }
@@ -76,6 +86,7 @@ final class NatSession implements AutoCloseable {
 
     private void sendToAll(NatCopy copy, boolean first, boolean own) {
         refresh.onCopy(copy);
+        operatorResets.onReported(copy);
         peers.values().forEach(peer -> peer.add(copy, first, own));
     }
 
@@ -101,7 +112,9 @@ final class NatSession implements AutoCloseable {
             listed |= scan.step();
         }
         listed |= mayList && clients.list();
+        listed |= mayList && queries.step();
         clients.step();
+        operatorResets.endReported();
         resets.step();
         for (var peer : peers.entrySet()) {
             listed |= peer.getValue()
@@ -119,7 +132,7 @@ final class NatSession implements AutoCloseable {
     }
 
     private List<Scan> scans() {
-        return List.of(evictions, recovery, neighbours, refresh, activity);
+        return List.of(evictions, operatorResets, recovery, neighbours, refresh, activity);
     }
 
     /** Leaves the clients of the selected pools to the switch, and gives it those that it lacks. */
@@ -169,7 +182,7 @@ final class NatSession implements AutoCloseable {
         // A connection that the index lacks would lose against any copy.
         var _ = readPackets();
         request.copies().forEach(refresh::onCopy);
-        context.store(request.copies());
+        context.store(request.copies().stream().map(this::corrected).toList());
         clients.receive(request.clients());
         Map<Boolean, List<NatConnection>> byYouth = Stream.concat(
                         table.byRequest(request.wanted()).stream(), table.byReply(request.wanted()).stream())
@@ -186,9 +199,32 @@ final class NatSession implements AutoCloseable {
                 .toList();
     }
 
+    /** A peer that has missed the end of a connection also lists it to the others, so all of them get the end again. */
+    private NatCopy corrected(NatCopy copy) {
+        for (PeerQueue peer : peers.values()) {
+            Optional<NatCopy> closed = peer.correct(copy);
+            if (closed.isPresent()) {
+                sendToAll(closed.get(), false, false);
+                return closed.get();
+            }
+        }
+        return copy;
+    }
+
     /** Returns true if the result of {@link #receive} proves that the switch lacks the other wanted connections. */
     boolean isConclusive(NatPeers.Request request, List<NatCopy> found) throws DatapathException {
         return found.size() >= request.wanted().size() || table.isComplete();
+    }
+
+    /** See {@link NatReplicator#query}. */
+    CompletableFuture<ConnectionQuery.Result> query(ConnectionQuery query) throws DatapathException {
+        // The index of the userspace datapath must have the connections that the caller has just seen open.
+        var _ = readPackets();
+        return queries.start(query);
+    }
+
+    Optional<OpenConnections> open() {
+        return counts.open(announcer);
     }
 
     NatStatus status() {
@@ -205,6 +241,7 @@ final class NatSession implements AutoCloseable {
     @Override
     public void close() {
         scans().forEach(Scan::close);
+        queries.close();
         peers.values().forEach(PeerQueue::close);
         table.close();
     }

@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The source NAT connections of one switch. Not thread-safe. After a failure the table must be closed. */
 public interface NatTable extends AutoCloseable {
@@ -56,6 +57,11 @@ public interface NatTable extends AutoCloseable {
         Iterator<Optional<NatConnection>> found =
                 complete(clients.stream().flatMap(Optional::stream).toList()).iterator();
         return clients.stream().map(client -> client.flatMap(_ -> found.next())).toList();
+    }
+
+    /** Returns recently closed connections that the switch still has, but the lookups no longer find. */
+    default List<NatConnection> recentlyClosed(Predicate<NatConnection> wanted) {
+        return List.of();
     }
 
     /**

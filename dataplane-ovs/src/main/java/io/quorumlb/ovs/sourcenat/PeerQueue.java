@@ -28,6 +28,9 @@ final class PeerQueue implements AutoCloseable {
     /** Copies that wait for longer count as missing. */
     private static final long LAG_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** Two seconds, in which an unconfirmed call may have reached the peer. */
+    private static final int CONFIRMATION_STAMPS = 2 * 8;
+
     private static final long RETRY = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long SLOW_RETRY = TimeUnit.SECONDS.toNanos(2);
     private static final int QUICK_RETRIES = 20;
@@ -43,6 +46,7 @@ final class PeerQueue implements AutoCloseable {
     private final String name;
     private final NatContext context;
     private final ArrayDeque<Queued> queue = new ArrayDeque<>();
+    private final MissedEnds ends = new MissedEnds();
     private List<Queued> sent = List.of();
     private boolean calling;
 
@@ -78,7 +82,21 @@ final class PeerQueue implements AutoCloseable {
         // The listing will contain it.
         if (!behind || responding) {
             queue.add(new Queued(copy, first, context.now(), context.stamp()));
+        } else {
+            onDropped(copy);
         }
+    }
+
+    /** The peer cannot have a connection that was opened well after its last confirmation. */
+    private void onDropped(NatCopy copy) {
+        if (copy.isClosed() && (completeUntil.isEmpty() || !lacks(copy.stamp() - CONFIRMATION_STAMPS))) {
+            ends.add(copy);
+        }
+    }
+
+    /** See {@link MissedEnds#correct}. */
+    Optional<NatCopy> correct(NatCopy copy) {
+        return ends.correct(copy);
     }
 
     /** Drops the queue. */
@@ -88,6 +106,7 @@ final class PeerQueue implements AutoCloseable {
         }
         behind = true;
         responding = false;
+        Stream.concat(sent.stream(), queue.stream()).map(Queued::copy).forEach(this::onDropped);
         queue.clear();
         close();
     }
@@ -112,6 +131,7 @@ final class PeerQueue implements AutoCloseable {
 
     /** Sends what is due. Returns true if it has advanced a listing. */
     boolean step(SourceNatRules.Peer state, boolean mayList) throws DatapathException {
+        ends.expire(behind, context.now());
         if (state == SourceNatRules.Peer.FAILED) {
             fallBehind();
             return false;
@@ -128,6 +148,9 @@ final class PeerQueue implements AutoCloseable {
     }
 
     private boolean advancePush() throws DatapathException {
+        if (push == null) {
+            ends.rewind();
+        }
         NatTable.Listing listing = push == null ? context.table().list(COPIED, COPIED) : push;
         push = listing;
         if (listing.isDone()
@@ -144,7 +167,7 @@ final class PeerQueue implements AutoCloseable {
         if (listing.isDone() || queue.size() >= NatPeers.REQUEST_SIZE_MAX / 2) {
             return false;
         }
-        context.describe(listing.next()).forEach(copy -> add(copy, false, false));
+        (ends.hasNext() ? ends.next() : context.describe(listing.next())).forEach(copy -> add(copy, false, false));
         return true;
     }
 

@@ -62,7 +62,7 @@ final class RecoveryScan extends Scan {
             } else if (client.established()
                     && !client.is(CLOSED)
                     && (client.isTcp() || client.is(CARRIED) || !client.is(REPORTING))) {
-                announcer.checkLater(client.request());
+                announcer.checkLater(client);
             }
         }
     }

@@ -41,6 +41,7 @@ final class RefreshScan extends Scan {
 
     private final Announcer announcer;
     private final Map<String, PeerQueue> peers;
+    private final ConnectionCounts open;
     private final SortedMap<EntryCounts.Key, Long> counting = new TreeMap<>();
     private final Map<String, Long> missing = new HashMap<>();
     private EntryCounts counts = EntryCounts.NONE;
@@ -55,8 +56,9 @@ final class RefreshScan extends Scan {
     private long tcpAt;
     private long resumeAt;
 
-    RefreshScan(NatContext context, Announcer announcer, Map<String, PeerQueue> peers) {
+    RefreshScan(NatContext context, Announcer announcer, Map<String, PeerQueue> peers, ConnectionCounts open) {
         super(context);
+        this.open = open;
         this.announcer = announcer;
         this.peers = peers;
         startedAt = context.now();
@@ -95,6 +97,7 @@ final class RefreshScan extends Scan {
         ownCounting = 0;
         counting.replaceAll((_, _) -> 0L);
         missing.clear();
+        open.startListing();
         return Optional.of(context.table().list(COPIED, COPIED));
     }
 
@@ -107,6 +110,7 @@ final class RefreshScan extends Scan {
     void visit(List<ClientSide> batch) throws DatapathException {
         List<Change> changes = new ArrayList<>();
         listed += batch.size();
+        open.onListed(batch);
         for (ClientSide client : batch) {
             // The previous controller may have had a later clock.
             context.observeStamp(client.stamp());
@@ -139,6 +143,7 @@ final class RefreshScan extends Scan {
     void finish() {
         counts = new EntryCounts(listed, counting);
         own = ownCounting;
+        open.finishListing();
         peers.forEach((name, peer) -> peer.recount(missing.getOrDefault(name, 0L)));
         if (refreshesTcp) {
             tcpAt = startedAt + TCP_PERIOD;

@@ -39,6 +39,9 @@ final class Resets {
     /** Limits the probed connections to 4,000 per second, so that the responses pass their meter. */
     private static final long NANOS_PER_CONNECTION = 250_000;
 
+    /** Both ends of an operator's reset respond through the meter of unknown packets, which passes 2,000 per second. */
+    private static final long NANOS_PER_OPERATOR_RESET = 1_250_000;
+
     private static final int ENDINGS_MAX = 1 << 15;
     private static final int FORMER_MEMBERS_MAX = 1 << 14;
 
@@ -121,6 +124,28 @@ final class Resets {
         }
         context.table().delete(deletions);
         resumeAt = context.now() + clients.size() * NANOS_PER_CONNECTION;
+    }
+
+    /**
+     * Ends connections whose flows stay. Only the node that gets the member's ACK probes at once. Another node's probe could
+     * arrive while the entries still pass the ACK, and the ends would then ignore the next one.
+     */
+    void endByOperator(List<NatConnection> connections) throws DatapathException {
+        context.table().delete(connections.stream().map(NatConnection::client).toList());
+        long pause = 0;
+        for (NatConnection connection : connections) {
+            pause += connection.client().isTcp() ? NANOS_PER_OPERATOR_RESET : NANOS_PER_CONNECTION;
+            if (connection.client().isTcp()) {
+                var ending = new Ending(connection);
+                if (context.scope().respondsFor(connection.reply().destination())) {
+                    probeBoth(ending);
+                } else {
+                    index(ending);
+                }
+                schedule(ending);
+            }
+        }
+        resumeAt = context.now() + pause;
     }
 
     /** Handles the requests of connections whose member has no flow. */

@@ -20,6 +20,7 @@ import io.quorumlb.ovs.packet.TcpHeader;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatFlows;
 import io.quorumlb.ovs.sourcenat.ConnectionIndex.Known;
 import io.quorumlb.ovs.sourcenat.NatTable.Change;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -51,10 +53,15 @@ public final class UserspaceNatTable implements NatTable {
 
     private static final long RELOAD_INTERVAL_MAX = TimeUnit.SECONDS.toNanos(30);
     private static final int UNPAIRED_MAX = 4096;
+    /** About 5 MB of heap. */
+    private static final int CLOSED_MAX = 1 << 14;
+
     private static final int LISTED_AT_ONCE = 256;
 
     /** A flow change waits for one batch at most. */
     private static final int REQUESTS_PER_BATCH = 256;
+
+    private record Closed(NatConnection connection, long expiresAt) {}
 
     private final NatSwitch bridge;
     private final ConntrackZones zones;
@@ -65,6 +72,9 @@ public final class UserspaceNatTable implements NatTable {
     private final ConnectionIndex index;
     private final List<PacketInResponse> repairs = new ArrayList<>();
     private final List<ClientSide> changed = new ArrayList<>();
+
+    /** The latest connections that have closed without a copy, for an operator's lookup. */
+    private final ArrayDeque<Closed> closed = new ArrayDeque<>();
 
     /** The reports that await the one of the other side, by their translated tuple. */
     private final LinkedHashMap<Tuple, ReportedPacket> unpaired = new LinkedHashMap<>();
@@ -178,7 +188,12 @@ public final class UserspaceNatTable implements NatTable {
                 .sentBy(seen.sender(), seen.port())
                 .expiringIn(known.ownFins == CLOSED ? CLOSED_POLICY_SECONDS : seen.secondsLeft());
         if (after.is(CLOSED) && !after.is(COPIED)) {
+            closed.add(new Closed(index.read(known).with(after), seconds.getAsLong() + CLOSED_POLICY_SECONDS));
+            if (closed.size() > CLOSED_MAX) {
+                closed.remove();
+            }
             index.remove(known);
+            changed.add(after);
             return;
         }
         index.set(known, after);
@@ -263,6 +278,16 @@ public final class UserspaceNatTable implements NatTable {
     public List<Optional<NatConnection>> byReply(List<Tuple> replies) {
         return replies.stream()
                 .map(reply -> index.byReply(reply).map(index::read))
+                .toList();
+    }
+
+    @Override
+    public List<NatConnection> recentlyClosed(Predicate<NatConnection> wanted) {
+        long now = seconds.getAsLong();
+        return closed.stream()
+                .filter(entry -> entry.expiresAt() > now)
+                .map(Closed::connection)
+                .filter(wanted)
                 .toList();
     }
 

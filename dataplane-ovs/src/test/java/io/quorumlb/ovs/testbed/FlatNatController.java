@@ -1,6 +1,7 @@
 package io.quorumlb.ovs.testbed;
 
 import io.quorumlb.linux.conntrack.ConntrackSockets;
+import io.quorumlb.net.ConnectionReset;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.ovs.flow.ConntrackTimeouts;
 import io.quorumlb.ovs.install.DatapathException;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -30,6 +32,7 @@ public final class FlatNatController {
     private final Supplier<List<FlatNode>> cluster;
     private volatile Optional<SourceNatThread> thread = Optional.empty();
     private volatile Optional<SwitchIntent> installed = Optional.empty();
+    private final List<ConnectionReset> resets = new CopyOnWriteArrayList<>();
     private volatile boolean failed;
     private volatile boolean mute;
 
@@ -60,6 +63,12 @@ public final class FlatNatController {
     /** Makes the controller's calls fail, in both directions, while its node counts as live. */
     public void setMute(boolean silent) {
         mute = silent;
+    }
+
+    /** Applies an operator's reset, as the Raft log would. */
+    public void reset(ConnectionReset reset) {
+        resets.add(reset);
+        thread.ifPresent(SourceNatThread::wakeUp);
     }
 
     public NatReplicator replicator() {
@@ -110,7 +119,7 @@ public final class FlatNatController {
                         other.nat().failed ? SourceNatRules.Peer.FAILED : SourceNatRules.Peer.LIVE);
             }
         }
-        return installed.map(intent -> new SourceNatRules(intent, TIMEOUTS, peers, true));
+        return installed.map(intent -> new SourceNatRules(intent, TIMEOUTS, peers, true, resets));
     }
 
     private void send(String peer, NatPeers.Request request, Consumer<NatPeers.Result> result) {

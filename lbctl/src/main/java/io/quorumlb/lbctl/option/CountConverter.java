@@ -83,6 +83,13 @@ public class CountConverter implements ITypeConverter<Integer> {
         }
     }
 
+    /** Parses the size of a page of connections. */
+    public static final class PageSize extends CountConverter {
+        PageSize() {
+            super(1, 10_000);
+        }
+    }
+
     /** Parses a count of consecutive probes. */
     static final class Probes extends CountConverter {
         Probes() {

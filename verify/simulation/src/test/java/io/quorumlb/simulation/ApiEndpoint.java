@@ -18,9 +18,14 @@ import io.quorumlb.node.api.ControlEndpoint;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.peer.PeerStatistics;
+import io.quorumlb.node.peer.SourceNatTable;
 import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.node.traffic.TrafficReporter;
+import io.quorumlb.ovs.sourcenat.ConnectionQuery;
+import io.quorumlb.ovs.sourcenat.NatCopy;
+import io.quorumlb.ovs.sourcenat.NatPeers;
+import io.quorumlb.ovs.sourcenat.NatReplicator;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.NodeTrace;
 import java.util.ArrayDeque;
@@ -82,7 +87,8 @@ final class ApiEndpoint {
                         List::of,
                         Examination::getDefaultInstance,
                         () -> node.now().nanos(),
-                        requests -> Optional.of(world.lan.otherHosts(requests)))
+                        requests -> Optional.of(world.lan.otherHosts(requests)),
+                        new QueriedTable())
                 .bindService();
     }
 
@@ -117,6 +123,29 @@ final class ApiEndpoint {
 
     private void finish(Result first) {
         result = result.or(() -> Optional.of(first));
+    }
+
+    /** The API only queries the table; the copies take the simulated network. */
+    private final class QueriedTable implements SourceNatTable {
+        @Override
+        public boolean isInUse() {
+            return node.sourceNat().filter(SimSourceNat::isActive).isPresent();
+        }
+
+        @Override
+        public List<NatCopy> receive(NatPeers.Request request) {
+            throw new IllegalStateException("the API receives no copies");
+        }
+
+        @Override
+        public NatReplicator.Transfer transfer() {
+            throw new IllegalStateException("the API transfers no table");
+        }
+
+        @Override
+        public CompletableFuture<ConnectionQuery.Result> query(ConnectionQuery query) {
+            return node.sourceNat().orElseThrow().query(query);
+        }
     }
 
     private final class InterceptingLog implements ReplicatedLog {

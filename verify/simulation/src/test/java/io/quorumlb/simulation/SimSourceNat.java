@@ -2,14 +2,19 @@ package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.sourcenat.NodeSourceNatRules;
+import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.ovs.connection.OpenConnections;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.pipeline.SourceNatRules;
+import io.quorumlb.ovs.sourcenat.ConnectionQuery;
 import io.quorumlb.ovs.sourcenat.NatCopy;
 import io.quorumlb.ovs.sourcenat.NatPeers;
 import io.quorumlb.ovs.sourcenat.NatReplicator;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /** The source NAT thread of one life of a controller: the real {@link NatReplicator} on virtual time. */
@@ -25,6 +30,7 @@ final class SimSourceNat {
     private final int life;
     private final SeededRandom dice;
     private Optional<SourceNatRules> rules = Optional.empty();
+    private Optional<OpenConnections> counts = Optional.empty();
     private long stepAt = Long.MAX_VALUE;
     private long notBefore;
 
@@ -61,6 +67,25 @@ final class SimSourceNat {
         return rules.filter(SourceNatRules::isInUse).isPresent();
     }
 
+    /** Runs a query to its end, without any time passing. */
+    CompletableFuture<ConnectionQuery.Result> query(ConnectionQuery query) {
+        if (!isActive()) {
+            return CompletableFuture.completedFuture(ConnectionQuery.Result.NONE);
+        }
+        if (isPaused()) {
+            return CompletableFuture.failedFuture(new TimeoutException("the switch is paused"));
+        }
+        try {
+            CompletableFuture<ConnectionQuery.Result> result = replicator.query(query);
+            while (!result.isDone()) {
+                var _ = replicator.step(rules.orElseThrow());
+            }
+            return result;
+        } catch (DatapathException | InterruptedException failed) {
+            return CompletableFuture.failedFuture(failed);
+        }
+    }
+
     private boolean isAlive() {
         return node.life() == life && node.running();
     }
@@ -93,6 +118,10 @@ final class SimSourceNat {
             stepAt = Long.MAX_VALUE;
             notBefore = world.now() + NatReplicator.IDLE_DELAY.toNanos();
             plan(Duration.ZERO);
+        }
+        if (!replicator.openConnections().equals(counts)) {
+            counts = replicator.openConnections();
+            node.deliver(life, new NodeEvent.ConnectionsCounted(counts));
         }
     }
 

@@ -9,7 +9,7 @@ record SourceNatBugs(PlantedBug planted) {
     /** Returns the rules as the controller gets them. */
     SourceNatRules rules(SourceNatRules rules) {
         return planted == PlantedBug.NEVER_ENDS_IDLE_CONNECTIONS
-                ? new SourceNatRules(rules.intent(), rules.timeouts(), rules.peers(), false)
+                ? new SourceNatRules(rules.intent(), rules.timeouts(), rules.peers(), false, rules.resets())
                 : rules;
     }
 

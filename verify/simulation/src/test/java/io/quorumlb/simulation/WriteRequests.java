@@ -11,6 +11,7 @@ import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ChangeMembersRequest;
 import io.quorumlb.proto.v1.CompactPoolRequest;
+import io.quorumlb.proto.v1.ConnectionFilter;
 import io.quorumlb.proto.v1.CreateListenerRequest;
 import io.quorumlb.proto.v1.CreateLoadBalancerRequest;
 import io.quorumlb.proto.v1.CreateMemberRequest;
@@ -50,6 +51,7 @@ import io.quorumlb.proto.v1.ReleaseMemberRequest;
 import io.quorumlb.proto.v1.ReleaseSpec;
 import io.quorumlb.proto.v1.RemoveNodeRequest;
 import io.quorumlb.proto.v1.ReplaceNodeRequest;
+import io.quorumlb.proto.v1.ResetClientConnectionsRequest;
 import io.quorumlb.proto.v1.RollbackPoolRequest;
 import io.quorumlb.proto.v1.RunAction;
 import io.quorumlb.proto.v1.SetHealthMonitorRequest;
@@ -191,6 +193,9 @@ final class WriteRequests {
                 UpdateWebhookRequest.newBuilder()
                         .setName("ops")
                         .setSettings(WebhookSettings.newBuilder().setMaxAttempts(1 + dice.below(3)));
+            case "ResetClientConnections" ->
+                ResetClientConnectionsRequest.newBuilder()
+                        .setFilter(ConnectionFilter.newBuilder().setPool(pool));
             case "TestWebhook" -> TestWebhookRequest.newBuilder().setName("ops");
             case "DeleteWebhook" -> DeleteWebhookRequest.newBuilder().setName("ops");
             case "CompactPool" -> CompactPoolRequest.newBuilder().setPool(pool).setMovedMax(dice.below(256));

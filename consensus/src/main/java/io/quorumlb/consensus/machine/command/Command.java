@@ -36,6 +36,7 @@ import io.quorumlb.consensus.webhook.WebhookCommand;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.SlotFunction;
+import io.quorumlb.net.ConnectionReset;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.PrefixSet;
@@ -342,6 +343,9 @@ public sealed interface Command {
             staying = Collections.unmodifiableSortedSet(new TreeSet<>(staying));
         }
     }
+
+    /** Makes every node end source NAT connections. The configuration revision does not change. */
+    record ResetConnections(ConnectionReset reset) implements Command {}
 
     /** Changes webhooks or their queues. The configuration revision does not change. */
     record OnWebhooks(WebhookCommand command) implements Command {}

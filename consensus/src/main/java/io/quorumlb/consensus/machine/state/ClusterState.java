@@ -30,6 +30,7 @@ import io.quorumlb.consensus.revision.Timers;
 import io.quorumlb.consensus.webhook.Webhooks;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.maglev.TableMember;
+import io.quorumlb.net.ConnectionReset;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -64,6 +65,8 @@ import java.util.TreeSet;
  * @param webhooks the webhooks and their undelivered events
  * @param ownership the owners of the VIPs inside segments, and the nodes' MAC addresses
  * @param handovers the state of the replicated connection table
+ * @param resets the latest resets of connections, oldest first, at most {@link #RESETS_MAX}. They stay for nodes that are
+ *     away
  */
 @RecordBuilder
 public record ClusterState(
@@ -82,13 +85,17 @@ public record ClusterState(
         RevisionHistory revisions,
         Webhooks webhooks,
         Ownership ownership,
-        Handovers handovers)
+        Handovers handovers,
+        List<ConnectionReset> resets)
         implements ClusterStateBuilder.With {
     /** The number of generations retained per pool. */
     public static final int HISTORY_MAX = 64;
 
     /** At most this many of them only adjust the load, so that these cannot push out the others. */
     public static final int LOAD_HISTORY_MAX = 8;
+
+    /** The number of connection resets retained. */
+    public static final int RESETS_MAX = 64;
 
     /** The last ID assigned for each kind of object. */
     public record LastIds(int segment, int pool, int member, int listener, int loadBalancer, int prefixList) {
@@ -98,9 +105,10 @@ public record ClusterState(
         }
     }
 
-    /** Copies the gateway map. */
+    /** Copies the collections. */
     public ClusterState {
         movedGateways = Collections.unmodifiableSortedMap(new TreeMap<>(movedGateways));
+        resets = List.copyOf(resets);
     }
 
     /** Returns the state of a new cluster. */
@@ -121,7 +129,8 @@ public record ClusterState(
                 RevisionHistory.none(),
                 Webhooks.NONE,
                 Ownership.NONE,
-                Handovers.NONE);
+                Handovers.NONE,
+                List.of());
     }
 
     /** Returns the current generation of a pool; empty before its first. */
@@ -211,6 +220,14 @@ public record ClusterState(
     /** Returns the operator-defined part of the state. */
     public Configuration configuration() {
         return new Configuration(revision, model, timers);
+    }
+
+    /** Returns a copy with another reset, which may displace the oldest. */
+    public ClusterState with(ConnectionReset reset) {
+        List<ConnectionReset> kept =
+                new ArrayList<>(resets.subList(Math.max(0, resets.size() + 1 - RESETS_MAX), resets.size()));
+        kept.add(reset);
+        return withResets(kept);
     }
 
     /** Returns a copy with the change appended to the revision history. */

@@ -163,6 +163,17 @@ public final class Confinement {
                 first(step.members().stream(), member -> checkTarget(new ObjectRef(ObjectKind.MEMBER, member)));
             case Command.CompactPool(String pool, int _) -> checkTarget(new ObjectRef(ObjectKind.POOL, pool));
             case Command.OverrideGuards(String pool, var _) -> checkTarget(new ObjectRef(ObjectKind.POOL, pool));
+            case Command.ResetConnections(var reset)
+            when !reset.filter().listeners().isEmpty() ->
+                first(
+                        reset.filter().listeners().stream(),
+                        id -> before.listeners()
+                                .find(id)
+                                .filter(this::isForeign)
+                                .flatMap(listener -> forbid(
+                                        "filter",
+                                        "cannot reset the connections of listener %s, which lacks those labels: ask an operator"
+                                                .formatted(listener.name()))));
             default -> forbid("", "cannot make cluster-wide changes: ask an operator");
         };
     }

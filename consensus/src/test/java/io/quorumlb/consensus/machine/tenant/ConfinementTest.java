@@ -13,6 +13,7 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.RequestCache;
 import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.DnsSource;
@@ -30,12 +31,16 @@ import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.maglev.HashAlgoVersion;
+import io.quorumlb.net.ConnectionFilter;
+import io.quorumlb.net.ConnectionReset;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,6 +78,30 @@ class ConfinementTest {
             }
         }
         assertTrue(changes > 50, "tenants made only %d changes".formatted(changes));
+    }
+
+    @Test
+    void resetMustNameOnlyListenersOfTheTenant() {
+        ClusterState state = LongStream.range(0, 100)
+                .mapToObj(seed -> RandomCommands.state(seed, 400))
+                .filter(drawn -> !drawn.model().listeners().isEmpty())
+                .findFirst()
+                .orElseThrow()
+                .withRequests(RequestCache.none());
+        var foreign = new ConnectionFilter(
+                new TreeSet<>(state.model().listeners().keySet()),
+                new TreeSet<>(),
+                Optional.empty(),
+                0,
+                new TreeSet<>(),
+                0);
+
+        for (ConnectionFilter filter : List.of(ConnectionFilter.ALL, foreign)) {
+            var reset = new Command.ResetConnections(new ConnectionReset(filter, 1));
+            Outcome outcome = StateMachine.apply(state, asTenant(LabelSelector.parse("team=a"), reset))
+                    .outcome();
+            assertTrue(outcome.toString().contains("FORBIDDEN"), outcome::toString);
+        }
     }
 
     @Test

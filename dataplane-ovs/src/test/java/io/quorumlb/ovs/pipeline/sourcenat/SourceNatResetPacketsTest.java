@@ -7,7 +7,6 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
-import io.quorumlb.ovs.testbed.Conditions;
 import io.quorumlb.ovs.testbed.FlatFixture;
 import io.quorumlb.ovs.testbed.FlatHost;
 import io.quorumlb.ovs.testbed.FlatNode;
@@ -146,12 +145,5 @@ public class SourceNatResetPacketsTest extends ThreeNodeFixture {
 
     private ServedPool lost() {
         return TrackingFixture.losing(drained(), List.of(MEMBER_1), List.of(MEMBER_1));
-    }
-
-    private static void awaitClosedAtMember(Connection connection) {
-        String filter = "dport = :" + connection.greeting().clientPort();
-        Conditions.await(
-                () -> connection.server().namespace().run("ss", "-Htn", filter).isBlank(),
-                () -> connection.server().namespace().run("ss", "-tn"));
     }
 }

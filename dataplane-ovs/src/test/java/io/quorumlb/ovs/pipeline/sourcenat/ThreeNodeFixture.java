@@ -208,6 +208,13 @@ abstract class ThreeNodeFixture {
         }
     }
 
+    static void awaitClosedAtMember(Connection connection) {
+        String filter = "dport = :" + connection.greeting().clientPort();
+        Conditions.await(
+                () -> connection.server().namespace().run("ss", "-Htn", filter).isBlank(),
+                () -> connection.server().namespace().run("ss", "-tn"));
+    }
+
     /** Runs a part of a test in which the controller of a node reaches no other. */
     static void whileMute(int node, Executable part) {
         net.node(node).nat().setMute(true);

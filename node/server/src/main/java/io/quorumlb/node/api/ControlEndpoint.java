@@ -11,6 +11,7 @@ import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.cluster.LeadershipTransferHandler;
 import io.quorumlb.node.api.cluster.MaintenanceHandler;
 import io.quorumlb.node.api.config.ConfigPlanner;
+import io.quorumlb.node.api.connection.ConnectionHandler;
 import io.quorumlb.node.api.traffic.TrafficCollector;
 import io.quorumlb.node.api.write.AddressGate;
 import io.quorumlb.node.api.write.AddressProber;
@@ -20,6 +21,7 @@ import io.quorumlb.node.api.write.WriteProposer;
 import io.quorumlb.node.backup.BackupPager;
 import io.quorumlb.node.peer.LeaderRoutes;
 import io.quorumlb.node.peer.PeerLinks;
+import io.quorumlb.node.peer.SourceNatTable;
 import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.node.traffic.TrafficReporter;
@@ -54,6 +56,7 @@ public final class ControlEndpoint implements BindableService {
      * @param diagnostics runs this node's diagnostics; may take a second
      * @param nanoTime the monotonic clock of the node's state, in nanoseconds
      * @param probe finds the hosts that have the addresses of a write
+     * @param sourceNat this node's source NAT connections
      */
     public ControlEndpoint(
             StateWatch watch,
@@ -65,7 +68,8 @@ public final class ControlEndpoint implements BindableService {
             Supplier<List<AuditRecord>> rejections,
             Supplier<Examination> diagnostics,
             LongSupplier nanoTime,
-            LinkProbe probe) {
+            LinkProbe probe,
+            SourceNatTable sourceNat) {
         var routes = new LeaderRoutes(log, links, () -> watch.current().leadership(), nanoTime);
         var reads = new ReadConsistency(watch, log, journal::index, nanoTime);
         var writes = new WriteExecutor(
@@ -89,6 +93,7 @@ public final class ControlEndpoint implements BindableService {
         var maintenance = new MaintenanceHandler(watch, links, nanoTime);
         var transfer = new LeadershipTransferHandler(watch, log, routes);
         new NodeRpcs(rpcs, watch, writes, offers, maintenance, transfer).register();
+        new ConnectionRpcs(rpcs, watch, new ConnectionHandler(links, sourceNat, nanoTime)).register();
         new WebhookRpcs(rpcs, watch).register();
         rpcs.dryRun();
         rpcs.linearizableRead();

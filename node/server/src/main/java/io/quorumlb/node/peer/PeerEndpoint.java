@@ -13,10 +13,12 @@ import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.traffic.TrafficReporter;
+import io.quorumlb.node.wire.ConnectionQueryCodec;
 import io.quorumlb.node.wire.GossipCodec;
 import io.quorumlb.node.wire.GossipParts;
 import io.quorumlb.node.wire.SourceNatCodec;
 import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.sourcenat.ConnectionQuery;
 import io.quorumlb.ovs.sourcenat.NatPeers;
 import io.quorumlb.proto.v1.AuditRecord;
 import io.quorumlb.proto.v1.Caller;
@@ -49,6 +51,8 @@ import io.quorumlb.proto.v1.ProbeAddressesRequest;
 import io.quorumlb.proto.v1.ProbeAddressesResponse;
 import io.quorumlb.proto.v1.ProposeRequest;
 import io.quorumlb.proto.v1.ProposeResponse;
+import io.quorumlb.proto.v1.QueryConnectionsRequest;
+import io.quorumlb.proto.v1.QueryConnectionsResponse;
 import io.quorumlb.proto.v1.TraceRequest;
 import io.quorumlb.proto.v1.TraceResponse;
 import io.quorumlb.proto.v1.TracedPacket;
@@ -332,6 +336,25 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
                         .build();
             } catch (DatapathException e) {
                 throw Status.FAILED_PRECONDITION.withDescription(e.getMessage()).asRuntimeException();
+            }
+        });
+    }
+
+    @Override
+    public void queryConnections(QueryConnectionsRequest request, StreamObserver<QueryConnectionsResponse> response) {
+        respond(request.getCaller(), response, () -> {
+            ConnectionQuery query = decodeOrReject(request.getCaller(), () -> ConnectionQueryCodec.fromWire(request));
+            try {
+                CompletableFuture<ConnectionQuery.Result> running = sourceNat.query(query);
+                Context.current().addListener(_ -> running.cancel(false), Runnable::run);
+                return switch (QueryOutcome.of(running).join()) {
+                    case QueryOutcome.Listed(var result) -> ConnectionQueryCodec.toWire(result);
+                    case QueryOutcome.Failed(String reason) ->
+                        throw Status.FAILED_PRECONDITION.withDescription(reason).asRuntimeException();
+                };
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                throw Status.UNAVAILABLE.withDescription("the node is stopping").asRuntimeException();
             }
         });
     }

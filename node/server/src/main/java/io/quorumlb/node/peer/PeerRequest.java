@@ -2,7 +2,9 @@ package io.quorumlb.node.peer;
 
 import io.grpc.stub.StreamObserver;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.wire.ConnectionQueryCodec;
 import io.quorumlb.node.wire.CountersCodec;
+import io.quorumlb.ovs.sourcenat.ConnectionQuery;
 import io.quorumlb.proto.v1.Caller;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.ExamineRequest;
@@ -24,6 +26,7 @@ import io.quorumlb.proto.v1.NodeTrafficReport;
 import io.quorumlb.proto.v1.PeerServiceGrpc.PeerServiceStub;
 import io.quorumlb.proto.v1.ProbeAddressesRequest;
 import io.quorumlb.proto.v1.ProbeAddressesResponse;
+import io.quorumlb.proto.v1.QueryConnectionsResponse;
 import io.quorumlb.proto.v1.TraceRequest;
 import io.quorumlb.proto.v1.TraceResponse;
 import io.quorumlb.proto.v1.TracedPacket;
@@ -132,6 +135,20 @@ public record PeerRequest<R, T>(
                         observer),
                 (_, response) -> response,
                 (_, _) -> ProbeAddressesResponse.getDefaultInstance());
+    }
+
+    /** Requests a page of the source NAT connections in the node's switch. */
+    public static PeerRequest<QueryConnectionsResponse, QueryOutcome> connections(ConnectionQuery query) {
+        return new PeerRequest<>(
+                (peer, caller, observer) -> peer.queryConnections(ConnectionQueryCodec.toWire(caller, query), observer),
+                (_, response) -> {
+                    try {
+                        return new QueryOutcome.Listed(ConnectionQueryCodec.fromWire(response));
+                    } catch (IllegalArgumentException e) {
+                        return new QueryOutcome.Failed("malformed response: " + e.getMessage());
+                    }
+                },
+                (_, reason) -> new QueryOutcome.Failed(reason));
     }
 
     /** Requests the client calls that the node has rejected. */

@@ -1,11 +1,13 @@
 package io.quorumlb.node.peer;
 
 import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.sourcenat.ConnectionQuery;
 import io.quorumlb.ovs.sourcenat.NatCopy;
 import io.quorumlb.ovs.sourcenat.NatPeers;
 import io.quorumlb.ovs.sourcenat.NatReplicator;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /** This node's source NAT connections, as its peers read and write them. Thread-safe. */
@@ -36,6 +38,11 @@ public interface SourceNatTable {
 
     /** See {@link NatReplicator#transfer}. */
     NatReplicator.Transfer transfer() throws DatapathException;
+
+    /** See {@link NatReplicator#query}. The default is for a table without connections. */
+    default CompletableFuture<ConnectionQuery.Result> query(ConnectionQuery query) throws InterruptedException {
+        return CompletableFuture.completedFuture(ConnectionQuery.Result.NONE);
+    }
 
     /** Returns true as soon as the table accepts requests, and false after the limit. It opens just after its flows. */
     default boolean awaitReady(Duration limit) throws InterruptedException {
@@ -69,6 +76,11 @@ public interface SourceNatTable {
             @Override
             public NatReplicator.Transfer transfer() throws DatapathException {
                 return replicator.transfer();
+            }
+
+            @Override
+            public CompletableFuture<ConnectionQuery.Result> query(ConnectionQuery query) throws InterruptedException {
+                return isInUse() ? replicator.query(query) : SourceNatTable.super.query(query);
             }
         };
     }

@@ -166,7 +166,17 @@ public final class Controller {
         };
         return new Endpoints(
                 new ControlEndpoint(
-                        watch, log, links, journal, traffic, trace, access::rejectedCalls, examiner, nanoTime, probe),
+                        watch,
+                        log,
+                        links,
+                        journal,
+                        traffic,
+                        trace,
+                        access::rejectedCalls,
+                        examiner,
+                        nanoTime,
+                        probe,
+                        sourceNat),
                 new PeerEndpoint(
                         () -> state().settings(),
                         (from, message) -> {

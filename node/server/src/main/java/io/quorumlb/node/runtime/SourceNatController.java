@@ -8,6 +8,7 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.peer.SourceNatTable;
 import io.quorumlb.ovs.connection.NatStatus;
+import io.quorumlb.ovs.connection.OpenConnections;
 import io.quorumlb.ovs.install.NatSwitch;
 import io.quorumlb.ovs.neighbour.NeighbourMove;
 import io.quorumlb.ovs.pipeline.SourceNatRules;
@@ -24,6 +25,7 @@ public final class SourceNatController implements AutoCloseable {
     private final SourceNatThread thread;
     private Optional<SourceNatRules> rules = Optional.empty();
     private Optional<NatStatus> status = Optional.empty();
+    private Optional<OpenConnections> counts = Optional.empty();
     private MonotonicTime nextStatusAt;
 
     /** Starts the thread. */
@@ -60,6 +62,11 @@ public final class SourceNatController implements AutoCloseable {
             status = Optional.of(latest);
             nextStatusAt = now.plus(STATUS_PERIOD);
             controller.deliver(new NodeEvent.SourceNatObserved(latest));
+        }
+        Optional<OpenConnections> open = thread.replicator().openConnections();
+        if (!open.equals(counts)) {
+            counts = open;
+            controller.deliver(new NodeEvent.ConnectionsCounted(open));
         }
     }
 

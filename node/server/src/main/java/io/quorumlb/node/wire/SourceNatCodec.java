@@ -106,7 +106,7 @@ public final class SourceNatCodec {
                 message.getFresh());
     }
 
-    private static ByteString toWire(Tuple tuple) {
+    static ByteString toWire(Tuple tuple) {
         byte[] source = tuple.source().bytes();
         return ByteString.copyFrom(ByteBuffer.allocate(TUPLE_FIXED_BYTES + 2 * source.length)
                 .put((byte) tuple.protocol())
@@ -117,7 +117,7 @@ public final class SourceNatCodec {
                 .array());
     }
 
-    private static Tuple tuple(String field, ByteString bytes) {
+    static Tuple tuple(String field, ByteString bytes) {
         int addresses = bytes.size() - TUPLE_FIXED_BYTES;
         if (addresses != 2 * IPV4_BYTES && addresses != 2 * IPV6_BYTES) {
             throw new IllegalArgumentException("%s has %d bytes, expected 13 or 37".formatted(field, bytes.size()));

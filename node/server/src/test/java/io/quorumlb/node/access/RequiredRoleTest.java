@@ -36,7 +36,10 @@ class RequiredRoleTest {
     void everyRpcDeclaresItsRole(MethodDescriptor method) {
         assertTrue(method.getOptions().hasExtension(AccessProto.requiredRole), method.getName());
         Role role = RequiredRole.of(method);
-        assertEquals(READ.matcher(method.getName()).matches(), role == Role.VIEWER, method.getName() + " " + role);
+        // Client addresses are not for viewers.
+        boolean open =
+                READ.matcher(method.getName()).matches() && !method.getName().equals("ListClientConnections");
+        assertEquals(open, role == Role.VIEWER, method.getName() + " " + role);
         boolean writes = method.getInputType().findFieldByName("options") != null;
         assertTrue(!writes || role.covers(Role.OPERATOR), method.getName());
     }

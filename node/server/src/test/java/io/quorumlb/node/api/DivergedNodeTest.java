@@ -23,6 +23,7 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.peer.PeerStatistics;
 import io.quorumlb.node.peer.ScriptedLog;
+import io.quorumlb.node.peer.SourceNatTable;
 import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.node.traffic.TrafficReporter;
@@ -92,7 +93,8 @@ class DivergedNodeTest {
                     List::of,
                     Examination::getDefaultInstance,
                     System::nanoTime,
-                    LinkProbe.NONE);
+                    LinkProbe.NONE,
+                    SourceNatTable.NONE);
             Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                     .addService(endpoint)
                     .build()

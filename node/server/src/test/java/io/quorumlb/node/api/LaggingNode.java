@@ -5,6 +5,7 @@ import io.grpc.Server;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.quorumlb.node.api.write.LinkProbe;
+import io.quorumlb.node.peer.SourceNatTable;
 import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.node.traffic.TrafficReporter;
@@ -33,7 +34,8 @@ final class LaggingNode implements AutoCloseable {
                 List::of,
                 Examination::getDefaultInstance,
                 System::nanoTime,
-                LinkProbe.NONE);
+                LinkProbe.NONE,
+                SourceNatTable.NONE);
         InetAddress loopback = InetAddress.getLoopbackAddress();
         server = NettyServerBuilder.forAddress(new InetSocketAddress(loopback, 0))
                 .addService(control)

@@ -154,6 +154,7 @@ class ReadConsistencyTest {
                 "GetTraffic",
                 "GetTrafficHistory",
                 "Diagnose",
+                "ResetClientConnections",
                 "LinearizableRead");
         List<String> expected = ApiSchema.CONTROL.getMethods().stream()
                 .filter(method -> method.getOptions().getExtension(AccessProto.requiredRole) == Role.ROLE_VIEWER

@@ -10,6 +10,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.grpc.stub.MetadataUtils;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.Ipv4Address;
@@ -24,6 +25,7 @@ import io.quorumlb.node.http.HttpLimits;
 import io.quorumlb.node.http.LocalEndpoint;
 import io.quorumlb.node.json.HostNames;
 import io.quorumlb.node.json.JsonGateway;
+import io.quorumlb.node.peer.FakeSourceNatTable;
 import io.quorumlb.node.peer.PeerEndpoint;
 import io.quorumlb.node.peer.PeerStatistics;
 import io.quorumlb.node.peer.SourceNatTable;
@@ -49,6 +51,8 @@ import java.util.function.BiConsumer;
 
 /** A node on loopback that serves both ports over TLS and requires authentication. */
 public final class SecuredNode implements AutoCloseable {
+    public final FakeSourceNatTable connections = new FakeSourceNatTable();
+
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -79,7 +83,8 @@ public final class SecuredNode implements AutoCloseable {
                 access::rejectedCalls,
                 Examination::getDefaultInstance,
                 System::nanoTime,
-                LinkProbe.NONE);
+                LinkProbe.NONE,
+                connections);
         guarded = access.guarded(control);
         grpc = ApiServer.start(
                 new ApiServer.Addresses(InetAddress.ofLiteral("127.0.0.4"), 0, 0),
@@ -187,6 +192,11 @@ public final class SecuredNode implements AutoCloseable {
     /** Sets the node's share of the traffic. */
     public void reportTraffic(TrafficReporter reporter) {
         inner.traffic = reporter;
+    }
+
+    /** Returns the applied state. */
+    public ClusterState cluster() {
+        return inner.watch.current().cluster();
     }
 
     @Override

@@ -152,7 +152,8 @@ final class StandaloneNode implements AutoCloseable {
                 List::of,
                 () -> examination,
                 System::nanoTime,
-                requests -> probe.send(requests));
+                requests -> probe.send(requests),
+                SourceNatTable.NONE);
         server = ApiServer.start(
                 new ApiServer.Addresses(InetAddress.ofLiteral("127.0.0.3"), 0, 0),
                 open(control),

@@ -17,6 +17,7 @@ import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.write.LinkProbe;
 import io.quorumlb.node.peer.ScriptedLog;
+import io.quorumlb.node.peer.SourceNatTable;
 import io.quorumlb.node.traffic.TrafficReporter;
 import io.quorumlb.proto.v1.DeletePoolRequest;
 import io.quorumlb.proto.v1.Examination;
@@ -240,7 +241,8 @@ class WriteForwardingTest {
                                     List::of,
                                     Examination::getDefaultInstance,
                                     System::nanoTime,
-                                    LinkProbe.NONE)),
+                                    LinkProbe.NONE,
+                                    SourceNatTable.NONE)),
                             new ApiServer.PeerConfig(leader.endpoint(), InsecureServerCredentials.create()),
                             node.watch,
                             _ -> true));

@@ -115,6 +115,7 @@ class WriteRetryTest {
         assertTrue(site.node.watch.await(state -> !state.cluster().vipOwners().isEmpty(), Duration.ofSeconds(60)));
         write("MoveVip", "address: '10.20.0.50' node: 'n1'");
         write("RebalanceVips", "");
+        write("ResetClientConnections", "filter { pool: 'idle' }");
         write(
                 "CreateWebhook",
                 "name: 'ops' settings { url: 'http://127.0.0.1:1' secrets: '%s' }".formatted(TestWebhooks.SECRET));

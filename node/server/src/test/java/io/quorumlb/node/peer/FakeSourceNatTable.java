@@ -5,22 +5,29 @@ import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.sourcenat.ClientCopy;
+import io.quorumlb.ovs.sourcenat.ConnectionPage;
+import io.quorumlb.ovs.sourcenat.ConnectionQuery;
+import io.quorumlb.ovs.sourcenat.ListedConnection;
 import io.quorumlb.ovs.sourcenat.NatCopy;
 import io.quorumlb.ovs.sourcenat.NatPeers;
 import io.quorumlb.ovs.sourcenat.NatReplicator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /** Source NAT connections in a list. */
-final class FakeSourceNatTable implements SourceNatTable {
+public final class FakeSourceNatTable implements SourceNatTable {
     static final String NOT_READY = "the switch is not ready";
 
     private static final int BATCH = 256;
 
     final List<ClientCopy> clients = new CopyOnWriteArrayList<>();
     final List<NatCopy> stored = new CopyOnWriteArrayList<>();
+
+    /** The connections that queries find. */
+    public final List<ListedConnection> listed = new CopyOnWriteArrayList<>();
 
     /** The number of requests that fail before the table is ready. */
     final AtomicInteger failures = new AtomicInteger();
@@ -109,6 +116,13 @@ final class FakeSourceNatTable implements SourceNatTable {
                 openTransfers.decrementAndGet();
             }
         };
+    }
+
+    @Override
+    public CompletableFuture<ConnectionQuery.Result> query(ConnectionQuery query) {
+        var page = new ConnectionPage(query);
+        listed.forEach(page::offer);
+        return CompletableFuture.completedFuture(page.result(0));
     }
 
     private static DatapathException notReady() {

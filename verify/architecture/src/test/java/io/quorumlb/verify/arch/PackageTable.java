@@ -104,6 +104,9 @@ final class PackageTable {
         "consensus.revision",
         "consensus.manifest",
         "consensus.wire",
+        "ovs.connection",
+        "ovs.hash",
+        "ovs.sourcenat",
         "ovs.flow",
         "ovs.packet",
         "maglev",
@@ -414,6 +417,7 @@ final class PackageTable {
         api("pool", "write", "call", "request", "error");
         api("config", "pool", "write", "call", "request", "error");
         api("cluster", "pool", "write", "request", "error");
+        api("connection", "write", "request", "error");
         api("event", "write", "call", "error");
         api("traffic", "request", "error");
         api("search", "event", "pool", "request", "error");
@@ -421,6 +425,7 @@ final class PackageTable {
                 "node.api",
                 "search",
                 "traffic",
+                "connection",
                 "config",
                 "cluster",
                 "event",
@@ -509,6 +514,7 @@ final class PackageTable {
         for (String commands : List.of(
                 "cluster",
                 "config",
+                "connection",
                 "dev",
                 "history",
                 "listener",

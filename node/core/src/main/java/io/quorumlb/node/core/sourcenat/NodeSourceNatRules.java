@@ -70,7 +70,8 @@ public final class NodeSourceNatRules {
                     intent.get(),
                     timeouts.orElseThrow(),
                     SourceNatPeers.of(step),
-                    isCurrent(step, before.filter(SourceNatRules::current).isPresent()));
+                    isCurrent(step, before.filter(SourceNatRules::current).isPresent()),
+                    step.log().cluster().resets());
             if (before.filter(rules::isSameAs).isEmpty()) {
                 known = known.withRules(Optional.of(rules)).withInUse(rules.isInUse());
             }

@@ -229,6 +229,11 @@ public final class ApiErrors {
                         .formatted(waited.toMillis(), index));
     }
 
+    /** Returns the error for a connection query that no node has completed. Nothing was written. */
+    public static StatusRuntimeException notListed(String reasons) {
+        return of(Code.FAILED_PRECONDITION, "NOT_LISTED", "no node has listed its connections: " + reasons);
+    }
+
     /** Returns the error for a cancelled call. */
     public static StatusRuntimeException cancelled() {
         return of(Code.CANCELLED, "CANCELLED", "the caller cancelled the request");

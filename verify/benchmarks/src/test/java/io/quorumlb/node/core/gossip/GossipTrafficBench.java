@@ -111,7 +111,8 @@ final class GossipTrafficBench {
                 RevisionHistory.none(),
                 Webhooks.NONE,
                 Ownership.NONE,
-                Handovers.NONE);
+                Handovers.NONE,
+                List.of());
     }
 
     private void send(NodeId from, NodeId to, GossipMessage message) {

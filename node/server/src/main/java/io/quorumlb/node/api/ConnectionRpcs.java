@@ -1,0 +1,17 @@
+package io.quorumlb.node.api;
+
+import io.quorumlb.node.api.connection.ConnectionHandler;
+import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.proto.v1.ControlServiceGrpc;
+
+/** The RPCs that list and reset source NAT connections. */
+record ConnectionRpcs(RpcRegistry rpcs, StateWatch watch, ConnectionHandler connections) {
+    void register() {
+        rpcs.fromApplied(
+                ControlServiceGrpc.getListClientConnectionsMethod(),
+                request -> connections.list(watch.current(), request));
+        rpcs.planOrDryRun(
+                ControlServiceGrpc.getResetClientConnectionsMethod(),
+                (request, _) -> connections.reset(watch.current(), request));
+    }
+}

@@ -1,0 +1,87 @@
+package io.quorumlb.node.api.connection;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.StatusRuntimeException;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.ConnectionFilter;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.peer.QueryOutcome;
+import io.quorumlb.node.wire.ConnectionQueryCodec;
+import io.quorumlb.ovs.hash.Tuple;
+import io.quorumlb.ovs.sourcenat.ConnectionPage;
+import io.quorumlb.ovs.sourcenat.ConnectionQuery;
+import io.quorumlb.ovs.sourcenat.ListedConnection;
+import io.quorumlb.ovs.sourcenat.ListedConnection.State;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class ClusterQueryTest {
+    private static final ConnectionQuery QUERY = new ConnectionQuery(ConnectionFilter.ALL, Optional.empty(), 3, false);
+
+    @Test
+    void copiesAppearOnceWithTheYoungConnectionsOfEveryNode() {
+        ListedConnection halfClosed = connection(2, State.CLIENT_CLOSED, true);
+
+        ClusterQuery.Merged merged = merge(
+                listed(
+                        Integer.MAX_VALUE,
+                        connection(2, State.ESTABLISHED, true),
+                        connection(1, State.ESTABLISHED, false)),
+                listed(
+                        Integer.MIN_VALUE,
+                        halfClosed,
+                        connection(3, State.ESTABLISHED, false),
+                        connection(4, State.ESTABLISHED, false)),
+                new QueryOutcome.Failed("request timed out"));
+
+        assertEquals(
+                List.of(connection(1, State.ESTABLISHED, false), halfClosed, connection(3, State.ESTABLISHED, false)),
+                merged.page());
+        assertEquals(4, merged.open());
+        assertEquals(OptionalInt.of(Integer.MIN_VALUE), merged.stamp(), "stamps wrap");
+        assertEquals("n3", merged.silent().getFirst().getNode());
+    }
+
+    @Test
+    void connectionThatReusesPortsReplacesTheClosedCopy() {
+        ListedConnection young = connection(1, State.ESTABLISHED, false);
+
+        assertEquals(
+                List.of(young),
+                merge(listed(1, young), listed(1, connection(1, State.CLOSED, true)))
+                        .page());
+    }
+
+    @Test
+    void nodeWithoutSourceNatDoesNotMakeAnEmptyListOfAFailure() {
+        var error = assertThrows(
+                StatusRuntimeException.class,
+                () -> merge(new QueryOutcome.Listed(ConnectionQuery.Result.NONE), new QueryOutcome.Failed("busy")));
+
+        assertTrue(String.valueOf(error.getMessage()).endsWith("n2: busy"), error::getMessage);
+    }
+
+    private static ClusterQuery.Merged merge(QueryOutcome... outcomes) {
+        SortedMap<NodeId, QueryOutcome> byNode = new TreeMap<>();
+        List.of(outcomes).forEach(outcome -> byNode.put(new NodeId("n" + (byNode.size() + 1)), outcome));
+        return ClusterQuery.merge(QUERY, byNode);
+    }
+
+    private static QueryOutcome listed(int stamp, ListedConnection... connections) {
+        var page = new ConnectionPage(QUERY);
+        List.of(connections).forEach(page::offer);
+        return new QueryOutcome.Listed(ConnectionQueryCodec.fromWire(ConnectionQueryCodec.toWire(page.result(stamp))));
+    }
+
+    private static ListedConnection connection(int port, State state, boolean copied) {
+        var request = new Tuple(IpAddress.parse("2001:db8::1"), IpAddress.parse("2001:db8::2"), Tuple.TCP, port, 80);
+        return new ListedConnection(new ListedConnection.Key(request, request.reversed()), 1, 2, state, copied);
+    }
+}
