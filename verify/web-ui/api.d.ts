@@ -3,7 +3,7 @@ declare namespace Api {
   /** The RPCs that the web UI calls, with request and response. All are read-only. */
   interface Reads {
     SearchServices: [Scope & { text?: string; labelSelector?: string; state?: string; page?: SearchPage }, FoundServices];
-    SearchMembers: [Scope & { text?: string; troubled: boolean; page: SearchPage }, FoundMembers];
+    SearchMembers: [Scope & { text?: string; troubled: boolean; withoutTraffic?: boolean; page: SearchPage }, FoundMembers];
     SearchChanges: [Scope & { afterIndex: string; limit: number }, FoundChanges];
     GetClusterStatus: [{ brief: true; pool?: string }, ClusterStatus];
     GetTrafficHistory: [Scope, TrafficHistory];
@@ -88,6 +88,9 @@ declare namespace Api {
   }
 
   interface Pool {
+    balance: string;
+    memberMaxConnections: number;
+    singlePrimary: boolean;
     monitor?: { type: string; path: string; intervalMillis: number };
   }
   interface PoolStatus {
@@ -137,7 +140,7 @@ declare namespace Api {
     by: string;
   }
   /** The report is present once the node has sent a heartbeat. */
-  type NodeStatus = { node: string; ageMillis: number; voting: string; witness: boolean; verifiedPools: number; maintenance?: NodeMaintenance } & (
+  type NodeStatus = { node: string; ageMillis: number; voting: string; witness: boolean; verifiedPools: number; ownedVips: string[]; ownedVipCount: number; maintenance?: NodeMaintenance } & (
     | { reachable: true; heard: true; report: NodeReport }
     | { reachable: false; heard: boolean; report?: NodeReport }
   );
@@ -189,10 +192,19 @@ declare namespace Api {
     reportedWeight?: number;
     timers?: Timers;
     traffic?: Traffic;
+    balance?: MemberBalance;
+  }
+  interface MemberBalance {
+    maxConnections: number;
+    full: boolean;
+    poolFull: boolean;
+    weightPercent?: number;
   }
   interface MemberMatch {
     status: MemberStatus;
     service: string;
+    primary: boolean;
+    standby: boolean;
   }
   interface FoundMembers {
     members: MemberMatch[];

@@ -12,6 +12,7 @@ import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.node.wire.ServiceListing;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
+import java.util.Optional;
 
 /** The search RPCs. Like the status RPCs they read the current state, however stale. */
 record SearchRpcs(
@@ -36,6 +37,10 @@ record SearchRpcs(
             });
         });
         rpcs.unary(ControlServiceGrpc.getSearchMembersMethod(), request -> {
+            if (request.getWithoutTraffic()) {
+                return computeThreads.compute(
+                        () -> MemberSearch.of(watch.current(), request, _ -> Optional.empty(), rpcs.now()));
+            }
             NodeReports reports = traffic.members();
             return computeThreads.compute(() -> {
                 NodeState state = watch.current();

@@ -3,7 +3,7 @@ import UPlot from './uplot.js';
 
 /** A graph of up to two figures over time. The cursors of all graphs move together. */
 const HEIGHT = 132;
-const SECONDS_PER_TICK = [300, 900];
+const SECONDS_PER_TICK = [300, 600];
 const FONT = '11px system-ui, sans-serif';
 const SERIES_COLOURS = ['--series-1', '--series-2'];
 
@@ -29,7 +29,7 @@ export class Chart {
       hooks: { setCursor: [(plot) => pointed(plot.cursor.idx ?? undefined)] },
       scales: { y: { range: (_plot, _min, max) => [0, max > 0 ? max * 1.1 : 1] } },
       axes: [
-        { ...axis, size: 22, space: 45, incrs: SECONDS_PER_TICK, grid: { show: false }, values: (_, ticks) => ticks.map((tick) => formatTime(tick * 1000).slice(-8, -3)) },
+        { ...axis, size: 22, space: 36, incrs: SECONDS_PER_TICK, grid: { show: false }, values: (_, ticks) => ticks.map((tick) => formatTime(tick * 1000).slice(-8, -3)) },
         { ...axis, size: 42, space: 28, grid: { stroke: () => colour('--line'), width: 1 }, values: (_, ticks) => ticks.map((tick) => formatFigure(tick)) },
       ],
       series: [{}, ...SERIES_COLOURS.slice(0, series).map((name, index) => ({

@@ -19,7 +19,8 @@ export function isWritten(events) {
  * @returns {{summary: string, reason: string, millis: number}} millis is 0 if the events have no time
  */
 export function describe(events, omitted) {
-  const texts = events.map(text);
+  // Gateway addresses of several segments move together, and have the same text.
+  const texts = [...new Set(events.map(text))];
   const more = omitted > 0 ? `, and ${formatInteger(omitted)} more` : '';
   const generation = events.find((event) => event.generation)?.generation;
   return {

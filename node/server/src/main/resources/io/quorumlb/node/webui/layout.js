@@ -3,7 +3,7 @@ import { place } from './route.js';
 import { stateView } from './widgets.js';
 
 /** The heading of a page and the choice of its sections. All pages share the sections of one document. */
-const SECTIONS = /** @type {const} */ (['facts', 'problems', 'traffic', 'services', 'members', 'nodes', 'slots', 'changes']);
+const SECTIONS = /** @type {const} */ (['problems', 'facts', 'traffic', 'services', 'members', 'nodes', 'slots', 'changes']);
 
 /**
  * @param {object} heading

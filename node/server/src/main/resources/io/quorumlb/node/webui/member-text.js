@@ -2,14 +2,17 @@ import { duration, enumLabel } from './format.js';
 
 /**
  * Returns whether a member gets traffic. A member that is out on purpose is no fault.
- * @param {Api.MemberStatus} status
+ * @param {Api.MemberMatch} match
  * @returns {{text: string, tone: import('./widgets.js').Tone}}
  */
-export function memberState(status) {
+export function memberState({ status, primary, standby }) {
+  if (standby) return { text: 'standby', tone: 'idle' };
   const down = status.observations.filter(({ health }) => health === 'HEALTH_DOWN').length;
   if (status.effectiveWeight > 0) {
     const suspect = down > 0 || status.observations.some(({ suspicion }) => suspicion === 'SUSPICION_SUSPECT');
-    return suspect ? { text: 'suspect', tone: 'warn' } : { text: 'serving', tone: 'good' };
+    if (primary) return { text: 'primary', tone: suspect ? 'warn' : 'good' };
+    if (suspect) return { text: 'suspect', tone: 'warn' };
+    return status.balance?.full ? { text: 'full', tone: 'warn' } : { text: 'serving', tone: 'good' };
   }
   if (status.member.admin === 'ADMIN_STATE_DRAINED') return { text: 'drained', tone: 'idle' };
   return down > status.observations.length / 2 ? { text: 'down', tone: 'bad' } : { text: 'out', tone: 'idle' };
@@ -23,8 +26,14 @@ export function memberState(status) {
 export function memberReason(status) {
   const kept = status.keepsConnections ? 'keeps its connections' : '';
   const reported = status.reportedWeight === 0 ? 'reports weight 0' : '';
-  const reasons = [...timerReasons(status.timers), configured(status), reported, healthReason(status), kept].filter((text) => text !== '');
+  const reasons = [...timerReasons(status.timers), configured(status), reported, healthReason(status), limitReason(status), kept].filter((text) => text !== '');
   return reasons.length === 0 && status.effectiveWeight === 0 ? unexplained(status) : reasons.join('; ');
+}
+
+/** @param {Api.MemberStatus} status */
+function limitReason({ balance }) {
+  if (!balance?.full) return '';
+  return balance.poolFull ? 'all members are full, so all get new connections' : 'gets no new connections';
 }
 
 /** @param {Api.Timers} [timers] */

@@ -17,23 +17,23 @@ const VIEWS = [['down', 'bad'], ['suspect', 'warn'], ['up', 'good'], ['unknown',
 /** @type {import('./table.js').Column<Api.MemberMatch & {unreachable: Set<string>}>[]} */
 const COLUMNS = [
   { title: 'Member', sort: 'name', cell: nameCell },
-  { title: 'State', sort: 'state', cell: ({ status }) => stateView(memberState(status).tone, memberState(status).text) },
+  { title: 'State', sort: 'state', cell: (match) => stateView(memberState(match).tone, memberState(match).text) },
   { title: 'Address', sort: 'address', cell: ({ status }) => h('span', { class: 'address' }, status.member.address) },
   { title: 'Seen by nodes', cell: ({ status, unreachable }) => viewsCell(status.observations, unreachable) },
   { title: 'Weight', sort: 'weight', number: true, cell: ({ status }) => weightCell(status) },
   { title: 'Slots', sort: 'slots', number: true, cell: ({ status }) => formatInteger(status.slots) },
-  ...TRAFFIC_COLUMNS,
 ];
-const table = new Table('members', 'member-', COLUMNS, ({ status }) => String(status.member.id));
+const key = (/** @type {Api.MemberMatch} */ { status }) => String(status.member.id);
+const withoutTraffic = new Table('members', 'member-', COLUMNS, key);
+const withTraffic = new Table('members', 'member-', [...COLUMNS, ...TRAFFIC_COLUMNS], key);
 
 /**
  * Fetches the page of members that the URL selects.
  * @param {import('./route.js').Place} scope
  */
 export function loadMembers({ kind, name }) {
-  const page = table.page(ROWS[kind]);
-  if (kind === 'overview') return call('SearchMembers', { troubled: true, page });
-  return call('SearchMembers', { [kind]: name, text: searchText('member'), troubled: onlyTroubled(), page });
+  if (kind === 'overview') return call('SearchMembers', { troubled: true, withoutTraffic: true, page: withoutTraffic.page(ROWS[kind]) });
+  return call('SearchMembers', { [kind]: name, text: searchText('member'), troubled: onlyTroubled(), page: withTraffic.page(ROWS[kind]) });
 }
 
 /**
@@ -42,6 +42,7 @@ export function loadMembers({ kind, name }) {
  */
 export function showMembers(result, { nodes }) {
   const { kind } = place();
+  const table = kind === 'overview' ? withoutTraffic : withTraffic;
   const unreachable = new Set(nodes.filter((node) => !node.reachable).map(({ node }) => node));
   render('members-heading', kind === 'overview' ? 'Members out or suspect' : 'Members');
   setVisible('members-filters', kind !== 'overview');
@@ -59,16 +60,17 @@ function onlyTroubled() {
 }
 
 /** @param {Api.MemberMatch} match */
-function nameCell({ status, service }) {
+function nameCell({ status, service, standby }) {
   const { pool, name, labels } = status.member;
   const linked = place().kind !== 'service' && service !== '';
   const title = h(linked ? 'a' : 'span', { class: 'name', href: linked && pathOf('service', service) }, place().kind === 'service' ? name : `${pool}/${name}`);
-  return [title, ...labelsView(labels), note(memberReason(status))];
+  return [title, ...labelsView(labels), note(standby ? '' : memberReason(status))];
 }
 
 /** @param {Api.MemberStatus} status */
-function weightCell({ member, effectiveWeight }) {
-  return effectiveWeight === member.weight ? effectiveWeight : [effectiveWeight, h('span', { class: 'muted' }, ` of ${member.weight}`)];
+function weightCell({ member, effectiveWeight, balance }) {
+  const percent = balance?.weightPercent ?? 100;
+  return [effectiveWeight, effectiveWeight !== member.weight && h('span', { class: 'muted' }, ` of ${member.weight}`), note(percent < 100 ? `${percent} % used` : '')];
 }
 
 /**

@@ -1,6 +1,7 @@
 import { ApiError, call } from './api.js';
 import { Changes } from './changes.js';
 import { h, render } from './dom.js';
+import { formatInteger } from './format.js';
 import { describeSource, showHeading, showSections } from './layout.js';
 import { loadMembers, showMembers } from './members.js';
 import { describeMaintenance, nodeRole, nodeState } from './node-text.js';
@@ -26,24 +27,38 @@ export class NodePage {
     const status = await call('GetClusterStatus', { brief: true });
     const node = status.nodes.find((one) => one.node === this.place.name);
     if (!node) throw new ApiError(NOT_FOUND, 'NOT_FOUND', `The nodes are ${status.nodes.map((one) => one.node).join(', ')}.`);
-    const [services, members] = await Promise.all([loadServices(node.node), loadMembers(this.place), this.history.load(), this.changes.load()]);
+    const forwards = !node.witness;
+    const [services, members] = await Promise.all([
+      forwards && loadServices(node.node),
+      loadMembers(this.place),
+      forwards && this.history.load(),
+      this.changes.load(),
+    ]);
     return () => {
       showHeading({ title: node.node, state: nodeState(node, status), detail: describeSource(status), cluster: status.clusterId });
       const problems = showProblems(clusterProblems(status), problemsOfNodes([node], status));
-      showSections({ facts: true, problems, traffic: true, services: true, members: true, changes: true });
+      showSections({ facts: true, problems, traffic: forwards, services: forwards, members: true, changes: true });
       render('facts', factsView([
         ['Role', nodeRole(node)],
         ['Maintenance', describeMaintenance(node.maintenance)],
-        ['Verified', verifiedPools(node, status)],
-        ...(node.reachable && !node.witness ? reportFacts(node.report) : []),
+        forwards ? ['Verified', verifiedPools(node, status)] : ['Witness', 'votes and probes, but forwards nothing'],
+        ...(node.reachable && forwards ? reportFacts(node.report) : []),
+        ['Owned VIPs', ownedVips(node)],
       ]));
+      showMembers(members, status);
+      this.changes.show();
+      if (!services) return;
       showSimulated(services.traffic);
       showTraffic(services, this.history.points);
       showServices(services);
-      showMembers(members, status);
-      this.changes.show();
     };
   }
+}
+
+/** @param {Api.NodeStatus} node */
+function ownedVips({ ownedVips: first, ownedVipCount }) {
+  const links = first.map((address) => h('a', { class: 'line', href: `/?${new URLSearchParams({ q: address })}` }, address));
+  return [...links, ownedVipCount > first.length && `and ${formatInteger(ownedVipCount - first.length)} more`];
 }
 
 /**

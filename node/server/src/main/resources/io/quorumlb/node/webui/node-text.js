@@ -29,10 +29,10 @@ export function nodeRole({ reachable, report, voting }) {
  */
 export function nodeProblems({ reachable, heard, ageMillis, report, maintenance, witness }, { pools }) {
   if (!reachable) return maintenance ? [] : [heard ? `no report for ${duration(ageMillis)}` : 'never seen'];
-  const table = report.datapath?.connectionTable;
+  const withdrawn = report.announced || witness ? '' : report.notAnnouncedReason || 'it takes no traffic';
   return [
-    ...(maintenance ? [] : [report.announced || witness ? '' : report.notAnnouncedReason || 'it takes no traffic', ...poolProblems(report, pools)]),
-    table?.reason ? `connection table ${enumLabel(table.state, 'CONNECTION_TABLE_STATE_')} because ${table.reason}` : '',
+    ...(maintenance ? [] : [withdrawn, ...poolProblems(report, pools)]),
+    tableProblem(report),
     ...report.conditions.map(({ code, text }) => `${text} [${code}]`),
   ].filter(Boolean);
 }
@@ -55,6 +55,12 @@ export function describeMaintenance(maintenance) {
   if (!maintenance) return '';
   const { reason, sinceMillis, by } = maintenance;
   return `in maintenance since ${formatTime(Number(sinceMillis))}${by && ` by ${by}`}${reason && `: ${reason}`}`;
+}
+
+/** @param {Api.NodeReport} report */
+function tableProblem({ datapath }) {
+  const table = datapath?.connectionTable;
+  return table?.reason ? `connection table ${enumLabel(table.state, 'CONNECTION_TABLE_STATE_')} because ${table.reason}` : '';
 }
 
 /**

@@ -1,7 +1,7 @@
 import { ApiError, call } from './api.js';
 import { onOlderChanges } from './changes.js';
 import { showConnected, showDisconnected, showSignedOut } from './connection.js';
-import { setVisible } from './dom.js';
+import { element, setVisible } from './dom.js';
 import { showFilters } from './filters.js';
 import { showMessage } from './layout.js';
 import { NodePage } from './node-page.js';
@@ -14,6 +14,7 @@ import { hideSignIn, onCredentialsChanged, showSignIn } from './sign-in.js';
 /** The entry point: polls the data of the page that the URL names, and renders it. */
 const PAGES = { overview: OverviewPage, service: ServicePage, node: NodePage };
 
+const main = element('main', HTMLElement);
 let page = open();
 let authorised = false;
 /** Counts the changes of URL and credentials. A response to a request from before the latest one is discarded. */
@@ -39,6 +40,7 @@ function open() {
 
 function restart() {
   epoch++;
+  main.ariaBusy = 'true';
   showFilters();
   poll.now();
 }
@@ -59,6 +61,8 @@ async function refresh() {
     restoreScroll();
   } catch (failure) {
     return started === epoch ? explain(failure) : 'ok';
+  } finally {
+    if (started === epoch && main.ariaBusy) main.ariaBusy = null;
   }
   showConnected();
   return 'ok';

@@ -1,11 +1,13 @@
 import { h, render } from './dom.js';
 import { count, duration } from './format.js';
 import { nodeProblems, nodeState } from './node-text.js';
+import { place } from './route.js';
 import { serviceState } from './service-text.js';
 import { linkTo, stateView } from './widgets.js';
 
 /** The list of problems at the top of a page. Each function returns the entries of one kind. */
 const NODES_MAX = 5;
+const OVERVIEW_REASONS_MAX = 2;
 
 /** @typedef {import('./dom.js').View} View */
 
@@ -42,7 +44,7 @@ export function serviceProblems(services, total = 0) {
 export function problemsOfNodes(nodes, status) {
   const entries = nodes
     .filter((node) => nodeProblems(node, status).length > 0)
-    .map((node) => entry(`node ${node.node}`, nodeState(node, status), linkTo('node', node.node), nodeProblems(node, status)));
+    .map((node) => entry(`node ${node.node}`, nodeState(node, status), h('span', {}, 'node ', linkTo('node', node.node)), nodeProblems(node, status)));
   const more = entries.length - NODES_MAX;
   return more > 0 ? [...entries.slice(0, NODES_MAX), h('li', { key: 'more nodes', class: 'muted' }, `and ${count(more, 'more node', 'more nodes')}`)] : entries;
 }
@@ -62,5 +64,8 @@ export function vipProblems({ vips }) {
  * @param {string[]} reasons
  */
 function entry(key, { tone, text }, subject, reasons) {
-  return h('li', { key }, stateView(tone, text), h('span', { class: 'name' }, subject), h('ul', {}, reasons.map((reason) => h('li', {}, reason))));
+  const shown = place().kind === 'overview' ? reasons.slice(0, OVERVIEW_REASONS_MAX) : reasons;
+  const more = reasons.length > shown.length && h('span', { class: 'muted' }, ` (and ${reasons.length - shown.length} more)`);
+  const list = h('ul', {}, shown.map((reason, index) => h('li', {}, reason, index === shown.length - 1 && more)));
+  return h('li', { key }, stateView(tone, text), h('span', { class: 'name' }, subject), list);
 }

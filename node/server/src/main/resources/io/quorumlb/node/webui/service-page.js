@@ -1,12 +1,12 @@
 import { call } from './api.js';
 import { Changes } from './changes.js';
 import { h, render } from './dom.js';
-import { enumLabel, formatInteger, formatTime, labelTexts } from './format.js';
+import { enumLabel, formatCount, formatInteger, formatTime, labelTexts } from './format.js';
 import { describeSource, showHeading, showSections } from './layout.js';
 import { loadMembers, showMembers } from './members.js';
 import { showNodes } from './nodes.js';
 import { clusterProblems, serviceProblems, showProblems } from './problems.js';
-import { forwardingMode, listenerAddress, serviceState } from './service-text.js';
+import { forwardingMode, isTroubled, listenerAddress, serviceState } from './service-text.js';
 import { showSlots } from './slots.js';
 import { showSimulated, showTraffic, TrafficHistory } from './traffic.js';
 import { factsView, linkTo } from './widgets.js';
@@ -40,7 +40,7 @@ export class ServicePage {
     const { pool, slots } = await this.loadPool(listener.pool, `${poolStatus?.generation} ${this.changes.changes[0]?.entry.change.index} ${handovers(status, poolStatus)}`);
     return () => {
       showHeading({ title: listener.name, state: serviceState(service), detail: describeSource(status), cluster: status.clusterId });
-      const problems = showProblems(clusterProblems(status), serviceProblems(service.reasons.length > 0 ? [service] : []));
+      const problems = showProblems(clusterProblems(status), serviceProblems(isTroubled(service) ? [service] : []));
       showSections({ facts: true, problems, traffic: true, members: true, nodes: true, slots: slots.owners.length > 0, changes: true });
       render('facts', factsView([...serviceFacts(service), ...poolFacts(listener, pool)]));
       showSimulated(traffic);
@@ -89,6 +89,7 @@ function serviceFacts(service) {
     ['Forwarding', forwardingMode(service)],
     ['Members', `${formatInteger(serving)} of ${formatInteger(wanted)} serving${sinceMillis === '0' ? '' : ` since ${formatTime(Number(sinceMillis))}`}`],
     ['Rate limit', listener.maxNewConnectionsPerSecond > 0 && `${formatInteger(listener.maxNewConnectionsPerSecond)} new connections/s per node`],
+    ['Notes', !isTroubled(service) && service.reasons.join('; ')],
     ['Load balancer', listener.loadBalancer],
     ['Labels', labels],
   ];
@@ -103,7 +104,14 @@ function poolFacts({ pool: name, whenEmpty, fallbackPool }, pool) {
   const monitor = pool?.monitor;
   return [
     ['Pool', name],
+    ['Balance', pool && balanceMethod(pool)],
+    ['Connection limit', Boolean(pool?.memberMaxConnections) && `${formatCount(pool?.memberMaxConnections)} per member`],
     ['Health check', monitor && `${enumLabel(monitor.type, 'MONITOR_TYPE_')} ${monitor.path} every ${monitor.intervalMillis / 1000} s`],
     ['When empty', `${enumLabel(whenEmpty, 'EMPTY_POLICY_').replace('unspecified', 'drop')} ${fallbackPool}`],
   ];
+}
+
+/** @param {Api.Pool} pool */
+function balanceMethod({ singlePrimary, balance }) {
+  return singlePrimary ? 'single primary' : enumLabel(balance, 'BALANCE_METHOD_').replace('unspecified', 'hash');
 }

@@ -11,6 +11,14 @@ export function serviceState({ state }) {
   return { text, tone: TONES[text] ?? 'idle' };
 }
 
+/**
+ * Returns true if the reasons of a service are problems. Otherwise they are notes, such as the name of its primary.
+ * @param {Api.Service} service
+ */
+export function isTroubled({ state }) {
+  return state === 'SERVICE_STATE_DOWN' || state === 'SERVICE_STATE_DEGRADED';
+}
+
 /** @param {Api.Service} service */
 export function forwardingMode({ forwarding }) {
   return forwarding === 'FORWARDING_UNSPECIFIED' ? 'nat' : enumLabel(forwarding, 'FORWARDING_').replace(' ', '-');

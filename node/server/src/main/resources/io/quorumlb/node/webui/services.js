@@ -17,7 +17,7 @@ const STATES = /** @type {const} */ (['down', 'degraded', 'serving', 'idle']);
 const COLUMNS = [
   { title: 'Service', sort: 'name', cell: nameCell },
   { title: 'State', sort: 'state', cell: ({ status }) => stateView(serviceState(status).tone, serviceState(status).text) },
-  { title: 'Address', sort: 'address', cell: ({ status }) => [h('span', { class: 'address' }, listenerAddress(status.listener)), ' ', h('span', { class: 'muted' }, forwardingMode(status))] },
+  { title: 'Address', sort: 'address', cell: ({ status }) => addressCell(status) },
   { title: 'Members', number: true, cell: ({ status }) => `${status.serving}/${status.wanted}` },
   ...TRAFFIC_COLUMNS,
 ];
@@ -62,6 +62,12 @@ export function sum({ down, degraded, serving, idle }) {
 
 function chosenState() {
   return STATES.find((state) => state === parameter('state'));
+}
+
+/** @param {Api.Service} service */
+function addressCell(service) {
+  const owner = service.vipOwner && `, on ${service.vipOwner}`;
+  return [h('span', { class: 'address' }, listenerAddress(service.listener)), ' ', h('span', { class: 'muted mode' }, forwardingMode(service), owner)];
 }
 
 /** @param {Api.ServiceMatch} match */

@@ -16,7 +16,8 @@ export function onCredentialsChanged(changed) {
   });
   signOut.addEventListener('click', () => {
     clearToken();
-    changed();
+    // A reload also discards the data in the document.
+    location.reload();
   });
 }
 

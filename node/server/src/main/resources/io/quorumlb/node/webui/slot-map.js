@@ -3,7 +3,7 @@
  * solid and the others pale. Slots in a handover are underlined.
  */
 const HEIGHT_MAX = 320;
-const CELL_MAX = 22;
+const CELL_MAX = 18;
 const LETTER_CELL_MIN = 9;
 const BAR_CELL_MIN = 4;
 const GOLDEN_ANGLE = 137.508;

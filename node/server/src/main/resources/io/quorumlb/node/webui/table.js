@@ -1,6 +1,7 @@
 import { h } from './dom.js';
 import { formatCount, formatFigure, formatInteger } from './format.js';
 import { parameter, withParameters } from './route.js';
+import { note } from './widgets.js';
 
 /** A sortable, paged table whose order and page are in the URL. */
 const PAGE_MAX = 1_000_000;
@@ -14,9 +15,9 @@ const PAGE_MAX = 1_000_000;
  * @property {boolean} [number] aligned to the right, and sorted in descending order first
  */
 
-/** @type {Column<{status: {traffic?: Api.Traffic}}>[]} */
+/** @type {Column<{status: {traffic?: Api.Traffic, balance?: Api.MemberBalance}}>[]} */
 export const TRAFFIC_COLUMNS = [
-  { title: 'Connections', sort: 'connections', number: true, cell: ({ status: { traffic } }) => formatCount(traffic?.openConnections) },
+  { title: 'Connections', sort: 'connections', number: true, cell: ({ status: { traffic, balance } }) => [formatCount(traffic?.openConnections), note(balance?.maxConnections ? `limit ${formatInteger(balance.maxConnections)}` : '')] },
   { title: 'New/s', sort: 'new_connections', number: true, cell: ({ status: { traffic } }) => formatFigure(traffic?.newConnectionsPerSecond) },
   { title: 'In', sort: 'received_bits', number: true, cell: ({ status: { traffic } }) => formatFigure(traffic?.receivedBitsPerSecond, 'bit/s') },
   { title: 'Out', sort: 'returned_bits', number: true, cell: ({ status: { traffic } }) => formatFigure(traffic?.returnedBitsPerSecond, 'bit/s') },

@@ -2,6 +2,7 @@ import { call } from './api.js';
 import { Chart } from './chart.js';
 import { element, h, render, setVisible } from './dom.js';
 import { formatCount, formatFigure, formatTime } from './format.js';
+import { place } from './route.js';
 
 /** The current traffic figures, each with its graph of the last 15 minutes. */
 const MINUTE_MILLIS = 60_000;
@@ -50,6 +51,7 @@ export class TrafficHistory {
  * @param {Point[]} points
  */
 export function showTraffic({ traffic: { total, nodes }, tenantSelector }, points) {
+  render('traffic-scope', place().kind === 'node' ? 'through this node, last 15 minutes' : 'last 15 minutes');
   const changed = points !== shown.points;
   shown = { now: total, points };
   const missing = nodes.filter(({ error }) => error !== '').map(({ node, error }) => `${node} (${error})`);
@@ -81,7 +83,7 @@ function showFigures() {
   const time = point && `at ${formatTime(point.millis)}${point.partial ? ', some nodes' : ''}`;
   for (const { id, title, format, series } of PANELS) {
     render(`${id}-figure`,
-      h('h3', {}, title, time && h('span', { class: 'muted' }, ` ${time}`)),
+      h('h3', {}, title, time ? h('span', { class: 'muted' }, ` ${time}`) : series.length === 1 && h('span', { class: 'muted scope' }, ' source NAT')),
       h('p', {}, series.map(([name, field]) => h('span', { class: 'figure' }, name && h('span', { class: `key ${name}` }, `${name} `), format(traffic?.[field])))));
   }
 }

@@ -27,6 +27,7 @@ class BriefStatusTest {
             full.addPools(PoolStatus.newBuilder().setId(id).setName("p" + id).setGeneration(2));
             full.addVips(Vip.newBuilder()
                     .setAddress("vip" + id)
+                    .setOwner(id > 10 ? "n2" : "")
                     .setState(id == 7 ? VipState.VIP_STATE_UNANSWERED : VipState.VIP_STATE_ANSWERED));
             report.addPools(PoolReport.newBuilder()
                     .setPoolId(id)
@@ -50,6 +51,10 @@ class BriefStatusTest {
         assertEquals(
                 List.of("vip7"),
                 brief.getVipsList().stream().map(Vip::getAddress).toList());
+        assertEquals(
+                List.of("vip11", "vip12", "vip13", "vip14", "vip15"),
+                brief.getNodes(1).getOwnedVipsList());
+        assertEquals(990, brief.getNodes(1).getOwnedVipCount());
         assertFalse(brief.getNodes(1).hasReport());
     }
 }

@@ -116,9 +116,4 @@ abstract class WebUiFixture {
                 }
                 """.formatted(table, String.join(",", names)));
     }
-
-    /** Waits until the page has begun two more refreshes, and so has rendered one. */
-    static void awaitRefresh() throws IOException {
-        run("for (const _ of [1, 2]) await page.waitForRequest('**/SearchServices');");
-    }
 }

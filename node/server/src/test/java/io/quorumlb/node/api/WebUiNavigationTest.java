@@ -3,7 +3,10 @@ package io.quorumlb.node.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.DeleteListenerRequest;
+import io.quorumlb.proto.v1.Listener;
+import io.quorumlb.proto.v1.Site;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,6 +40,27 @@ class WebUiNavigationTest extends WebUiFixture {
         run("await page.goBack();");
         awaitRows("#services", "www", "shop");
         assertEquals("", evaluate("document.querySelector('#label').value"));
+    }
+
+    @Test
+    void pagesThroughServices() throws IOException {
+        var site = Site.newBuilder();
+        for (int index = 1; index <= 24; index++) {
+            site.addListeners(Listener.newBuilder()
+                    .setName("x" + index)
+                    .setPool("resolvers")
+                    .setVip("10.98.0." + index)
+                    .setPort(53));
+        }
+        var _ = node.api().apply(ApplyRequest.newBuilder().setSite(site).build());
+        open("/?sort=name");
+        run("await page.click('#services .pager a:text(\"Next\")');");
+        awaitRows("#services", "x23", "x24");
+        browser.await("#services .pager", "26–27 of 27");
+        assertEquals("/?sort=name&page=2 Next", evaluate(URL + " + ' ' + document.activeElement.textContent"));
+        run("await page.fill('#search', 'x2');");
+        awaitRows("#services", "x2", "x20", "x21", "x22", "x23", "x24");
+        assertEquals("/?sort=name&q=x2", evaluate(URL));
     }
 
     @Test

@@ -8,10 +8,12 @@ import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Site;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Opens the web UI of a node with 1,000 services, one of which has 3,000 members. It prints the times and asserts the sizes. */
+@Tag("long")
 class WebUiScaleTest extends WebUiFixture {
     private static final int SERVICES = 1000;
     private static final int POOLS = 100;

@@ -107,10 +107,11 @@ class WebUiSignInTest {
             browser.await("#members-section", "1 member matches.*cart10.*1,234");
             var _ = browser.run("await page.click('#breadcrumb a');");
             browser.await("#services", "www.*2/2\\s+–\\s+–\\s+–\\s+–");
-            browser.await("#traffic-section", "only the traffic of services with the labels team=sales.*in 2 Mbit/s");
+            browser.await(
+                    "#traffic-section", "only the traffic of services with the labels team=sales.*in\\s+2 Mbit/s");
             var _ = browser.run("await page.click('#services a[href$=www]');");
             browser.await("#headline", "www serving");
-            browser.await("#bits-figure", "in –\\s+out –");
+            browser.await("#bits-figure", "in\\s+–\\s+out\\s+–");
             browser.await("#members", "be1.*\\d\\s+–\\s+–\\s+–\\s+–\\s+be2");
             assertEquals(
                     List.of("GetClusterStatus"),

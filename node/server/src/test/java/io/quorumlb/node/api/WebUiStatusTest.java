@@ -3,6 +3,7 @@ package io.quorumlb.node.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.FieldMask;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.ownership.Ownership;
@@ -19,11 +20,13 @@ import io.quorumlb.node.core.gossip.state.UnknownBytes;
 import io.quorumlb.node.core.report.ReportBuilder;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.proto.v1.ApplyRequest;
+import io.quorumlb.proto.v1.BalanceMethod;
 import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.Gateway;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Site;
+import io.quorumlb.proto.v1.UpdatePoolRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -90,6 +93,8 @@ class WebUiStatusTest extends WebUiFixture {
         browser.await("#facts", "tcp 10.20.0.50:80.*ARP/ND, by n1.*source-nat.*500 new connections/s");
         run("await page.click('#facts a');");
         browser.await("#headline", "^n1 ");
+        browser.await("#facts", "Owned VIPs\\s+10.20.0.50");
+        browser.await("#services", "cart.*source-nat, on n1");
         browser.await("#changes", "n1 owns VIP 10.20.0.50");
     }
 
@@ -161,20 +166,39 @@ class WebUiStatusTest extends WebUiFixture {
         browser.await("#services", "shop.*2/2\\s+1,234\\s+12.3\\s+2 Mbit/s\\s+20 Mbit/s");
         browser.await("#services", "www.*2/2\\s+–\\s+–\\s+5 Mbit/s\\s+50 Mbit/s");
         browser.await("#services", "dns.*0/0\\s+–\\s+–\\s+0 bit/s\\s+–");
-        browser.await("#bits-figure", "in 7 Mbit/s\\s+out 70 Mbit/s");
+        browser.await("#bits-figure", "in\\s+7 Mbit/s\\s+out\\s+70 Mbit/s");
         assertEquals(
                 "Open connections in the last 15 minutes: between 410 and 1,000",
                 evaluate("document.querySelector('#connections-chart:has(canvas)').ariaLabel"));
         run(
                 "const chart = page.locator('#connections-chart .u-over'); await chart.hover({ position: { x: (await chart.boundingBox()).width - 20, y: 20 } });");
-        browser.await("#bits-figure", "at [0-9: -]+\\s+in 1 Mbit/s");
+        browser.await("#bits-figure", "at [0-9: -]+\\s+in\\s+1 Mbit/s");
         assertEquals("false", evaluate("document.querySelector('#simulated').checkVisibility()"));
 
         services.simulated = true;
         open("/services/www");
         run("await page.locator('#simulated').waitFor();");
-        browser.await("#connections-figure", "Open connections\\s+–");
+        browser.await("#connections-figure", "Open connections source NAT\\s+–");
         browser.await("#connections-none", "Only source NAT counts connections");
+    }
+
+    @Test
+    void showsTheBalanceMethodAndConnectionLimits() throws IOException {
+        var _ = new SampleServices(node);
+        var _ = node.commit(new Command.SetFeatureLevel(3));
+        open("/services/shop");
+        browser.await("#facts", "Balance\\s+hash");
+        var _ = node.api()
+                .updatePool(UpdatePoolRequest.newBuilder()
+                        .setPool(Pool.newBuilder()
+                                .setName("carts")
+                                .setBalance(BalanceMethod.BALANCE_METHOD_LEAST_CONNECTIONS)
+                                .setMemberMaxConnections(2000))
+                        .setUpdateMask(
+                                FieldMask.newBuilder().addPaths("balance").addPaths("member_max_connections"))
+                        .build());
+        browser.await("#facts", "Balance\\s+least connections\\s+Connection limit\\s+2,000 per member");
+        browser.await("#members", "cart10.*1,234\\s+limit 2,000");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.quorumlb.proto.v1.NodeStatus;
 import io.quorumlb.proto.v1.PoolReport;
 import io.quorumlb.proto.v1.PoolStatus;
 import io.quorumlb.proto.v1.VerifiedRevision;
+import io.quorumlb.proto.v1.Vip;
 import io.quorumlb.proto.v1.VipState;
 import java.util.HashSet;
 import java.util.List;
@@ -33,6 +34,12 @@ public final class BriefStatus {
                 full.toBuilder().clearPools().clearVips().clearTimedMembers().setPoolCount(pools.size());
         Set<Integer> named = new HashSet<>();
         for (NodeStatus.Builder node : brief.getNodesBuilderList()) {
+            List<String> owned = full.getVipsList().stream()
+                    .filter(vip -> vip.getOwner().equals(node.getNode()))
+                    .map(Vip::getAddress)
+                    .toList();
+            node.addAllOwnedVips(owned.subList(0, Math.min(owned.size(), LISTED_MAX)))
+                    .setOwnedVipCount(owned.size());
             if (node.hasReport()) {
                 abridge(node, pools, pool);
                 node.getReport().getPoolsList().forEach(report -> named.add(report.getPoolId()));

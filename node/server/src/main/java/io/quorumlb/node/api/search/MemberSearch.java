@@ -6,9 +6,11 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.node.api.pool.Listings;
 import io.quorumlb.node.api.request.ListQuery;
 import io.quorumlb.node.core.query.UnhealthyMemberFilter;
+import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.proto.v1.MemberMatch;
@@ -36,10 +38,11 @@ public final class MemberSearch {
         FAILED,
         SUSPECT,
         SERVING,
+        STANDBY,
         OUT_ON_PURPOSE
     }
 
-    private record Result(String pool, Member member, State state, int weight, Optional<TrafficStats> traffic) {}
+    private record Result(Pool pool, Member member, State state, int weight, Optional<TrafficStats> traffic) {}
 
     /**
      * Returns the requested page.
@@ -59,6 +62,7 @@ public final class MemberSearch {
         Collection<Pool> pools =
                 only.isPresent() ? List.of(only.get()) : model.pools().values();
         var unhealthy = new UnhealthyMemberFilter(state, now);
+        var observations = new Observations(state, now);
         List<Result> results = new ArrayList<>();
         for (Pool pool : pools) {
             Map<Integer, Integer> weights = new HashMap<>();
@@ -70,12 +74,21 @@ public final class MemberSearch {
             List<SearchWord> remaining = words.stream()
                     .filter(word -> only.isPresent() || !word.occursIn(pool.name()))
                     .toList();
+            boolean hasPrimary =
+                    pool.singlePrimary() && weights.values().stream().anyMatch(weight -> weight > 0);
             for (Member member : model.presentMembersOf(pool.id())) {
-                boolean troubled = unhealthy.test(member);
-                if ((troubled || !request.getTroubled()) && remaining.stream().allMatch(word -> word.matches(member))) {
-                    int weight = weights.getOrDefault(member.id(), 0);
-                    State found = troubled ? troubledState(state, member, weight) : State.SERVING;
-                    results.add(new Result(pool.name(), member, found, weight, traffic.apply(member)));
+                if (!remaining.stream().allMatch(word -> word.matches(member))) {
+                    continue;
+                }
+                int weight = weights.getOrDefault(member.id(), 0);
+                State found = unhealthy.test(member) ? troubledState(state, member, weight) : State.SERVING;
+                if (found == State.FAILED
+                        && hasPrimary
+                        && (!pool.healthyStandbys() || !isSeenDown(observations, member))) {
+                    found = State.STANDBY;
+                }
+                if (!request.getTroubled() || (found != State.SERVING && found != State.STANDBY)) {
+                    results.add(new Result(pool, member, found, weight, traffic.apply(member)));
                 }
             }
         }
@@ -86,7 +99,9 @@ public final class MemberSearch {
                 SearchMembersResponse.newBuilder().setTotal(results.size()).setOffset(page.offset());
         for (Result result : page.results()) {
             MemberMatch.Builder match = response.addMembersBuilder()
-                    .setStatus(statuses.get(result.member().id()));
+                    .setStatus(statuses.get(result.member().id()))
+                    .setPrimary(result.pool().singlePrimary() && result.weight() > 0)
+                    .setStandby(result.state() == State.STANDBY);
             result.traffic().ifPresent(match.getStatusBuilder()::setTraffic);
             model.listenersReaching(result.member().poolId()).stream()
                     .findFirst()
@@ -103,6 +118,10 @@ public final class MemberSearch {
         return state.cluster().wantsTraffic(member) ? State.FAILED : State.OUT_ON_PURPOSE;
     }
 
+    private static boolean isSeenDown(Observations observations, Member member) {
+        return observations.of(member.id()).stream().anyMatch(seen -> seen.health() == Health.DOWN);
+    }
+
     private static ResultOrder<Result> order(NodeState state) {
         Map<Integer, Map<Integer, Integer>> slotsByPool = new HashMap<>();
         Function<Integer, Map<Integer, Integer>> count = pool -> state.cluster()
@@ -110,7 +129,7 @@ public final class MemberSearch {
                 .<Map<Integer, Integer>>map(generation -> generation.build().slotsByMember())
                 .orElse(Map.of());
         return new ResultOrder<Result>(
-                        Comparator.comparing(Result::pool, ResultOrder.NAMES)
+                        Comparator.comparing((Result result) -> result.pool().name(), ResultOrder.NAMES)
                                 .thenComparing(result -> result.member().name(), ResultOrder.NAMES),
                         result -> result.traffic().orElse(TrafficStats.getDefaultInstance()))
                 .with("state", Comparator.comparing(Result::state))
