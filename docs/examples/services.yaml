@@ -1,10 +1,10 @@
 # Five services in the short form. Omitted keys have the defaults of 'lbctl service create'.
 services:
-- name: portal
+- name: news
   vip: 10.60.0.70:80
   members: [10.60.0.101:8080, 10.60.0.102:8080]
   monitor: {path: /health}
-- name: portal-tls
+- name: news-tls
   vip: 10.60.0.70:443
   members: [10.60.0.101, 10.60.0.102]
   forwarding: direct                      # members see the client's address

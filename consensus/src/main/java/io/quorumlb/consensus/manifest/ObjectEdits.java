@@ -112,7 +112,7 @@ final class ObjectEdits<T> {
             String name, String field, Object before, Object after) {
         return new ImmutableFieldException(
                 "members[%s].%s".formatted(name, field),
-                "members[%s]: %s cannot change from %s to %s: create another member, then delete this one"
+                "members[%s]: %s cannot change from %s to %s: create a member with another name, then delete or prune this one"
                         .formatted(name, field, before, after));
     }
 

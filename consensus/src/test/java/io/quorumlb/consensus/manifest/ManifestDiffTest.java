@@ -180,7 +180,11 @@ class ManifestDiffTest {
                 ManifestPlan.Changes.class,
                 ManifestDiff.between(site, ClusterState.empty().model(), Absent.KEPT, LabelSelector.ALL));
         ClusterState state = applied(ClusterState.empty(), changes).state();
-        fixed(state, "members[web/be1].address", "create another member", site(SEGMENT, POOL, "10.20.0.3:80"));
+        fixed(
+                state,
+                "members[web/be1].address",
+                "create a member with another name",
+                site(SEGMENT, POOL, "10.20.0.3:80"));
         Segment wider = new Segment(0, "p2", IpPrefix.parse("10.20.0.0/23"), new TreeMap<>());
         fixed(state, "segments[p2].prefix", "create another segment", site(wider, POOL, "10.20.0.2:80"));
         Pool larger = TestObjects.pool(0, "web", HashAlgoVersion.V2, 2048, POOL.monitor());

@@ -139,6 +139,23 @@ class TenantTest {
     }
 
     @Test
+    void inferenceWorksForATenantAndStaysInsideItsSelector() {
+        String service = """
+                pools {name: 'flat' OWN}
+                members {pool: 'flat' name: 'm' address: '10.20.0.30:80' OWN}
+                listeners { WEB vip: '10.20.0.50' pool: 'flat' OWN}
+                """;
+        write(tenant, "Apply", "site {%s} dry_run: true".formatted(service));
+
+        write(admin, "Apply", "site {pools {name: 'idle'} members {pool: 'idle' name: 'm' address: '10.20.0.31:80'}}");
+        Model before = site.node.configured();
+        failed(
+                Code.PERMISSION_DENIED,
+                () -> write(tenant, "CreateListener", "listener { WEB vip: '10.20.0.50' pool: 'idle' OWN}"));
+        assertEquals(before, site.node.configured());
+    }
+
+    @Test
     void rpcWithoutTheOptionIsDenied() {
         RequiredRoleTest.methods()
                 .filter(method -> method.getOptions().getExtension(AccessProto.requiredRole) != Role.ROLE_VIEWER)
