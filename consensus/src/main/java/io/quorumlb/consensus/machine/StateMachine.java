@@ -13,6 +13,7 @@ import io.quorumlb.consensus.machine.edit.MemberTimerExpiry;
 import io.quorumlb.consensus.machine.generation.GenerationCommits;
 import io.quorumlb.consensus.machine.generation.HandoverCommands;
 import io.quorumlb.consensus.machine.generation.HandoverUpdate;
+import io.quorumlb.consensus.machine.generation.Primaries;
 import io.quorumlb.consensus.machine.node.GatewayAssignments;
 import io.quorumlb.consensus.machine.node.MembershipCommands;
 import io.quorumlb.consensus.machine.node.NodeServiceCommands;
@@ -142,6 +143,8 @@ public final class StateMachine {
             case Command.OnWebhooks(var change) -> WebhookCommands.apply(state, change);
             case Command.SetNodeLinks set -> OwnershipCommands.setLinks(state, set);
             case Command.CommitGeneration commit -> GenerationCommits.commit(state, commit);
+            case Command.PromoteMember promote -> Primaries.promote(state, promote);
+            case Command.ConfirmLeases confirm -> Primaries.confirmLeases(state, confirm);
             case Command.Requested write -> IdempotentWrites.apply(state, write, checkpoint);
             case Command.OverrideGuards(String pool, var override) -> GenerationCommits.override(state, pool, override);
             case Command.Timed timed -> MemberTimerCommands.apply(state, timed);

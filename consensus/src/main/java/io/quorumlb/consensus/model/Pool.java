@@ -140,7 +140,8 @@ public record Pool(
 
     /** Returns how many of the given number of enabled members are expected to serve. */
     public int expectedOf(int enabled) {
-        return expectedHealthy == 0 ? enabled : Math.min(expectedHealthy, enabled);
+        int expected = singlePrimary ? 1 : expectedHealthy;
+        return expected == 0 ? enabled : Math.min(expected, enabled);
     }
 
     /** Returns true if this pool is linked to the named pool. */

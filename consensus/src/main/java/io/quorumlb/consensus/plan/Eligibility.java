@@ -30,6 +30,7 @@ final class Eligibility {
     private boolean panic;
     private boolean overridden;
     private boolean monitorTried;
+    private boolean hasCandidate;
 
     private Eligibility(
             ClusterState state, Pool pool, Optional<PoolGeneration> current, List<Member> configured, PoolView view) {
@@ -56,6 +57,7 @@ final class Eligibility {
      * @param overridden true if only an override kept a guard from holding back a change
      * @param monitorTried true if the pool's untried monitor fails no more weight than the mass failure guard allows
      * @param reasons the eligibility reason of each enabled member, by ID
+     * @param hasCandidate true if a single-primary pool has a healthy member, even if it has to wait for a fence
      */
     record Result(
             SortedSet<Integer> eligible,
@@ -64,12 +66,16 @@ final class Eligibility {
             boolean panic,
             boolean overridden,
             boolean monitorTried,
-            SortedMap<Integer, EligibilityReason> reasons) {}
+            SortedMap<Integer, EligibilityReason> reasons,
+            boolean hasCandidate) {}
 
     static Result of(
             ClusterState state, Pool pool, Optional<PoolGeneration> current, List<Member> configured, PoolView view) {
         var eligibility = new Eligibility(state, pool, current, configured, view);
         eligibility.decide();
+        if (pool.singlePrimary()) {
+            eligibility.keepOnlyPrimary(state);
+        }
         return new Result(
                 eligibility.eligible,
                 List.copyOf(eligibility.holds),
@@ -77,7 +83,8 @@ final class Eligibility {
                 eligibility.panic,
                 eligibility.overridden,
                 eligibility.monitorTried,
-                eligibility.reasons);
+                eligibility.reasons,
+                eligibility.hasCandidate);
     }
 
     private void decide() {
@@ -101,6 +108,37 @@ final class Eligibility {
         }
         guardFlapping();
         panicIfTooFew();
+    }
+
+    /** Narrows the healthy members to the primary. Its successor is eligible only once the pool is fenced. */
+    private void keepOnlyPrimary(ClusterState state) {
+        Optional<Member> best = candidates.stream()
+                .filter(member -> eligible.contains(member.id()) && member.ceiling() > 0)
+                .min(PrimaryChoice.order(current));
+        // A new leader that has no observations yet must not hold back the fence of a drained primary as a disruption.
+        hasCandidate = best.isPresent() || hasHealthyStandby();
+        boolean fenced = current.flatMap(PoolGeneration::primacy)
+                .filter(primacy -> primacy.fence() > 0)
+                .isPresent();
+        Optional<Integer> primary =
+                best.filter(member -> fenced || wasEligible(member)).map(Member::id);
+        for (int id : List.copyOf(eligible)) {
+            if (!primary.equals(Optional.of(id))) {
+                eligible.remove(id);
+                reasons.put(id, EligibilityReason.STANDBY);
+            }
+        }
+        List<Member> claimants =
+                PrimaryChoice.claimants(state, pool, member -> view.verdict(member.id()) instanceof Verdict.Up);
+        if (!claimants.isEmpty()) {
+            holds.add(new Hold(Hold.SECOND_PRIMARY, PrimaryChoice.describe(pool, claimants)));
+        }
+    }
+
+    private boolean hasHealthyStandby() {
+        return pool.singlePrimary()
+                && candidates.stream()
+                        .anyMatch(member -> !wasEligible(member) && member.ceiling() > 0 && healthy(member));
     }
 
     private void settle(List<Member> changed) {
@@ -215,7 +253,8 @@ final class Eligibility {
         long recent = recentlyDown();
         long down = recent + effectiveBefore(falling);
         long all = recent + eligibleBefore();
-        boolean mass = down * 100 > pool.guards().massFailure() * all;
+        // The observers that see a standby up are not blind.
+        boolean mass = down * 100 > pool.guards().massFailure() * all && !hasHealthyStandby();
         List<Member> disputed = falling.stream()
                 .filter(member -> mass
                         ? view.disputed().contains(member.id())

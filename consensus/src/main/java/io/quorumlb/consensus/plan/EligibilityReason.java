@@ -43,7 +43,9 @@ public enum EligibilityReason {
     /** An operator holds the member up. */
     HELD_UP,
     /** The member reports weight 0 to its health check. */
-    REPORTS_ZERO;
+    REPORTS_ZERO,
+    /** The member is healthy, but its single-primary pool has another primary or has not admitted it yet. */
+    STANDBY;
 
     /**
      * Returns a member's current eligibility reason.

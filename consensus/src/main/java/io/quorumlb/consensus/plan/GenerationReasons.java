@@ -72,6 +72,11 @@ final class GenerationReasons {
         String name = configured.name();
         int effectiveBefore = before.map(TableMember::effectiveWeight).orElse(0);
         if (after.effectiveWeight() > 0 && effectiveBefore == 0) {
+            if (state.generation(configured.poolId())
+                    .flatMap(PoolGeneration::primacy)
+                    .isPresent()) {
+                return name + " is the new primary" + votes(view, after.id());
+            }
             if (state.heldHealth(after.id()).equals(Optional.of(Health.UP))) {
                 return name + " held up by an operator";
             }

@@ -15,12 +15,24 @@ public record Hold(String code, String detail) {
     /** Panic mode: too little weight is healthy, so all enabled members receive traffic. */
     public static final String PANIC = "panic";
 
+    /** Another member of a single-primary pool passes its check too, and is kept out. */
+    public static final String SECOND_PRIMARY = "second-primary";
+
+    /** The next primary waits for the fence. This ends within seconds. */
+    public static final String FENCE = "fence";
+
+    /** The next primary of a converted pool waits for a node that may forward it without a lease. */
+    public static final String UNFENCED_NODE = "unfenced-node";
+
     static Hold of(Guard guard, String detail) {
         return new Hold(guard.code(), detail);
     }
 
     /** Returns true if the hold ends by itself within seconds and need not be reported. */
     public boolean isTransient() {
-        return code.equals(INTERVAL) || code.equals(Guard.SETTLING.code()) || code.equals(Guard.DISPUTED.code());
+        return code.equals(INTERVAL)
+                || code.equals(FENCE)
+                || code.equals(Guard.SETTLING.code())
+                || code.equals(Guard.DISPUTED.code());
     }
 }

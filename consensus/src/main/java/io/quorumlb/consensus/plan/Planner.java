@@ -109,12 +109,13 @@ public final class Planner {
         boolean forced = eligibility.panic() != inPanic()
                 || eligibility.monitorTried()
                 || !reported.equals(reportedBefore)
-                || balancingEnds;
+                || balancingEnds
+                || isConverted();
         if (isCurrent(next) && !forced) {
             return eligibility.holds().isEmpty() ? new Plan.Keep() : new Plan.Held(eligibility.holds());
         }
         List<TableMember> configuredOnly = overConfigured(eligibleBefore(), reportedBefore);
-        boolean configurationChanged = !isCurrent(configuredOnly);
+        boolean configurationChanged = !isCurrent(configuredOnly) || isConverted();
         if (tooSoon() && !configurationChanged) {
             return new Plan.Held(with(eligibility.holds(), interval()));
         }
@@ -126,7 +127,10 @@ public final class Planner {
         // Evaluated without health changes, so that a held change cannot slip through when a member dies.
         int needless = new TableChange(current.map(PoolGeneration::unadjusted), definition(configuredOnly))
                 .needlessMoves(deletedButEligible());
-        boolean disrupts = (long) needless * ALL > (long) pool.guards().movedMax() * pool.slots();
+        // Every change of a primary moves all slots, so the guard only keeps such a pool from being emptied.
+        boolean disrupts = (long) needless * ALL > (long) pool.guards().movedMax() * pool.slots()
+                && !eligibility.hasCandidate()
+                && !(pool.singlePrimary() && isConverted());
         boolean overridden = disrupts && state.overriddenGuards(pool).contains(Guard.DISRUPTION);
         if (disrupts && !overridden) {
             return withoutDisruption(eligibility, needless, forced);
@@ -198,8 +202,16 @@ public final class Planner {
         return commit(eligibility, next, definition, cause(eligibility, !onlyHealth), Basis.PREVIOUS, holds);
     }
 
+    /** Returns true if the pool has become a single-primary pool since its last generation, or the reverse. */
+    private boolean isConverted() {
+        return current.filter(last -> last.primacy().isPresent() != pool.singlePrimary())
+                .isPresent();
+    }
+
+    /** A fence is the first half of a change, so the successor does not wait for the interval. */
     private boolean tooSoon() {
-        return view.phase() == PoolView.Phase.TOO_SOON;
+        return view.phase() == PoolView.Phase.TOO_SOON
+                && !(pool.singlePrimary() && eligibleBefore().isEmpty());
     }
 
     private Hold interval() {
@@ -336,9 +348,11 @@ public final class Planner {
         long handoverFrom = handoverFrom(change, byHealth, decision.retention());
         byHealth.addAll(eligibility.panicked());
         boolean overridden = eligibility.overridden() || cause == GenerationCause.OVERRIDE;
-        String reason = eligibility.monitorTried() && isCurrent(next)
-                ? "health monitor changed"
-                : GenerationReasons.of(state, current, next, view, decision);
+        String reason = isConverted()
+                ? "single-primary turned " + (pool.singlePrimary() ? "on" : "off")
+                : eligibility.monitorTried() && isCurrent(next)
+                        ? "health monitor changed"
+                        : GenerationReasons.of(state, current, next, view, decision);
         var command = new Command.CommitGeneration(
                 pool.id(),
                 number() + 1,
@@ -370,7 +384,7 @@ public final class Planner {
         boolean comparable = current.filter(
                         before -> before.slots() == change.after().slots())
                 .isPresent();
-        if (!comparable || !state.usesConnectionTable(pool.id())) {
+        if (!comparable || pool.singlePrimary() || !state.usesConnectionTable(pool.id())) {
             return 0;
         }
         SortedSet<Integer> failed = new TreeSet<>(byHealth);

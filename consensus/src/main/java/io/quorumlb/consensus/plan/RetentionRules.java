@@ -49,7 +49,8 @@ public final class RetentionRules {
     /** Decides for the pool's next generation, which has the given members. */
     static Decision decide(ClusterState state, Pool pool, PoolView view, List<TableMember> next) {
         var rules = new RetentionRules(state, pool, view);
-        if (state.featureLevel() >= LEVEL) {
+        // The state machine releases all members of a single-primary pool but the primary.
+        if (state.featureLevel() >= LEVEL && !pool.singlePrimary()) {
             state.generation(pool.id()).ifPresent(current -> rules.decide(current, next));
         }
         return new Decision(
@@ -62,6 +63,7 @@ public final class RetentionRules {
      */
     public static boolean drainsOnFailure(ClusterState state, Pool pool) {
         return pool.onFailure() == OnFailure.DRAIN
+                && !pool.singlePrimary()
                 && (!state.receives(pool.id(), Protocol.UDP) || state.receives(pool.id(), Protocol.TCP));
     }
 

@@ -31,6 +31,7 @@ import java.util.Optional;
  * @param retention the members whose connections are kept or released by exception
  * @param reportedWeights the weights that the members report, which the effective weights already reflect
  * @param load the adjustment of the effective weights to the open connections, which only the table reflects
+ * @param primacy present if the pool has a single primary in this generation
  */
 @RecordBuilder
 public record PoolGeneration(
@@ -50,7 +51,8 @@ public record PoolGeneration(
         long committedMillis,
         Retention retention,
         ReportedWeights reportedWeights,
-        LoadWeights load)
+        LoadWeights load,
+        Optional<Primacy> primacy)
         implements PoolGenerationBuilder.With {
     /** Sorts the members. */
     public PoolGeneration {
@@ -66,6 +68,11 @@ public record PoolGeneration(
                 || !before.retention.failed().containsAll(retention.failed());
         boolean nextPhase = before.handoverFrom > 0 && (remembered != Remembered.NOTHING || handoverFrom == 0);
         return (releases || nextPhase) && before.cause == cause && before.members.equals(members);
+    }
+
+    /** Returns the ID of the member that receives all traffic of a single-primary pool; empty during a fence. */
+    public Optional<Integer> primary() {
+        return primacy.flatMap(_ -> eligible().stream().findFirst()).map(TableMember::id);
     }
 
     /** Returns true if the member receives traffic. */

@@ -2,6 +2,7 @@ package io.quorumlb.consensus.raft;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorumlb.backup.BackupFile;
+import io.quorumlb.consensus.machine.generation.Primaries;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.FeatureLevel;
@@ -11,6 +12,7 @@ import io.quorumlb.consensus.wire.SnapshotSecrets;
 import io.quorumlb.consensus.wire.WebhookCodec;
 import io.quorumlb.disk.DurableFiles;
 import io.quorumlb.proto.v1.ClusterSnapshot;
+import io.quorumlb.proto.v1.PoolOrBuilder;
 import io.quorumlb.proto.v1.VotingRole;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -172,6 +174,13 @@ public record ClusterBootstrap(String identity, SortedSet<NodeId> nodes) {
                     .setAddress(node.address().toString())
                     .setRole(VotingRole.VOTING_ROLE_VOTER)
                     .setWitness(node.witness() && snapshot.getFeatureLevel() >= ClusterNode.WITNESS_SINCE)));
+        }
+        if (snapshot.getPoolsList().stream().anyMatch(PoolOrBuilder::getSinglePrimary)) {
+            ClusterSnapshot fenced = SnapshotCodec.toWire(Primaries.fenceAll(state(state)));
+            snapshot.clearGenerations()
+                    .addAllGenerations(fenced.getGenerationsList())
+                    .clearEmptyPools()
+                    .addAllEmptyPools(fenced.getEmptyPoolsList());
         }
         if (snapshot.hasWebhooks()) {
             // The old cluster may have used the next message numbers, and receivers would discard them as duplicates.

@@ -152,9 +152,9 @@ final class RatisStateMachine extends BaseStateMachine {
         Optional<SnapshotStore.Snapshot> snapshot = snapshots.load();
         if (snapshot.isPresent()) {
             state = snapshot.get().state();
+            events.publish(new LogEvent.Advanced(snapshot.get().at().getIndex(), state));
             setLastAppliedTermIndex(snapshot.get().at());
             membership.applied(snapshot.get().at().getIndex(), state.nodes());
-            events.publish(new LogEvent.Advanced(snapshot.get().at().getIndex(), state));
         }
     }
 
@@ -226,9 +226,10 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     private void recordApplied(long term, long index) {
+        // A read barrier passes once the index is updated, so the node must have the state by then.
+        events.publish(new LogEvent.Advanced(index, state));
         updateLastAppliedTermIndex(term, index);
         membership.applied(index, state.nodes());
-        events.publish(new LogEvent.Advanced(index, state));
     }
 
     /** Responds to a read barrier, which needs no data. */

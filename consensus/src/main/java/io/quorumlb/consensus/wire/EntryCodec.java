@@ -92,6 +92,8 @@ public final class EntryCodec {
             case Command.OverrideGuards(String pool, var override) ->
                 entry.setOverrideGuards(
                         OverrideGuards.newBuilder().setPool(pool).setOverride(GuardCodec.toWire(override)));
+            case Command.PromoteMember promote -> entry.setPromoteMember(PrimaryCodec.toWire(promote));
+            case Command.ConfirmLeases confirm -> entry.setConfirmLeases(PrimaryCodec.toWire(confirm));
             case Command.Batch batch -> entry.setBatch(toWire(batch));
             case Command.CreateLoadBalancer(var loadBalancer) ->
                 entry.setCreateLoadBalancer(LoadBalancerCodec.toWire(loadBalancer));
@@ -232,6 +234,8 @@ public final class EntryCodec {
                 new Command.OverrideGuards(
                         entry.getOverrideGuards().getPool(),
                         GuardCodec.fromWire(entry.getOverrideGuards().getOverride()));
+            case PROMOTE_MEMBER -> PrimaryCodec.fromWire(entry.getPromoteMember());
+            case CONFIRM_LEASES -> PrimaryCodec.fromWire(entry.getConfirmLeases());
             case BATCH -> fromWire(entry.getBatch());
             case CREATE_LOAD_BALANCER ->
                 new Command.CreateLoadBalancer(LoadBalancerCodec.fromWire(entry.getCreateLoadBalancer()));

@@ -23,6 +23,7 @@ import io.quorumlb.proto.v1.SnapshotMemberSetting;
 import io.quorumlb.proto.v1.SnapshotTableMember;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -230,6 +231,7 @@ public final class SnapshotCodec {
         LoadCodec.toWire(generation.load()).ifPresent(message::setLoad);
         generation.evidence().forEach(evidence -> message.addEvidence(GuardCodec.toWire(evidence)));
         generation.members().forEach(member -> message.addMembers(toWire(member)));
+        generation.primacy().map(PrimaryCodec::toWire).ifPresent(message::setPrimacy);
         return message.build();
     }
 
@@ -271,6 +273,7 @@ public final class SnapshotCodec {
                 Retention.of(
                         message.getKeptMembersList(), message.getReleasedMembersList(), message.getFailedMembersList()),
                 new ReportedWeights(new TreeMap<>(message.getReportedWeightsMap())),
-                LoadCodec.fromWire(message.getLoad()));
+                LoadCodec.fromWire(message.getLoad()),
+                message.hasPrimacy() ? Optional.of(PrimaryCodec.fromWire(message.getPrimacy())) : Optional.empty());
     }
 }

@@ -317,7 +317,8 @@ class StateMachineTest {
                                 0,
                                 Retention.NONE,
                                 ReportedWeights.NONE,
-                                LoadWeights.NONE)
+                                LoadWeights.NONE,
+                                Optional.empty())
                         .withSettings(new PoolSettings(new TreeMap<>(Map.of(
                                 1, new PoolSettings.MemberSettings(1, AdminState.ENABLED, 1),
                                 2, new PoolSettings.MemberSettings(1, AdminState.ENABLED, 1))))),

@@ -14,6 +14,9 @@ public record FlowKey(int table, int priority, Match match) implements Comparabl
     /** The table in which the switch learns one flow per client. It is neither read back nor monitored. */
     public static final int CLIENT_TABLE = 106;
 
+    /** The table of the lease for single-primary pools. It is neither read back nor monitored either. */
+    public static final int LEASE_TABLE = 140;
+
     public static final int TABLE_MAX = 254;
 
     private static final int PRIORITY_MAX = 0xffff;
@@ -26,6 +29,11 @@ public record FlowKey(int table, int priority, Match match) implements Comparabl
         if (priority < 0 || priority > PRIORITY_MAX) {
             throw new IllegalArgumentException("priority must be 0..65535, got " + priority);
         }
+    }
+
+    /** Returns true for a table whose flows expire by themselves and are no part of the intent. */
+    public static boolean isTransient(int table) {
+        return table == CLIENT_TABLE || table == LEASE_TABLE;
     }
 
     // Written out because the generated record method uses method handles, which is slow at 100,000 flows.

@@ -1,9 +1,11 @@
 package io.quorumlb.ovs.install;
 
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
+import java.util.List;
 import java.util.SortedSet;
 
 /**
@@ -36,6 +38,14 @@ public interface Datapath extends AutoCloseable {
      *     is in effect
      */
     void install(FlowDelta delta) throws DatapathException;
+
+    /**
+     * Adds flows to the {@linkplain FlowKey#LEASE_TABLE lease table}, and returns once the switch has them. Each is sent
+     * at most once. They do not count as a change.
+     *
+     * @throws DatapathException if the switch rejected a flow or did not respond
+     */
+    void writeLease(List<Flow> flows) throws DatapathException;
 
     /**
      * Measures the switch's hashes on the corpus. The switch must hold the fingerprint group and flows. Runs

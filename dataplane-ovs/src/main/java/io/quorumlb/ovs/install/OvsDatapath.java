@@ -231,6 +231,18 @@ public final class OvsDatapath implements Datapath {
     }
 
     @Override
+    public void writeLease(List<Flow> flows) throws DatapathException {
+        lock();
+        try {
+            connect().add(flows);
+        } catch (OpenFlowException failed) {
+            throw failure("write the lease of", failed);
+        } finally {
+            callLock.unlock();
+        }
+    }
+
+    @Override
     public void packetOut(int port, byte[] frame) throws DatapathException {
         lock();
         try {

@@ -134,7 +134,7 @@ final class SwitchReader {
         replace(written, query.flows());
         unread = NO_CHANGE;
         List<TableStatistics> tables = query.tables().stream()
-                .filter(table -> table.table() != FlowKey.CLIENT_TABLE && table.table() < FlowKey.TABLE_MAX)
+                .filter(table -> !FlowKey.isTransient(table.table()) && table.table() < FlowKey.TABLE_MAX)
                 .toList();
         valid &= tables.stream().mapToLong(TableStatistics::flows).sum()
                 == (long) known.own().size() + known.foreign().size();
@@ -186,7 +186,7 @@ final class SwitchReader {
         List<InstalledFlow> foreign = new ArrayList<>(known.foreign());
         foreign.removeIf(selection::contains);
         for (InstalledFlow installed : dumped) {
-            if (installed.flow().key().table() != FlowKey.CLIENT_TABLE) {
+            if (!FlowKey.isTransient(installed.flow().key().table())) {
                 (owner.owns(installed.flow().cookie()) ? ours : foreign).add(installed);
             }
         }

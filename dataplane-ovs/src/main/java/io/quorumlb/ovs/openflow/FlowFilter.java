@@ -16,11 +16,11 @@ public record FlowFilter(int table, long value, long mask) {
     public static final FlowFilter ANY = new FlowFilter(0, 0);
 
     /**
-     * Together match every flow outside {@link FlowKey#CLIENT_TABLE}. OpenFlow cannot exclude a table. The last table is
+     * Together match every flow outside the {@linkplain FlowKey#isTransient transient} tables. OpenFlow cannot exclude a table. The last table is
      * internal to Open vSwitch.
      */
     public static final List<FlowFilter> WITHOUT_CLIENTS = IntStream.range(0, FlowKey.TABLE_MAX)
-            .filter(table -> table != FlowKey.CLIENT_TABLE)
+            .filter(table -> !FlowKey.isTransient(table))
             .mapToObj(table -> new FlowFilter(table, 0, 0))
             .toList();
 

@@ -537,6 +537,20 @@ public sealed interface Command {
     record OverrideGuards(String pool, GuardOverride override) implements Command {}
 
     /**
+     * Fences the primary of a single-primary pool and names its successor. The configuration revision does not change.
+     *
+     * @param generation the pool's current generation; rejected if it has changed
+     */
+    record PromoteMember(String pool, String member, long generation) implements Command {}
+
+    /**
+     * Records that every node forwards a converted single-primary pool only under its lease.
+     *
+     * @param generation the pool's current generation, which all nodes have verified; rejected if it has changed
+     */
+    record ConfirmLeases(int poolId, long generation) implements Command {}
+
+    /**
      * Forces a member up or down for a limited time, regardless of the nodes' observations.
      *
      * @param health the forced health

@@ -130,6 +130,12 @@ final class DeletionGuard {
 
     private static Rejected check(
             Model model, Pool pool, PoolGeneration serving, List<TableMember> leaving, int moved) {
+        if (pool.singlePrimary()) {
+            return Rejections.limit(
+                    "member.name",
+                    "%s: %s is the primary of pool '%s': promote another member with 'lbctl pool promote', or run 'lbctl pool override %s --guard disruption' to allow the deletion once"
+                            .formatted(Guard.DISRUPTION.code(), names(model, leaving), pool.name(), pool.name()));
+        }
         List<TableMember> left = serving.eligible().stream()
                 .filter(member -> !leaving.contains(member))
                 .toList();

@@ -4,6 +4,7 @@ import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.command.Outcome.Rejected;
 import io.quorumlb.consensus.machine.command.Rejections;
 import io.quorumlb.consensus.machine.edit.ConfigValidator.ValidationError;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
@@ -23,6 +24,7 @@ final class SinglePrimaryChecks {
     private static final int POOLS_MAX = 256;
 
     private final ConfigTransaction.Touched touched;
+    private final ClusterState state;
     private final Model before;
     private final Model next;
 
@@ -31,7 +33,8 @@ final class SinglePrimaryChecks {
 
     private SinglePrimaryChecks(ConfigTransaction transaction, Model next) {
         this.touched = transaction.touched();
-        this.before = transaction.before().model();
+        this.state = transaction.before();
+        this.before = state.model();
         this.next = next;
         next.listeners().changedSince(before.listeners()).stream()
                 .flatMap(id -> before.listeners().find(id).stream())
@@ -91,8 +94,21 @@ final class SinglePrimaryChecks {
                     "single-primary pool '%s' has client affinity, but every client goes to the primary: set the affinity timeout to 0",
                     pool.name());
         }
+        if (pool.expectedHealthy() > 1) {
+            return reject(
+                    "pool.expected_healthy",
+                    "single-primary pool '%s' has expected_healthy %d, but at most 1 member serves: set it to 0",
+                    pool.name(),
+                    pool.expectedHealthy());
+        }
         if (isSinglePrimary(before, pool.id())) {
             return Optional.empty();
+        }
+        if (state.listenerOrder(pool.id()).stream().anyMatch(state.handovers().listeners()::containsKey)) {
+            return Optional.of(Rejections.limit(
+                    "pool.single_primary",
+                    "a listener of pool '%1$s' still has connections from before its last change, which no fence would cut: wait until 'lbctl pool show %1$s' lists no handover"
+                            .formatted(pool.name())));
         }
         int count = Pool.SINGLE_PRIMARY.ids(next.pools()).size();
         if (count > POOLS_MAX) {

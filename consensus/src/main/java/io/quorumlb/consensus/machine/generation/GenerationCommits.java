@@ -165,6 +165,10 @@ public final class GenerationCommits {
             HashAlgoVersion algorithm,
             int slots,
             List<TableMember> members) {
+        Optional<String> unfenced = Primaries.violation(state, planned, pool, members);
+        if (unfenced.isPresent()) {
+            return ApplyResults.rejected(state, Cause.STALE, "generation.effective_weights", unfenced.get());
+        }
         PoolSettings settings = settings(state, planned, commit.poolId());
         // Released versions stored the handovers of feature level 1 in the generation, and their logs must replay.
         boolean tracked = state.usesConnectionTable(pool.id());
@@ -190,12 +194,15 @@ public final class GenerationCommits {
                         .map(PoolGeneration::retention)
                         .orElse(Retention.NONE)
                         .next(
-                                commit.retention(),
+                                pool.singlePrimary()
+                                        ? Primaries.releaseOthers(state, pool, members)
+                                        : commit.retention(),
                                 members,
                                 settings,
                                 state.deletedMembers(pool.id()).keySet()),
                 commit.reportedWeights(),
-                commit.load());
+                commit.load(),
+                Primaries.next(state, pool, members));
         // A monitor that was set after the plan has not been tried.
         boolean sameMonitor = planned.pools().find(pool.id()).map(Pool::monitor).equals(Optional.of(pool.monitor()));
         ClusterState configured = pool.monitorUntried()

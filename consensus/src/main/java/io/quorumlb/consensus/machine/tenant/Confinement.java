@@ -162,6 +162,7 @@ public final class Confinement {
             case Command.StepMemberRun step ->
                 first(step.members().stream(), member -> checkTarget(new ObjectRef(ObjectKind.MEMBER, member)));
             case Command.CompactPool(String pool, int _) -> checkTarget(new ObjectRef(ObjectKind.POOL, pool));
+            case Command.PromoteMember promote -> checkTarget(ObjectRef.pool(promote.pool()));
             case Command.OverrideGuards(String pool, var _) -> checkTarget(new ObjectRef(ObjectKind.POOL, pool));
             case Command.ResetConnections(var reset)
             when !reset.filter().listeners().isEmpty() ->

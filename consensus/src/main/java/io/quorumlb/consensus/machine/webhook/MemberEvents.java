@@ -130,10 +130,12 @@ public final class MemberEvents {
         if (state.heldHealth(member.id()).equals(Optional.of(Health.DOWN))) {
             return "held down by an operator";
         }
-        return state.generation(member.poolId()).map(PoolGeneration::evidence).orElse(List.of()).stream()
+        Optional<PoolGeneration> generation = state.generation(member.poolId());
+        return generation.map(PoolGeneration::evidence).orElse(List.of()).stream()
                 .filter(evidence -> evidence.memberId() == member.id() && evidence.health() == Health.DOWN)
                 .map(Evidence::detail)
                 .findFirst()
+                .or(() -> generation.filter(last -> last.primacy().isPresent()).map(PoolGeneration::reason))
                 .orElse("");
     }
 }

@@ -58,6 +58,8 @@ public enum DropCause {
     NO_TUNNEL,
     /** The VIP does not accept overflow from the packet's sender, or the packet would overflow again. */
     OVERFLOW,
+    /** The pool has a single primary, and the node has no lease. */
+    NO_LEASE,
     /** A table missed although it should always match. This is a bug. */
     DEFECT;
 
@@ -102,8 +104,10 @@ public enum DropCause {
                     REASSEMBLE,
                     REFRAGMENT,
                     CLIENT_LIMIT,
+                    LEASE,
                     FINGERPRINT,
                     MARKER -> Optional.empty();
+            case NO_LEASE -> Optional.of(NO_LEASE);
             case NAT_NEIGHBOUR -> Optional.of(NAT_NEIGHBOUR);
             case NO_MARK -> Optional.of(NO_MARK);
             case DENIED -> Optional.of(DENIED);
@@ -190,6 +194,7 @@ public enum DropCause {
                             PREFIXES,
                             FRAGMENT_DROP,
                             CLIENT_LIMIT,
+                            LEASE,
                             FINGERPRINT,
                             MARKER -> DEFECT;
                 };

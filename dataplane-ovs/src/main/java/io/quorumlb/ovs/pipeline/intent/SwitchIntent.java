@@ -341,6 +341,7 @@ public record SwitchIntent(
      * @param status whether its listeners use its slots
      * @param forwarding how packets reach the members
      * @param tracking the pool's state in the replicated connection table
+     * @param singlePrimary true if a member receives packets only under the node's lease
      */
     public record ServedPool(
             int id,
@@ -351,9 +352,24 @@ public record SwitchIntent(
             Optional<SlotTable> failOpen,
             PoolStatus status,
             Forwarding forwarding,
-            PoolTracking tracking) {
+            PoolTracking tracking,
+            boolean singlePrimary) {
         public ServedPool {
             members = List.copyOf(members);
+        }
+
+        /** Creates a pool that needs no lease. */
+        public ServedPool(
+                int id,
+                long generation,
+                Digest digest,
+                SlotTable table,
+                List<ServedMember> members,
+                Optional<SlotTable> failOpen,
+                PoolStatus status,
+                Forwarding forwarding,
+                PoolTracking tracking) {
+            this(id, generation, digest, table, members, failOpen, status, forwarding, tracking, false);
         }
 
         /** Creates a pool in {@code nat} mode, without a handover. */
@@ -390,17 +406,25 @@ public record SwitchIntent(
 
         /** Returns this pool with another forwarding mode. */
         public ServedPool with(Forwarding other) {
-            return new ServedPool(id, generation, digest, table, members, failOpen, status, other, tracking);
+            return new ServedPool(
+                    id, generation, digest, table, members, failOpen, status, other, tracking, singlePrimary);
         }
 
         /** Returns this pool with other members. */
         public ServedPool with(List<ServedMember> others) {
-            return new ServedPool(id, generation, digest, table, others, failOpen, status, forwarding, tracking);
+            return new ServedPool(
+                    id, generation, digest, table, others, failOpen, status, forwarding, tracking, singlePrimary);
         }
 
         /** Returns this pool with another state in the connection table. */
         public ServedPool with(PoolTracking other) {
-            return new ServedPool(id, generation, digest, table, members, failOpen, status, forwarding, other);
+            return new ServedPool(
+                    id, generation, digest, table, members, failOpen, status, forwarding, other, singlePrimary);
+        }
+
+        /** Returns this pool as a single-primary pool. */
+        public ServedPool asSinglePrimary() {
+            return new ServedPool(id, generation, digest, table, members, failOpen, status, forwarding, tracking, true);
         }
     }
 

@@ -152,7 +152,11 @@ public final class Cookie {
         /** A counted drop: the node lacks the tunnel's port or source address. */
         NO_TUNNEL(0x62),
         /** A counted drop: overflow that the VIP does not accept from its sender, or that would overflow again. */
-        OVERFLOW(0x63);
+        OVERFLOW(0x63),
+        /** Looks up, grants or times the lease for single-primary pools. */
+        LEASE(0x68),
+        /** A counted drop: the node has no lease for the primary. */
+        NO_LEASE(0x69);
 
         private final int code;
 

@@ -139,6 +139,8 @@ public enum PipelineTable {
     CLIENT_LIMIT(123, Feature.LIMIT),
     /** Sends a packet into its tunnel, unless it is too big. */
     TUNNEL(130, Feature.TUNNEL),
+    /** Subroutine: finds a primary's grant and its clock. All of its flows expire, and none is part of the intent. */
+    LEASE(FlowKey.LEASE_TABLE, Feature.LEASE),
     /** Shows which generation the switch holds; no packet reaches it. */
     MARKER(250, Feature.SLOT);
 
@@ -166,11 +168,11 @@ public enum PipelineTable {
     }
 
     /**
-     * Returns true if the table has a miss flow. A miss is normal among the client entries, and no packet reaches the
+     * Returns true if the table has a miss flow. A miss is normal among flows that expire, and no packet reaches the
      * marker.
      */
     boolean countsMisses() {
-        return this != CLIENTS && this != MARKER;
+        return !FlowKey.isTransient(id) && this != MARKER;
     }
 
     /** Returns the instruction that continues in a table with a higher number. */

@@ -161,6 +161,7 @@ public final class TraceReader {
             case SOLICITATION -> "a neighbour solicitation, which the controller responds to";
             case CLAIM -> "another node's claim to a VIP";
             case YIELD -> "this node has yielded the VIP to a higher ownership revision";
+            case NO_LEASE -> "the pool has a single primary, and the node has no lease";
             case NO_MARK -> "the nftables rule of the slot function did not mark the packet";
             case DENIED -> "the client is in the deny list";
             case NOT_ALLOWED -> "the client is not in the allow list";
@@ -176,6 +177,7 @@ public final class TraceReader {
             case OVERFLOW -> "overflow from a sender that the VIP does not accept, or that would overflow again";
             case MISS -> "no flow in the table matches";
             case INGRESS,
+                    LEASE,
                     LISTENER,
                     SLOT,
                     MEMBER,

@@ -6,6 +6,7 @@ import io.quorumlb.ovs.connection.CopyKind;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.connection.StoredClient;
 import io.quorumlb.ovs.connection.StoredEntry;
+import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
@@ -107,6 +108,11 @@ final class DevSwitch implements Datapath {
     @Override
     public synchronized Fingerprint fingerprint(MacAddress source, MacAddress destination) throws DatapathException {
         return model.fingerprint(source, destination);
+    }
+
+    @Override
+    public synchronized void writeLease(List<Flow> flows) throws DatapathException {
+        model.writeLease(flows);
     }
 
     @Override

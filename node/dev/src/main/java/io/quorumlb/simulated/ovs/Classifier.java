@@ -108,6 +108,7 @@ final class Classifier {
     private final IntPredicate portExists;
     private final Map<Integer, Group> groups;
     private final LearnedFlows learned;
+    private final LearnedFlows leases;
 
     /**
      * Compiles the flows.
@@ -116,7 +117,13 @@ final class Classifier {
      * @param groups the groups by ID
      * @param portExists tests whether the switch has a port number
      */
-    Classifier(Iterable<Flow> flows, Map<Integer, Group> groups, LearnedFlows learned, IntPredicate portExists) {
+    Classifier(
+            Iterable<Flow> flows,
+            Map<Integer, Group> groups,
+            LearnedFlows learned,
+            LearnedFlows leases,
+            IntPredicate portExists) {
+        this.leases = leases;
         this.learned = learned;
         this.portExists = portExists;
         this.groups = new TreeMap<>(groups);
@@ -129,6 +136,9 @@ final class Classifier {
     private Optional<Flow> find(int table, long[] packet) {
         if (table == FlowKey.CLIENT_TABLE) {
             return learned.find(packet);
+        }
+        if (table == FlowKey.LEASE_TABLE) {
+            return leases.find(packet);
         }
         for (CompiledFlow compiled : tables.getOrDefault(table, List.of())) {
             if (compiled.matches(packet)) {

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The flows that a switch learns in the table of client affinity. They are kept apart from the other flows, because
- * they change with every packet and no flow dump of the controller includes them.
+ * The flows of a table in which all flows expire: that of client affinity, or that of the lease. They are kept apart
+ * from the other flows, because they change all the time and no flow dump of the controller includes them.
  */
 final class LearnedFlows {
     private static final class Entry {

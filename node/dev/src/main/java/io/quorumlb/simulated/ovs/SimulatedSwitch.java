@@ -42,7 +42,7 @@ import java.util.function.UnaryOperator;
  * limit.
  *
  * <p>Differences from Open vSwitch: counters update immediately; among flows of equal priority the lower key wins,
- * which OpenFlow leaves undefined; only the learned flows of clients time out; meters never drop; actions and matches that quorumlb
+ * which OpenFlow leaves undefined; only the learned flows of clients and the lease time out; meters never drop; actions and matches that quorumlb
  * never writes are unsupported.
  */
 public final class SimulatedSwitch implements Datapath {
@@ -162,6 +162,12 @@ public final class SimulatedSwitch implements Datapath {
         }
 
         @Override
+        public void writeLease(List<Flow> flows) throws DatapathException {
+            connect("write the lease of");
+            flows.forEach(tables.leases::add);
+        }
+
+        @Override
         public void packetOut(int port, byte[] frame) throws DatapathException {
             connect("send a frame through");
             packetsOut.merge(port, 1L, Long::sum);
@@ -228,6 +234,11 @@ public final class SimulatedSwitch implements Datapath {
     @Override
     public Fingerprint fingerprint(MacAddress source, MacAddress destination) throws DatapathException {
         return first.fingerprint(source, destination);
+    }
+
+    @Override
+    public void writeLease(List<Flow> flows) throws DatapathException {
+        first.writeLease(flows);
     }
 
     @Override
@@ -522,8 +533,8 @@ public final class SimulatedSwitch implements Datapath {
     }
 
     private Classifier classifier() {
-        Classifier compiled =
-                classifier.orElseGet(() -> new Classifier(flows(), tables.groups(), tables.clients, this::portExists));
+        Classifier compiled = classifier.orElseGet(
+                () -> new Classifier(flows(), tables.groups(), tables.clients, tables.leases, this::portExists));
         classifier = Optional.of(compiled);
         return compiled;
     }

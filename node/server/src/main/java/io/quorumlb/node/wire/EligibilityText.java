@@ -49,6 +49,10 @@ public final class EligibilityText {
                 new Parts(
                         "reports weight 0 to its health check",
                         "takes no new connections, and keeps its established ones");
+            case STANDBY ->
+                new Parts(
+                        "healthy, but not the primary",
+                        "takes no traffic until it succeeds the primary or 'lbctl pool promote' chooses it");
             case MAJORITY_UP -> new Parts("a majority of all nodes sees it up", "takes traffic");
             case MAJORITY_DOWN -> new Parts("a majority of all nodes sees it down", "takes no traffic");
             case NO_MAJORITY -> new Parts("no majority for up or down", "keeps its committed state");

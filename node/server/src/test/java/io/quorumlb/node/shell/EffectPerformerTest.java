@@ -20,6 +20,7 @@ import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Match;
@@ -338,6 +339,11 @@ class EffectPerformerTest {
                 throw new IllegalStateException("broken");
             }
             throw new DatapathException(DatapathException.Outcome.UNKNOWN, "no answer");
+        }
+
+        @Override
+        public void writeLease(List<Flow> flows) throws DatapathException {
+            throw new DatapathException(DatapathException.Outcome.REFUSED, "refused");
         }
 
         @Override

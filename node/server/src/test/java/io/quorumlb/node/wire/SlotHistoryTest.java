@@ -19,6 +19,7 @@ import io.quorumlb.maglev.TableMember;
 import io.quorumlb.proto.v1.GetPoolSlotsResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -55,7 +56,8 @@ class SlotHistoryTest {
                 1_000 * number,
                 Retention.NONE,
                 ReportedWeights.NONE,
-                LoadWeights.NONE));
+                LoadWeights.NONE),
+                Optional.empty()));
         return table;
     }
 

@@ -157,7 +157,8 @@ public final class SwitchIntents {
                 FailOpenTable.table(step.log().cluster(), generation, before),
                 step.log().cluster().empty(generation.poolId()) ? PoolStatus.EMPTY : PoolStatus.SERVING,
                 step.log().cluster().model().forwardingOf(generation.poolId()),
-                TrackingIntents.pool(step.log().cluster(), generation));
+                TrackingIntents.pool(step.log().cluster(), generation),
+                generation.primacy().isPresent());
     }
 
     /**

@@ -217,6 +217,7 @@ public final class ExplainHandler {
         }
         boolean resetDespiteOption = ruling == EligibilityReason.MAJORITY_DOWN
                 && pool.onFailure() == OnFailure.DRAIN
+                && !pool.singlePrimary()
                 && !RetentionRules.drainsOnFailure(state.cluster(), pool);
         return resetDespiteOption ? "; on-failure drain has no effect, because a listener sends UDP to the pool" : "";
     }
