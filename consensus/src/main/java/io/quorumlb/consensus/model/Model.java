@@ -329,6 +329,11 @@ public final class Model {
         return segment == null ? address : segment.nextHop(address);
     }
 
+    /** Returns true if the pool exists and is a single-primary pool. */
+    public boolean isSinglePrimary(int poolId) {
+        return pools.find(poolId).filter(Pool::singlePrimary).isPresent();
+    }
+
     /** Returns the forwarding mode of a pool, or NAT if the pool does not exist. */
     public Forwarding forwardingOf(int poolId) {
         Pool pool = pools.get(poolId);

@@ -34,6 +34,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Performs the core's effects in the simulated world. It is the only class that knows every event and effect. */
@@ -121,7 +122,10 @@ final class SimEffectPerformer {
             // A node that was added and never started receives nothing.
             case NodeEffect.Gossip(NodeId to, var message) -> world.find(to).ifPresent(peer -> gossip(peer, message));
             case NodeEffect.Propose(var command) -> propose(command);
-            case NodeEffect.ReadBarrier _ -> barrier();
+            case NodeEffect.ReadBarrier _ -> barrier(NodeEvent.BarrierFinished::new);
+            case NodeEffect.WriteLease write -> node.ovs.writeLease(write, answer());
+            case NodeEffect.ConfirmLease(long number) ->
+                barrier(passed -> new NodeEvent.LeaseConfirmed(number, passed));
             case NodeEffect.TransferLeadership(var to, String _) -> {
                 var _ = node.log().transferLeadership(to);
             }
@@ -264,11 +268,9 @@ final class SimEffectPerformer {
                 .thenAccept(outcome -> node.deliver(life, new NodeEvent.ProposalFinished(command, outcome)));
     }
 
-    private void barrier() {
+    private void barrier(Function<Boolean, NodeEvent> result) {
         int life = node.life();
-        var _ = node.log()
-                .readBarrier()
-                .thenAccept(passed -> node.deliver(life, new NodeEvent.BarrierFinished(passed)));
+        var _ = node.log().readBarrier().thenAccept(passed -> node.deliver(life, result.apply(passed)));
     }
 
     private void announce(boolean on) {

@@ -206,6 +206,18 @@ final class SimSwitch {
         });
     }
 
+    /** Writes flows of the lease after a while; the answer comes after another. */
+    void writeLease(NodeEffect.WriteLease write, Consumer<NodeEvent> answer) {
+        call(answer, () -> {
+            try {
+                model.writeLease(write.flows());
+                return () -> new NodeEvent.LeaseWritten(write.number(), true);
+            } catch (DatapathException _) {
+                return () -> new NodeEvent.LeaseWritten(write.number(), false);
+            }
+        });
+    }
+
     /** Sends frames after a while; nothing answers. */
     void send(NodeEffect.SendFrames send) {
         call(_ -> {}, () -> {

@@ -11,6 +11,7 @@ import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.install.FlowReconciler;
 import io.quorumlb.node.core.install.FlowRepair;
 import io.quorumlb.node.core.install.HashFingerprint;
+import io.quorumlb.node.core.install.PrimaryLease;
 import io.quorumlb.node.core.install.SwitchConfigCheck;
 import io.quorumlb.node.core.install.TableTransfers;
 import io.quorumlb.node.core.install.TrafficCounters;
@@ -117,22 +118,31 @@ public final class NodeCore {
             case NodeEvent.DiskSpeedChanged(var latency) -> RaftLogFollower.onDiskSpeedChanged(step, latency);
             case NodeEvent.LogFailed(String reason) -> RaftLogFollower.onLogFailed(step, reason);
             case NodeEvent.BarrierFinished(boolean caughtUp) -> RaftLogFollower.onBarrierFinished(step, caughtUp);
+            case NodeEvent.LeaseWritten(long number, boolean written) -> PrimaryLease.onWritten(step, number, written);
+            case NodeEvent.LeaseConfirmed(long number, boolean passed) ->
+                PrimaryLease.onConfirmed(step, number, passed);
             case NodeEvent.ProposalFinished(Command command, var outcome) -> onProposalFinished(step, command, outcome);
             case NodeEvent.SwitchRead(var snapshot, long flowMods) -> {
                 TrafficCounters.onSwitchRead(step, snapshot);
                 FlowReconciler.onSwitchRead(step, snapshot, flowMods);
+                PrimaryLease.onSwitchRead(step);
             }
             case NodeEvent.PoolsRead(var pools, var part, long flowMods) ->
                 FlowReconciler.onPoolsRead(step, pools, part, flowMods);
             case NodeEvent.SwitchChanged _ -> FlowReconciler.onChangeApplied(step);
-            case NodeEvent.ChangeUnconfirmed(String reason) -> FlowReconciler.onChangeUnconfirmed(step, reason);
+            case NodeEvent.ChangeUnconfirmed(String reason) -> {
+                FlowReconciler.onChangeUnconfirmed(step, reason);
+                PrimaryLease.onSwitchUnknown(step);
+            }
             case NodeEvent.SwitchFailed(String reason) -> {
                 FlowReconciler.onSwitchFailed(step, reason);
+                PrimaryLease.onSwitchUnknown(step);
                 HashFingerprint.invalidate(step);
             }
             case NodeEvent.FlowsModified _ -> FlowRepair.onFlowsModified(step);
             case NodeEvent.SwitchLost(String reason) -> {
                 FlowReconciler.onConnectionLost(step, reason);
+                PrimaryLease.onSwitchUnknown(step);
                 HashFingerprint.invalidate(step);
             }
             case NodeEvent.DatabaseRead(var database) -> SwitchConfigCheck.onDatabaseRead(step, database);

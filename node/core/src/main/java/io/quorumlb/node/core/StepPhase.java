@@ -13,6 +13,7 @@ import io.quorumlb.node.core.health.ServiceReadiness;
 import io.quorumlb.node.core.install.FlowReconciler;
 import io.quorumlb.node.core.install.HandoverWatch;
 import io.quorumlb.node.core.install.HashFingerprint;
+import io.quorumlb.node.core.install.PrimaryLease;
 import io.quorumlb.node.core.install.RevisionVerifier;
 import io.quorumlb.node.core.install.TableCompleteness;
 import io.quorumlb.node.core.leader.ConnectionTagChoice;
@@ -24,6 +25,7 @@ import io.quorumlb.node.core.leader.MembershipChanges;
 import io.quorumlb.node.core.leader.PoolUpgrades;
 import io.quorumlb.node.core.leader.ServiceGrants;
 import io.quorumlb.node.core.leader.SlotFunctionChoice;
+import io.quorumlb.node.core.leader.Successions;
 import io.quorumlb.node.core.leader.TrackingEnds;
 import io.quorumlb.node.core.network.AddressRedirects;
 import io.quorumlb.node.core.network.NeighbourResolution;
@@ -77,6 +79,7 @@ enum StepPhase {
             new Task("member timers", ReplicatedClockDriver::tick),
             new Task("DNS discovery", DnsDiscovery::tick),
             new Task("listener moves", ListenerMoves::tick),
+            new Task("fences", Successions::tick),
             new Task("planning", GenerationProposer::tick),
             new Task("pool upgrade", PoolUpgrades::tick),
             new Task("load balancing", LoadBalancing::tick),
@@ -105,6 +108,7 @@ enum StepPhase {
             Task.onForwarder("source NAT rules", NodeSourceNatRules::tick),
             Task.onForwarder("source NAT report", SourceNatProtection::tick),
             new Task("handover watch", HandoverWatch::tick),
+            new Task("lease", PrimaryLease::tick),
             new Task("prepared changes", GenerationProposer::afterInstall)),
 
     /**

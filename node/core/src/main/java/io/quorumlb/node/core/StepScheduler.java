@@ -62,7 +62,8 @@ final class StepScheduler {
 
     private static Urgency urgency(NodeState state, NodeEvent event) {
         return switch (event) {
-            case NodeEvent.ProbeFinished _ -> Urgency.CONFIRMATION;
+            case NodeEvent.ProbeFinished _, NodeEvent.LeaseWritten _, NodeEvent.LeaseConfirmed _ ->
+                Urgency.CONFIRMATION;
             case NodeEvent.GossipReceived(var _, var message) ->
                 message.deltas().stream().allMatch(StepScheduler::hasOnlyCounts)
                         ? Urgency.CONFIRMATION

@@ -217,6 +217,9 @@ public final class NodeDriver {
                 var outcome = log.propose(self, command);
                 deliver(new NodeEvent.ProposalFinished(command, outcome));
             }
+            case NodeEffect.WriteLease write -> deliver(new NodeEvent.LeaseWritten(write.number(), true));
+            case NodeEffect.ConfirmLease(long number) ->
+                deliver(new NodeEvent.LeaseConfirmed(number, log.barrier(self)));
             case NodeEffect.ReadBarrier _ -> deliver(new NodeEvent.BarrierFinished(log.barrier(self)));
             case NodeEffect.TransferLeadership(var to, String _) -> log.handOver(self, to);
             case NodeEffect.ReadSwitch _ -> deliver(ovs.readBack(flowModsSent));

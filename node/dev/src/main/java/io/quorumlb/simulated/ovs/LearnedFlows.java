@@ -82,6 +82,7 @@ final class LearnedFlows {
     /** Adds a flow, or replaces its actions and restarts its timeout. */
     void add(Flow flow) {
         int seconds = flow.lifetime().hardSeconds();
+        expire();
         Entry entry = entries.computeIfAbsent(flow.key(), _ -> new Entry(flow));
         entry.compiled = new Classifier.CompiledFlow(flow);
         entry.expiresAt = seconds == 0 ? Long.MAX_VALUE : nanos.getAsLong() + TimeUnit.SECONDS.toNanos(seconds);

@@ -226,6 +226,12 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
                 // The Raft log reports the new leader. If nothing changes, the core retries.
                 await(effect, ports.log().transferLeadership(to), _ -> {});
             }
+            case NodeEffect.WriteLease write -> spawn(effect, () -> writeLease(write));
+            case NodeEffect.ConfirmLease(long number) ->
+                await(
+                        effect,
+                        ports.log().readBarrier(),
+                        passed -> results.accept(new NodeEvent.LeaseConfirmed(number, passed)));
             case NodeEffect.ReadSwitch _ -> spawn(effect, this::readSwitch);
             case NodeEffect.ReadPools(var pools) -> spawn(effect, () -> readPools(pools));
             case NodeEffect.ChangeSwitch(FlowDelta delta) -> spawn(effect, () -> changeSwitch(delta));
@@ -375,6 +381,16 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
             results.accept(new NodeEvent.SwitchChanged());
         } catch (DatapathException e) {
             results.accept(new NodeEvent.ChangeUnconfirmed(e.getMessage()));
+        }
+    }
+
+    private void writeLease(NodeEffect.WriteLease write) {
+        try {
+            ports.datapath().writeLease(write.flows());
+            results.accept(new NodeEvent.LeaseWritten(write.number(), true));
+        } catch (DatapathException e) {
+            LOG.debug("lease not written: {}", e.getMessage());
+            results.accept(new NodeEvent.LeaseWritten(write.number(), false));
         }
     }
 

@@ -274,6 +274,8 @@ final class StandaloneNode implements AutoCloseable {
             case NodeEffect.TransferLeadership _, NodeEffect.PullTable _ -> {
                 // There is nobody else.
             }
+            case NodeEffect.WriteLease write -> inbox.deliver(new NodeEvent.LeaseWritten(write.number(), true));
+            case NodeEffect.ConfirmLease(long number) -> inbox.deliver(new NodeEvent.LeaseConfirmed(number, true));
             case NodeEffect.ReadBarrier _ -> inbox.deliver(new NodeEvent.BarrierFinished(true));
             case NodeEffect.ReadSwitch _ -> inbox.deliver(new NodeEvent.SwitchRead(snapshot(), 0));
             case NodeEffect.ReadPools(var pools) ->

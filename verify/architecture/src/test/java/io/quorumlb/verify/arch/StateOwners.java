@@ -61,6 +61,7 @@ final class StateOwners {
         owners("WitnessSuccessor").write("setWitnessTransfers");
         owners("DnsDiscovery").write("setDnsNames");
         owners("ListenerMoves").write("setListenerMove");
+        owners("Successions").write("setFences");
         owners("PoolUpgrades").write("setNextUpgradeCheck");
         owners("TrackingEnds").write("setNextHandoverCheck", "setLearningSince");
         owners("ServiceGrants").write("setNoneServingSince");
@@ -81,6 +82,7 @@ final class StateOwners {
         owners("TableCompleteness", "TableGaps", "TableTransfers", "DeadReceivers")
                 .write("setConnectionTable");
         owners("HandoverWatch").write("setHandoverWatch");
+        owners("PrimaryLease").write("setLease");
         owners("TrafficCounters").write("setCounters");
 
         // Gateways, VIPs and routes.

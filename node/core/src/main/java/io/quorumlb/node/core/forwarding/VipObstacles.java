@@ -34,7 +34,20 @@ public final class VipObstacles {
 
     /** Returns the first obstacle for a VIP; empty if there is none. */
     Optional<String> of(IpAddress vip) {
-        return checkArrival(vip).or(() -> checkPools(vip)).or(() -> checkNatReplies(vip));
+        return checkArrival(vip)
+                .or(() -> checkPools(vip))
+                .or(() -> checkNatReplies(vip))
+                .or(() -> checkLease(vip));
+    }
+
+    /** Other listeners keep the route, because they must survive the loss of the quorum, which ends every lease. */
+    private Optional<String> checkLease(IpAddress vip) {
+        return state.datapath().lease().expired()
+                        && model.needsRoute(vip)
+                        && model.listenersOn(vip).stream()
+                                .allMatch(listener -> model.isSinglePrimary(listener.poolId()))
+                ? Optional.of("no lease for the single-primary pools of VIP " + vip)
+                : Optional.empty();
     }
 
     private Optional<String> checkArrival(IpAddress vip) {

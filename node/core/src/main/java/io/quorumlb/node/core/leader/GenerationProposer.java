@@ -143,13 +143,16 @@ public final class GenerationProposer {
             return;
         }
         var planned = planned(step.state(), pool, observations, step.now);
-        recordHolds(step, pool, Optional.of(planned), planned.plan().holds());
+        recordHolds(step, pool, Optional.of(planned), Successions.holds(step, pool, planned.plan()));
         if (RoutineGenerations.defer(step, pool.id())) {
             return;
         }
-        if (proposable(step, pool, planned) instanceof Plan.Commit commit && !isFirstAndEarly(step, commit)) {
+        if (proposable(step, pool, planned) instanceof Plan.Commit commit
+                && !isFirstAndEarly(step, commit)
+                && !Successions.delays(step, pool, commit.command())) {
             Command.CommitGeneration adjusted = duringStart(step, pool, commit.command());
-            if (!ChangePreparation.isUrgent(step.log().cluster(), commit)
+            if (!pool.singlePrimary()
+                    && !ChangePreparation.isUrgent(step.log().cluster(), commit)
                     && !ChangePreparation.advance(step, pool, adjusted)) {
                 return;
             }

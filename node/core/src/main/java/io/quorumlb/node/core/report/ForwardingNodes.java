@@ -9,6 +9,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.state.RouteState;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.state.Defect;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.PoolReport;
@@ -121,12 +122,29 @@ public final class ForwardingNodes {
     }
 
     /** A quarantined pool forwards by its retained flows, although the node may be unable to compute their digest. */
-    private static boolean forwards(Reporter reporter, Listener listener, int pool) {
+    private boolean forwards(Reporter reporter, Listener listener, int pool) {
         List<Defect> defects = reporter.report.defects();
         return !reporter.uninstalled.contains(listener.id())
+                && !lacksLease(reporter, pool)
                 && defects.stream().noneMatch(defect -> defect.unserved().contains(listener.id()))
                 && (reporter.tables.containsKey(pool)
                         || defects.stream().anyMatch(defect -> defect.concerns(Defect.Scope.POOL, pool)));
+    }
+
+    private boolean lacksLease(Reporter reporter, int pool) {
+        return cluster.model().isSinglePrimary(pool)
+                && reporter.report.condition(FindingCode.NO_LEASE).isPresent();
+    }
+
+    /** Returns a message that names the nodes without a lease for the listener's pool; empty if there are none. */
+    Optional<String> withoutLease(Listener listener) {
+        List<NodeId> nodes = reporters.entrySet().stream()
+                .filter(entry -> lacksLease(entry.getValue(), listener.poolId()))
+                .map(Map.Entry::getKey)
+                .toList();
+        return nodes.isEmpty()
+                ? Optional.empty()
+                : Optional.of("no lease on %s: a single-primary pool needs a quorum".formatted(names(nodes)));
     }
 
     /** Returns the forwarding nodes whose table is outdated and not merely being updated. */

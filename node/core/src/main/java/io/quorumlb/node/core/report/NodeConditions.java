@@ -127,6 +127,9 @@ public final class NodeConditions {
                 FindingCode.CONNECTIONS_UNPROTECTED,
                 "",
                 datapath.sourceNat().protection().warning());
+        if (datapath.lease().expired()) {
+            add(FindingCode.NO_LEASE, "no lease: this node forwards nothing to single-primary pools");
+        }
         SourceNatGaps.mixedVersions(state).ifPresent(message -> add(FindingCode.SOURCE_NAT_MIXED_VERSIONS, message));
     }
 

@@ -94,6 +94,9 @@ public final class PoolReportBuilder {
         if (verified.map(ServedPool::generation)
                         .equals(Optional.of(generation.get().number()))
                 && isFailOpenVerified(datapath, pool.id(), verified)
+                && !(datapath.lease().isSettling()
+                        && generation.get().primacy().isPresent()
+                        && generation.get().primary().isEmpty())
                 && installed.equals(Optional.of(generation.get().expected()))) {
             return InstallState.CONVERGED;
         }

@@ -54,6 +54,7 @@ public final class PoolReports {
                 PoolReportBuilder.service(state, now),
                 state.cluster().outOfService(),
                 state.fingerprint().accepted(),
+                state.datapath().lease().isSettling(),
                 state.fingerprint().problem());
     }
 

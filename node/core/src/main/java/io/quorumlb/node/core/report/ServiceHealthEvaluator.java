@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Overflow;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.plan.PrimaryChoice;
 import io.quorumlb.consensus.plan.RetentionRules;
 import io.quorumlb.consensus.plan.Verdict;
 import io.quorumlb.consensus.plan.Verdicts;
@@ -76,6 +77,7 @@ public final class ServiceHealthEvaluator {
         SortedSet<NodeId> nodes = vip.stream().allMatch(health -> reachesNode(health, able)) ? able : new TreeSet<>();
         List<String> reasons = new ArrayList<>();
         forwarding.defect(listener).ifPresent(reasons::add);
+        forwarding.withoutLease(listener).ifPresent(reasons::add);
         State found = evaluate(listener, pool, nodes, reasons);
         // The last members keep serving, so this does not change the state.
         DiscoveryProblems.of(cluster, listener.poolId()).ifPresent(reasons::add);
@@ -119,6 +121,9 @@ public final class ServiceHealthEvaluator {
         }
         if (pool.serving == 0 || cluster.empty(listener.poolId())) {
             String shortage = pool.serving == 0 ? "no healthy members: " : "too few healthy members: ";
+            if (cluster.model().isSinglePrimary(listener.poolId())) {
+                shortage = "no primary: ";
+            }
             reasons.add((selfDrained ? "all members report weight 0: " : shortage) + describeEmptyPolicy(listener));
             reasons.addAll(pool.out);
             if (!fallbackServes(listener)) {
@@ -173,6 +178,9 @@ public final class ServiceHealthEvaluator {
     }
 
     private List<String> noForwardingNodeReasons(Listener listener) {
+        if (forwarding.withoutLease(listener).isPresent()) {
+            return List.of();
+        }
         Optional<VipHealth> vip = ownedVip(listener);
         if (vip.isPresent()) {
             return List.of(
@@ -237,6 +245,11 @@ public final class ServiceHealthEvaluator {
         List<String> notes = new ArrayList<>(kept(id, serving));
         if (lacking > 0) {
             out.addAll(describeMissing(missing));
+        } else if (cluster.model().isSinglePrimary(id)) {
+            desired.stream()
+                    .filter(member -> serving.contains(member.id()))
+                    .forEach(member -> notes.add("primary: " + member.name()));
+            cluster.model().pools().find(id).flatMap(this::describeClaimants).ifPresent(out::add);
         } else if (!missing.isEmpty()) {
             notes.add("%d healthy expected; not serving: %s".formatted(expected, names(missing)));
         }
@@ -271,6 +284,16 @@ public final class ServiceHealthEvaluator {
                 .flatMap(id -> cluster.model().members().find(id).stream())
                 .toList();
         return full.isEmpty() ? Optional.empty() : Optional.of("full: " + names(full));
+    }
+
+    private Optional<String> describeClaimants(Pool pool) {
+        List<Member> claimants = PrimaryChoice.claimants(
+                cluster,
+                pool,
+                member -> Verdicts.decide(
+                                observations.of(member.id()), state.settings().voters(), pool.monitor())
+                        instanceof Verdict.Up);
+        return claimants.isEmpty() ? Optional.empty() : Optional.of(PrimaryChoice.describe(pool, claimants));
     }
 
     private List<String> describeMissing(List<Member> missing) {

@@ -14,6 +14,7 @@ import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.health.state.ProbeTarget;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.connection.Replication;
+import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.packet.AddressFrame;
 import io.quorumlb.ovs.packet.NeighbourEntry;
@@ -51,6 +52,16 @@ public sealed interface NodeEffect {
 
     /** Requests a read barrier from the leader. Results in {@link NodeEvent.BarrierFinished}. */
     record ReadBarrier() implements NodeEffect {}
+
+    /** Adds flows to the lease table for the renewal with this number. Results in {@link NodeEvent.LeaseWritten}. */
+    record WriteLease(long number, List<Flow> flows) implements NodeEffect {
+        public WriteLease {
+            flows = List.copyOf(flows);
+        }
+    }
+
+    /** Starts a new read barrier for the renewal with this number. Results in {@link NodeEvent.LeaseConfirmed}. */
+    record ConfirmLease(long number) implements NodeEffect {}
 
     /** Reads the whole switch. Results in {@link NodeEvent.SwitchRead} or {@link NodeEvent.SwitchFailed}. */
     record ReadSwitch() implements NodeEffect {}

@@ -29,12 +29,14 @@ import io.quorumlb.node.core.install.state.CounterState;
 import io.quorumlb.node.core.install.state.FingerprintState;
 import io.quorumlb.node.core.install.state.HandoverWatchState;
 import io.quorumlb.node.core.install.state.IntentParts;
+import io.quorumlb.node.core.install.state.LeaseState;
 import io.quorumlb.node.core.install.state.RevisionState;
 import io.quorumlb.node.core.install.state.SourceNatState;
 import io.quorumlb.node.core.install.state.SwitchOutage;
 import io.quorumlb.node.core.install.state.SwitchSetup;
 import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.install.state.TableState;
+import io.quorumlb.node.core.leader.state.Fences;
 import io.quorumlb.node.core.leader.state.LeaderTaskState;
 import io.quorumlb.node.core.leader.state.PlanningState;
 import io.quorumlb.node.core.leader.state.WebhookTasks;
@@ -279,6 +281,10 @@ public final class StepContext {
         datapath = datapath.withSourceNat(next);
     }
 
+    public void setLease(LeaseState next) {
+        datapath = datapath.withLease(next);
+    }
+
     public void setUnbuilt(SortedMap<Integer, Defect> next) {
         datapath = datapath.withUnbuilt(next);
     }
@@ -379,6 +385,10 @@ public final class StepContext {
 
     public void setListenerMove(Optional<LeaderTaskState.ListenerMove> next) {
         leaderTasks = leaderTasks.withListenerMove(next);
+    }
+
+    public void setFences(Fences next) {
+        leaderTasks = leaderTasks.withFences(next);
     }
 
     public void setLeaderless(SortedMap<NodeId, MonotonicTime> since, SortedSet<NodeId> steppedDownFor) {

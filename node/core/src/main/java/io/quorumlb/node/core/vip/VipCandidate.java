@@ -9,6 +9,7 @@ import io.quorumlb.node.core.gossip.state.EntryContent;
 import io.quorumlb.node.core.gossip.state.EntryKey;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
 import io.quorumlb.node.core.gossip.state.VersionedRecord;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.VipReport;
 import io.quorumlb.node.core.state.StepContext;
@@ -53,6 +54,12 @@ record VipCandidate(Optional<NodeFailure> failure, boolean gone, boolean heard, 
                 .flatMap(entry -> entry.content() instanceof EntryContent.OfNode(NodeReport report)
                         ? Optional.of(report)
                         : Optional.empty());
+    }
+
+    /** Returns true if it has no lease for single-primary pools, or may be about to lose it. */
+    boolean lacksLease() {
+        return !heard
+                || report.flatMap(last -> last.condition(FindingCode.NO_LEASE)).isPresent();
     }
 
     VipReport vips() {

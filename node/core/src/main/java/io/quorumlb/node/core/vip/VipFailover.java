@@ -41,6 +41,9 @@ public final class VipFailover {
     /** Limits the rate of Raft entries that forged claims can cause. */
     private static final Duration RENEWAL_DELAY = Duration.ofSeconds(1);
 
+    /** Added to the second after which a node is no longer heard, this moves a VIP before its owner's lease ends. */
+    private static final Duration LEASE_LIMIT = Duration.ofSeconds(1);
+
     private static final ProposalKey KEY = ProposalTopic.VIP_OWNERSHIP.key();
 
     /** Keeps an entry far below the size limit. The next proposal has the rest. */
@@ -160,7 +163,9 @@ public final class VipFailover {
         if (!plan.hasGateway(node, vip)) {
             return Optional.of(node + " has no gateway address in the segment");
         }
-        if (candidate.serves(vip, owner) || VipWithdrawal.reason(cluster, vip).isPresent()) {
+        boolean lacksLease = plan.lacksLease(node, vip);
+        if ((candidate.serves(vip, owner) && !lacksLease)
+                || VipWithdrawal.reason(cluster, vip).isPresent()) {
             return Optional.empty();
         }
         // A new owner gets the full time.
@@ -170,6 +175,9 @@ public final class VipFailover {
                 .orElseGet(() -> new Unanswered(owner.revision(), step.now));
         timers.put(vip, timer);
         Duration unanswered = step.now.since(timer.since());
+        if (lacksLease && unanswered.compareTo(LEASE_LIMIT) >= 0) {
+            return Optional.of(node + " does not renew its lease");
+        }
         long verified = candidate.vips().verifiedRevision();
         if (candidate.heard()
                 && verified >= owner.revision()

@@ -2,6 +2,7 @@ package io.quorumlb.node.core.vip;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.ownership.NodeLink;
@@ -82,12 +83,22 @@ public final class VipPlan {
             // No node forwards the VIP yet. If this one fails to, the VIP moves on.
             return Optional.empty();
         }
+        if (lacksLease(node, vip)) {
+            return Optional.of("has no lease for single-primary pools");
+        }
         if (candidate.vips().verifiedRevision() < owner.get().revision()) {
             return Optional.of("has not verified its switch yet");
         }
         return report.announces(vip)
                 ? Optional.empty()
                 : Optional.of("does not forward it: " + report.whyNotAnnounced(vip));
+    }
+
+    /** Returns true if the VIP has a single-primary pool for which the node may have no lease. */
+    boolean lacksLease(NodeId node, IpAddress vip) {
+        Model model = cluster.model();
+        return candidates.getOrDefault(node, VipCandidate.REMOVED).lacksLease()
+                && model.listenersOn(vip).stream().anyMatch(listener -> model.isSinglePrimary(listener.poolId()));
     }
 
     /** An owner needs a gateway address: source NAT uses it, and the other nodes probe its switch there. */

@@ -37,6 +37,7 @@ import java.util.SortedSet;
  * @param quarantine the pools and listeners that a defect keeps from being installed
  * @param table the completeness of the connection table
  * @param sourceNat the state of the source NAT controller
+ * @param lease the lease for single-primary pools
  */
 @RecordBuilder
 public record SwitchState(
@@ -55,7 +56,8 @@ public record SwitchState(
         HandoverWatchState handovers,
         Quarantine quarantine,
         TableState table,
-        SourceNatState sourceNat)
+        SourceNatState sourceNat,
+        LeaseState lease)
         implements SwitchStateBuilder.With {
     /**
      * All inputs of the desired and the observed switch state.
@@ -120,7 +122,8 @@ public record SwitchState(
                 HandoverWatchState.initial(now),
                 Quarantine.NONE,
                 TableState.INITIAL,
-                SourceNatState.INITIAL);
+                SourceNatState.INITIAL,
+                LeaseState.initial(now));
     }
 
     public Optional<SwitchSnapshot> snapshot() {

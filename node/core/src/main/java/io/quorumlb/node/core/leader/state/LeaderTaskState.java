@@ -26,6 +26,7 @@ import java.util.TreeSet;
  * @param dnsNames the state of the pools' DNS names, by pool ID
  * @param learningSince the handover revisions that this leader has seen during UDP learning, with the time
  * @param webhooks the deliveries and observations for webhooks
+ * @param fences the fences of single-primary pools
  * @param listenerMove the wait for the nodes to track changed listeners
  * @param leaderless the reachable nodes that report no leader, with the time since
  * @param steppedDownFor the nodes that were leaderless when this node last led; kept across terms until they receive
@@ -43,6 +44,7 @@ public record LeaderTaskState(
         IdMap<NameWatch> dnsNames,
         SortedMap<Long, MonotonicTime> learningSince,
         WebhookTasks webhooks,
+        Fences fences,
         Optional<ListenerMove> listenerMove,
         SortedMap<NodeId, MonotonicTime> leaderless,
         SortedSet<NodeId> steppedDownFor,
@@ -82,6 +84,7 @@ public record LeaderTaskState(
                 IdMap.empty(),
                 new TreeMap<>(),
                 WebhookTasks.initial(now),
+                Fences.initial(now),
                 Optional.empty(),
                 new TreeMap<>(),
                 new TreeSet<>(),

@@ -22,6 +22,8 @@ public enum ProposalTopic {
     /** The move of changed listeners, by handover revision. */
     LISTENER_MOVE(new Interval(ofSeconds(1))),
 
+    /** The end of the conversion of a single-primary pool, by pool ID. */
+    LEASE_CONFIRMATION(new Interval(ofMillis(500))),
     /** The end of UDP learning. */
     LEARNING_END(new Interval(ofSeconds(1))),
 

@@ -29,6 +29,11 @@ public enum FindingCode {
             "A [guard](../configuration/pools.md#guards) holds back a change to a pool's table, or the pool is in panic"
                     + " mode. Holds that end by themselves within seconds do not count.",
             "Run 'lbctl pool plan POOL' to see the change and what releases it. Fix the cause, or override the guard."),
+    NO_LEASE(
+            "no-lease",
+            Severity.ERROR,
+            "The node could not renew its lease for 3 s, so it forwards nothing to [single-primary pools](../configuration/single-primary.md).",
+            "Restore the node's contact with a majority of the voters and with its switch. Other pools are not affected."),
     SERVICE_DOWN(
             "service-down",
             Severity.ERROR,
