@@ -122,6 +122,7 @@ bench-balance: ## measure least connections and a connection limit in the flat l
 bench-vip: ## measure VIP failover and new connections per second in the running flat lab, beside keepalived with HAProxy (as root)
 	@$(BENCH)/bench-vip
 	@$(BENCH)/bench-vip --rate
+	@$(BENCH)/bench-vip --primary
 
 bench-kubernetes: build ## measure the time from a new Service to its first response, beside SIZES="1 100 1000" others (as root)
 	@verify/kubernetes/rig bench $(SIZES)

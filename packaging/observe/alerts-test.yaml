@@ -148,6 +148,21 @@ tests:
               summary: "Witness blind cannot check some members: they get no verdict once another node is lost. Run lbctl doctor."
               runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbwitnessblind
 
+  - name: a second primary raises its alert unless a switchover ends it
+    external_url: http://prometheus.example.com:9090
+    interval: 15s
+    input_series:
+      - {series: 'quorumlb_condition{job="quorumlb",instance="a",code="second-primary",object="pool/db"}', values: "1+0x8"}
+      - {series: 'quorumlb_condition{job="quorumlb",instance="a",code="second-primary",object="pool/cache"}', values: "1 stale"}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: QuorumlbSecondPrimary
+        exp_alerts:
+          - exp_labels: {severity: critical, job: quorumlb, object: pool/db}
+            exp_annotations:
+              summary: "Two members of pool/db claim to be the primary. Only one gets traffic. Run lbctl status."
+              runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbsecondprimary
+
   - name: a connection table raises its alert once it has stayed nearly full
     external_url: http://prometheus.example.com:9090
     interval: 15s

@@ -54,6 +54,15 @@ groups:
           summary: Another host also answers for VIP {{ $labels.vip }}, so some clients bypass the load balancer. Run lbctl doctor.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbvipconflict'
 
+      # Only the leader reports it.
+      - alert: QuorumlbSecondPrimary
+        expr: max by (job, object) (quorumlb_condition{code="second-primary"}) == 1
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: Two members of {{ $labels.object }} claim to be the primary. Only one gets traffic. Run lbctl status.
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbsecondprimary'
+
       - alert: QuorumlbVipFlapping
         expr: max by (job, vip) (changes(quorumlb_vip_revision[15m])) > 5
         for: 1m

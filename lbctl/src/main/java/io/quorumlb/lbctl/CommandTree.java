@@ -84,6 +84,7 @@ import io.quorumlb.lbctl.pool.PoolMemberSetup;
 import io.quorumlb.lbctl.pool.PoolMinEligible;
 import io.quorumlb.lbctl.pool.PoolOverride;
 import io.quorumlb.lbctl.pool.PoolPlan;
+import io.quorumlb.lbctl.pool.PoolPromote;
 import io.quorumlb.lbctl.pool.PoolRollback;
 import io.quorumlb.lbctl.pool.PoolSet;
 import io.quorumlb.lbctl.pool.PoolSlots;
@@ -298,6 +299,7 @@ final class CommandTree {
                 new Verb("wait", PoolWait::new),
                 new Verb("guards", PoolGuardsCommand::new),
                 new Verb("override", PoolOverride::new),
+                new Verb("promote", PoolPromote::new),
                 new Verb("min-eligible", PoolMinEligible::new),
                 new Verb("history", PoolHistory::new),
                 new Verb("diff", PoolDiff::new),

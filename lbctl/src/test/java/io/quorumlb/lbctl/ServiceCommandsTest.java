@@ -57,6 +57,22 @@ class ServiceCommandsTest {
     }
 
     @Test
+    void aSinglePrimaryServiceServesWithOneMemberAndSwitchesByHand() {
+        ok("service create ledger 198.51.100.90:5432 a=198.51.100.91 b=198.51.100.92 --single-primary --healthy-standbys")
+                .prints("stops forwarding while the cluster has no quorum");
+        cluster.runUntil("pool promote ledger b", promoted -> promoted.status() == 0)
+                .prints("b is the primary of pool ledger");
+        cluster.runUntil("service show ledger", shown -> shown.out().contains("primary: b"));
+        cluster.run("member explain ledger/a").prints("healthy, but not the primary");
+
+        ok("member drain ledger/a");
+        cluster.run("pool promote ledger a").endsWith(ExitCode.FAILURE).prints("it is drained");
+        cluster.run("pool promote ledger c").endsWith(ExitCode.FAILURE).prints("does not exist");
+        cluster.run("pool promote web be1").endsWith(ExitCode.FAILURE).prints("--single-primary");
+        ok("service delete ledger");
+    }
+
+    @Test
     void createServesWithSourceNatAndOneUndoRemovesEverything() {
         CommandResult created = ok("service create shop 198.51.100.50:80 198.51.100.21:8080 far=203.0.113.7")
                 .prints("see a node's address instead of the client's")

@@ -6,6 +6,7 @@ import io.quorumlb.linux.netlink.NetlinkBatch;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -19,6 +20,7 @@ final class NftExpression {
     static final int TRANSPORT_HEADER = 2;
     static final int META_PROTOCOL = 1;
     static final int META_MARK = 3;
+    static final int META_L4PROTO = 16;
 
     private static final int NFTA_EXPR_NAME = 1;
     private static final int NFTA_EXPR_DATA = 2;
@@ -29,6 +31,8 @@ final class NftExpression {
     private static final int NFT_REG_1 = 1;
     private static final int NFT_REG32_00 = 8;
     private static final int NFT_CMP_EQ = 0;
+    private static final int NFT_CMP_LTE = 3;
+    private static final int NFT_CMP_GTE = 5;
     private static final int NFT_BITWISE_LSHIFT = 1;
 
     private final String name;
@@ -67,9 +71,18 @@ final class NftExpression {
 
     /** Ends the rule unless the register holds the value. */
     static NftExpression require(int register, byte[] value) {
+        return compare(register, NFT_CMP_EQ, value);
+    }
+
+    /** Ends the rule unless the register's bytes are within the bounds, in lexicographic order. */
+    static List<NftExpression> requireBetween(int register, byte[] lowest, byte[] highest) {
+        return List.of(compare(register, NFT_CMP_GTE, lowest), compare(register, NFT_CMP_LTE, highest));
+    }
+
+    private static NftExpression compare(int register, int operator, byte[] value) {
         return new NftExpression("cmp")
                 .register(1, register)
-                .number(2, NFT_CMP_EQ)
+                .number(2, operator)
                 .data(3, value);
     }
 
@@ -101,8 +114,16 @@ final class NftExpression {
 
     /** Ends the chain. The packet still passes the hook's other chains. */
     static NftExpression accept() {
+        return verdict(NftChain.ACCEPT);
+    }
+
+    static NftExpression drop() {
+        return verdict(NftChain.DROP);
+    }
+
+    private static NftExpression verdict(int code) {
         var expression = new NftExpression("immediate").number(1, NFT_REG_VERDICT);
-        expression.attributes.put(2, wrap(NFTA_DATA_VERDICT, wrap(NFTA_VERDICT_CODE, networkOrder(NftChain.ACCEPT))));
+        expression.attributes.put(2, wrap(NFTA_DATA_VERDICT, wrap(NFTA_VERDICT_CODE, networkOrder(code))));
         return expression;
     }
 

@@ -76,7 +76,7 @@ public record SlotMarkRule(SortedSet<String> ports, SortedSet<String> hostInterf
                 .toList();
     }
 
-    private static SortedSet<String> existing(SortedSet<String> interfaces) throws LinuxException {
+    static SortedSet<String> existing(SortedSet<String> interfaces) throws LinuxException {
         SortedSet<String> found = new TreeSet<>();
         for (String name : interfaces) {
             NetworkDevice.find(name).ifPresent(_ -> found.add(name));

@@ -104,6 +104,9 @@ final class IdempotentWrites {
         if (command instanceof Command.RampWeight(String pool, String member, int _, long _, int _)) {
             return Optional.of(new ObjectRef(ObjectKind.MEMBER, pool + "/" + member));
         }
+        if (command instanceof Command.PromoteMember promote) {
+            return Optional.of(new ObjectRef(ObjectKind.POOL, promote.pool()));
+        }
         if (command instanceof Command.OverrideGuards(String pool, var _)) {
             return Optional.of(new ObjectRef(ObjectKind.POOL, pool));
         }

@@ -5,7 +5,7 @@ import io.quorumlb.consensus.model.Guard;
 /**
  * A reason why a pool's table differs from the one that health and configuration call for.
  *
- * @param code the reason code of a {@link Guard}, {@link #INTERVAL} or {@link #PANIC}
+ * @param code the reason code of a {@link Guard}, or a constant of this class
  * @param detail a readable description of the held change and the condition that releases it
  */
 public record Hold(String code, String detail) {
@@ -18,9 +18,6 @@ public record Hold(String code, String detail) {
     /** Another member of a single-primary pool passes its check too, and is kept out. */
     public static final String SECOND_PRIMARY = "second-primary";
 
-    /** The next primary waits for the fence. This ends within seconds. */
-    public static final String FENCE = "fence";
-
     /** The next primary of a converted pool waits for a node that may forward it without a lease. */
     public static final String UNFENCED_NODE = "unfenced-node";
 
@@ -30,9 +27,6 @@ public record Hold(String code, String detail) {
 
     /** Returns true if the hold ends by itself within seconds and need not be reported. */
     public boolean isTransient() {
-        return code.equals(INTERVAL)
-                || code.equals(FENCE)
-                || code.equals(Guard.SETTLING.code())
-                || code.equals(Guard.DISPUTED.code());
+        return code.equals(INTERVAL) || code.equals(Guard.SETTLING.code()) || code.equals(Guard.DISPUTED.code());
     }
 }

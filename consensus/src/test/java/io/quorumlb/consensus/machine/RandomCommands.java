@@ -386,6 +386,12 @@ public final class RandomCommands {
                 .pool(pool)
                 .map(it -> state.generationNumber(it.id()))
                 .orElse(0L);
+        Optional<Pool> single = state.model().pool(pool).filter(Pool::singlePrimary);
+        if (single.isPresent()) {
+            return rarely()
+                    ? new Command.ConfirmLeases(single.get().id(), generation)
+                    : new Command.PromoteMember(pool, name("m"), generation);
+        }
         var guards = new TreeSet<>(List.of(objects.pick(Guard.values()), Guard.FLAPPING));
         return new Command.OverrideGuards(pool, new GuardOverride(guards, generation + (rarely() ? 1 : 0)));
     }

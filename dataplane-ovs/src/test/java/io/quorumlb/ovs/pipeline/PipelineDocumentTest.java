@@ -124,7 +124,7 @@ class PipelineDocumentTest {
                         flat.nextHops(),
                         flat.segments(),
                         flat.listeners(),
-                        flat.pools(),
+                        filling ? List.of(pool.asSinglePrimary()) : flat.pools(),
                         flat.routers(),
                         flat.slotFunction(),
                         datapath)

@@ -185,7 +185,8 @@ final class RandomIntents {
                 oneIn(2) ? Optional.of(table(id, SLOTS, members, ids)) : Optional.empty(),
                 eligible.isEmpty() ? PoolStatus.EMPTY : PoolStatus.SERVING,
                 mode,
-                tracking);
+                tracking,
+                mode == Forwarding.SOURCE_NAT && id % 2 == 1);
     }
 
     private static SlotTable table(int pool, int slots, List<ServedMember> members, Collection<Integer> eligible) {

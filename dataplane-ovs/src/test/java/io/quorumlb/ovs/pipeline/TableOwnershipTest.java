@@ -218,8 +218,9 @@ class TableOwnershipTest {
         assertEquals(
                 List.of(),
                 DECLARATIONS.stream()
-                        // The switch learns all flows of this table.
-                        .filter(declared -> declared.priority.table() != PipelineTable.CLIENTS)
+                        // The flows of these tables are no part of an intent.
+                        .filter(declared ->
+                                !FlowKey.isTransient(declared.priority.table().id()))
                         .filter(declared -> used.stream().noneMatch(declared.priority::contains))
                         .toList(),
                 "extend RandomIntents, or delete these priorities");

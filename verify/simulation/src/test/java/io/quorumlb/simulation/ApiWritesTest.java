@@ -53,6 +53,8 @@ class ApiWritesTest {
     void everyWriteRpcSucceedsAndEveryInvariantHolds() {
         SortedSet<String> missing = new TreeSet<>();
         WriteRpcs.ALL.forEach(method -> missing.add(method.getName()));
+        // These worlds have no single-primary pool. SinglePrimaryTest promotes members.
+        missing.remove("PromoteMember");
         // Some RPCs succeed only in rare states, and every change to the product shifts what a seed draws.
         requireInvariants(
                 Stream.concat(worlds(3, WORLDS), worlds(100, WORLDS_EXTRA).takeWhile(_ -> !missing.isEmpty())),

@@ -8,6 +8,7 @@ import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.plan.Plan;
 import io.quorumlb.node.core.forwarding.state.RouteExports;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.gossip.state.Heartbeat;
@@ -173,6 +174,16 @@ final class BugInjector {
                     node.deliver(node.life(), new NodeEvent.TableTransferred(pull.number(), 0, true));
                     yield Optional.empty();
                 }
+                yield Optional.of(effect);
+            }
+            case SKIPS_FENCE_WAIT -> {
+                node.state().planning().pools().values().stream()
+                        .flatMap(history -> history.planned().stream())
+                        .forEach(planned -> {
+                            if (planned.plan() instanceof Plan.Commit commit && effect instanceof NodeEffect.Gossip) {
+                                var _ = node.log().propose(commit.command());
+                            }
+                        });
                 yield Optional.of(effect);
             }
             case HOLDS_NEVER_END ->

@@ -48,6 +48,8 @@ enum Invariant {
     SHORT_CONNECTIONS_ARE_NOT_COPIED,
     /** Both ends of a source NAT connection that the cluster ends get a reset, even if they are idle. */
     ENDED_CONNECTIONS_ARE_RESET,
+    /** The switches never forward to two members of a single-primary pool at the same time. */
+    NEVER_TWO_PRIMARIES,
     /** With an affinity timeout, a client's new connections reach the member of its earlier ones. */
     CLIENTS_KEEP_THEIR_MEMBER,
     /** Without traffic every handover ends, and the connection tables become empty. */

@@ -30,7 +30,7 @@ final class Nemesis {
             case BLIND_OBSERVER -> blindObserver(drawn, faults);
             case BLIND_MAJORITY -> blindMajority(drawn, faults);
             case STALE_MESSAGES -> staleMessages(drawn, faults);
-            case ANYTHING -> anything(drawn, faults);
+            case ANYTHING, SINGLE_PRIMARY -> anything(drawn, faults);
             case CONNECTIONS -> oneNodeAtATime(drawn, faults);
             case MINORITY_LOST, WRITE_LOAD -> throw new IllegalStateException("not planned ahead");
         }

@@ -60,6 +60,8 @@ enum PlantedBug {
     FORGETS_FAILED_COPIES,
     /** An ended source NAT connection is reset only when one of its ends sends a packet. */
     NEVER_ENDS_IDLE_CONNECTIONS,
+    /** The leader admits the next primary as soon as the fence is committed. */
+    SKIPS_FENCE_WAIT,
     /** Every failed health check counts as a host that does not respond. */
     FAILED_CHECK_IS_DEATH,
     /** The switches release the connections that a generation keeps for a failed member. */

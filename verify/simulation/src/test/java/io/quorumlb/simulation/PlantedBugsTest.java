@@ -135,6 +135,15 @@ class PlantedBugsTest {
                 EnumSet.of(Invariant.ONE_HISTORY, Invariant.ACKNOWLEDGED_WRITE_SURVIVES));
     }
 
+    @Test
+    void skippingTheFenceWaitGivesTwoPrimaries() {
+        requireFound(
+                seed -> WorldSettings.withSinglePrimary(seed, 3),
+                PlantedBug.SKIPS_FENCE_WAIT,
+                1,
+                EnumSet.of(Invariant.NEVER_TWO_PRIMARIES));
+    }
+
     private static void requireFound(
             LongFunction<WorldSettings> worlds, PlantedBug planted, long from, Set<Invariant> by) {
         Predicate<Simulation.Result> enough = result -> breaks(result, by);

@@ -40,7 +40,7 @@ final class RetentionChecks {
         ClusterState state = leader.state().cluster();
         boolean tcpOnly = state.model().listenersReaching(command.poolId()).stream()
                 .allMatch(listener -> listener.traffic().transport().equals(Optional.of(Protocol.TCP)));
-        if (!tcpOnly) {
+        if (!tcpOnly || state.model().isSinglePrimary(command.poolId())) {
             return;
         }
         boolean drains =

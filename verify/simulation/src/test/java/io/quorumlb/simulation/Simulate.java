@@ -92,11 +92,12 @@ final class Simulate {
             case "power-loss" -> WorldSettings.withPowerLosses(seed, nodes);
             case "weights" -> WorldSettings.withReportedWeights(seed, nodes);
             case "checks" -> WorldSettings.withOtherChecks(seed, nodes);
+            case "primary" -> WorldSettings.withSinglePrimary(seed, nodes);
             case "witness" -> WorldSettings.withWitness(seed, nodes);
             case "large" -> WorldSettings.withNonVoters(seed, nodes);
             default ->
                 throw new IllegalArgumentException(
-                        "--profile must be any, connections, tunnels, power-loss, weights, checks, witness or large");
+                        "--profile must be any, connections, tunnels, power-loss, weights, checks, primary, witness or large");
         };
     }
 

@@ -155,6 +155,10 @@ final class Simulation {
 
     private void run(Clients clients) {
         setUp();
+        if (world.settings.kind() == WorldSettings.Kind.SINGLE_PRIMARY) {
+            new PrimaryScenario(world, operators, nemesis).run();
+            return;
+        }
         if (world.settings.kind() == WorldSettings.Kind.CONNECTIONS) {
             if (clients.equals(Clients.NONE)) {
                 carryConnections();

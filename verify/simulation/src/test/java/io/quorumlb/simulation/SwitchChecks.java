@@ -231,7 +231,9 @@ final class SwitchChecks {
         boolean same = now.member()
                 .filter(member -> member.sameMember(then.member().get()))
                 .isPresent();
-        if (!moved && !same) {
+        // A converted pool has no lease yet.
+        boolean unleased = now.member().isEmpty() && canon.latest().model().isSinglePrimary(then.set());
+        if (!moved && !same && !unleased) {
             throw new InvariantViolation(
                     Invariant.UNMOVED_SLOTS_KEEP_THEIR_MEMBER,
                     "client %d, slot %d on %s went to %s and goes to %s"

@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.Health;
+import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.TableMember;
 import java.time.Duration;
 import java.util.Optional;
@@ -45,6 +46,14 @@ final class VerdictChecks {
                     .filter(weight -> weight > 0)
                     .isPresent();
             boolean after = command.effectiveWeights().getOrDefault(member.id(), 0) > 0;
+            if (!after
+                    && state.model().isSinglePrimary(command.poolId())
+                    && state.generation(command.poolId())
+                            .flatMap(PoolGeneration::primacy)
+                            .isEmpty()) {
+                // A conversion takes healthy members out.
+                continue;
+            }
             if (before != after && world.settings.monitor().sendsProbes()) {
                 require(leader, member, after ? Health.UP : Health.DOWN);
             } else if (before && !after) {

@@ -14,6 +14,7 @@ import io.quorumlb.consensus.monitor.ProbeTls;
 import io.quorumlb.consensus.monitor.StatusCodes;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.Forwarding;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -103,7 +104,9 @@ record WorldSettings(
         /** Nothing but steady writes to a slow log, while a member dies and recovers. */
         WRITE_LOAD,
         /** Connections through all planned changes, with one node fault at a time: see {@link ConnectionScenario}. */
-        CONNECTIONS
+        CONNECTIONS,
+        /** Any faults, while the primary of a single-primary pool changes: see {@link PrimaryScenario}. */
+        SINGLE_PRIMARY
     }
 
     static WorldSettings drawn(long seed, int nodes) {
@@ -314,6 +317,34 @@ record WorldSettings(
                 Optional.empty()));
     }
 
+    /** Returns a world of kind {@link Kind#SINGLE_PRIMARY}. */
+    static WorldSettings withSinglePrimary(long seed, int nodes) {
+        WorldSettings usual = withNonVoters(seed, nodes);
+        var dice = new SeededRandom(seed).fork("primary settings");
+        boolean flat = dice.percent(70);
+        boolean witness = nodes <= VOTERS_MAX && dice.percent(25);
+        return new WorldSettings(
+                seed,
+                nodes,
+                usual.members,
+                usual.algorithm,
+                usual.slots,
+                usual.monitor,
+                guards(Kind.SINGLE_PRIMARY, dice),
+                usual.tick,
+                usual.electionMin,
+                usual.electionMax,
+                Duration.ofSeconds(45),
+                Kind.SINGLE_PRIMARY,
+                dice.pick(List.of(new EmptyPolicy.Drop(), new EmptyPolicy.Reject())),
+                1,
+                false,
+                usual.load,
+                new NetworkPlan(flat, flat && dice.percent(80), false, List.of(Forwarding.SOURCE_NAT), 0, witness),
+                usual.voters,
+                usual.syncMax);
+    }
+
     /** Returns a world without probes for even seeds, else with one of the other checks of feature level 2. */
     static WorldSettings withOtherChecks(long seed, int nodes) {
         List<MonitorCheck> probes = List.of(
@@ -383,6 +414,9 @@ record WorldSettings(
 
     /** Returns the value of {@code --profile} that draws this world. */
     String profile() {
+        if (kind == Kind.SINGLE_PRIMARY) {
+            return "primary";
+        }
         if (network.witness()) {
             return "witness";
         }

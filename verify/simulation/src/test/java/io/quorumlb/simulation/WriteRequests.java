@@ -46,6 +46,7 @@ import io.quorumlb.proto.v1.MoveVipRequest;
 import io.quorumlb.proto.v1.ObjectKind;
 import io.quorumlb.proto.v1.OfferJoinRequest;
 import io.quorumlb.proto.v1.OverrideGuardsRequest;
+import io.quorumlb.proto.v1.PromoteMemberRequest;
 import io.quorumlb.proto.v1.RebalanceVipsRequest;
 import io.quorumlb.proto.v1.ReleaseMemberRequest;
 import io.quorumlb.proto.v1.ReleaseSpec;
@@ -207,6 +208,8 @@ final class WriteRequests {
                 SetPoolGuardsRequest.newBuilder().setPool(pool).setGuards(objects.guards());
             case "OverrideGuards" ->
                 OverrideGuardsRequest.newBuilder().setPool(pool).addGuards(objects.any(Guard.values()));
+            case "PromoteMember" ->
+                PromoteMemberRequest.newBuilder().setPool(pool).setMember(member);
             case "SetPoolMinEligible" ->
                 SetPoolMinEligibleRequest.newBuilder().setPool(pool).setMinEligible(1 + dice.below(3));
             case "SetHealthMonitor" ->

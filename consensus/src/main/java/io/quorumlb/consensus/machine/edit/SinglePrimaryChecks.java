@@ -101,7 +101,7 @@ final class SinglePrimaryChecks {
                     pool.name(),
                     pool.expectedHealthy());
         }
-        if (isSinglePrimary(before, pool.id())) {
+        if (before.isSinglePrimary(pool.id())) {
             return Optional.empty();
         }
         if (state.listenerOrder(pool.id()).stream().anyMatch(state.handovers().listeners()::containsKey)) {
@@ -134,7 +134,7 @@ final class SinglePrimaryChecks {
     private Optional<Rejected> checkPolicy(Listener listener, String field) {
         boolean spills = listener.whenEmpty() instanceof EmptyPolicy.FailOpen
                 || listener.fallback().isPresent();
-        if (spills && isSinglePrimary(next, listener.poolId())) {
+        if (spills && next.isSinglePrimary(listener.poolId())) {
             return reject(
                     field,
                     "listener '%s' would send traffic to other members while single-primary pool '%s' changes its primary: use when_empty drop, reject or withdraw",
@@ -160,8 +160,8 @@ final class SinglePrimaryChecks {
 
     /** A new pool begins with a fence, which also covers the primary of a pool that is deleted with it. */
     private Optional<Rejected> checkMove(Listener old, Listener listener) {
-        boolean from = isSinglePrimary(before, old.poolId());
-        boolean to = isSinglePrimary(next, listener.poolId());
+        boolean from = before.isSinglePrimary(old.poolId());
+        boolean to = next.isSinglePrimary(listener.poolId());
         boolean replaced =
                 !next.pools().containsKey(old.poolId()) && !before.pools().containsKey(listener.poolId());
         if ((!from && !to) || (from && to && replaced)) {
@@ -175,10 +175,6 @@ final class SinglePrimaryChecks {
                 name(next, listener.poolId()),
                 from ? name(before, old.poolId()) : name(next, listener.poolId()),
                 name(before, old.poolId()));
-    }
-
-    private static boolean isSinglePrimary(Model model, int poolId) {
-        return model.pools().find(poolId).filter(Pool::singlePrimary).isPresent();
     }
 
     private static String name(Model model, int poolId) {

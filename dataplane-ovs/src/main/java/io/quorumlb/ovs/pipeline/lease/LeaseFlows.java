@@ -12,6 +12,7 @@ import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Feature;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.layout.Priority;
@@ -77,6 +78,7 @@ public final class LeaseFlows {
      * member's own flows there.
      */
     public static void addGate(Priority priority, int pool, int member, FlowList flows) {
+        flows.addTables(Feature.LEASE);
         Match packets = Match.of().with(Field.REG2, member);
         Action clearNumber = new Action.SetField(NUMBER, 0);
         flows.add(

@@ -108,7 +108,7 @@ enum StepPhase {
             Task.onForwarder("source NAT rules", NodeSourceNatRules::tick),
             Task.onForwarder("source NAT report", SourceNatProtection::tick),
             new Task("handover watch", HandoverWatch::tick),
-            new Task("lease", PrimaryLease::tick),
+            Task.onForwarder("lease", PrimaryLease::tick),
             new Task("prepared changes", GenerationProposer::afterInstall)),
 
     /**

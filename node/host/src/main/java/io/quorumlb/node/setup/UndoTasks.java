@@ -7,6 +7,7 @@ import io.quorumlb.linux.network.Offload;
 import io.quorumlb.linux.network.Route;
 import io.quorumlb.linux.network.Routes;
 import io.quorumlb.linux.nftables.IngressGuard;
+import io.quorumlb.linux.nftables.ListenerBlock;
 import io.quorumlb.linux.nftables.SlotMarkRule;
 import io.quorumlb.linux.redirect.SharedInterface;
 import io.quorumlb.net.InterfacePrefix;
@@ -50,6 +51,8 @@ final class UndoTasks {
                     "the slot function's nftables table is removed",
                     () -> !SlotMarkRule.isLoaded(),
                     SlotMarkRule::remove));
+            tasks.add(new SetupTask(
+                    "the lease's nftables table is removed", () -> !ListenerBlock.isLoaded(), ListenerBlock::remove));
         }
         ZoneTimeouts.undo(settings).ifPresent(tasks::add);
         SwitchLayout layout = configuration.layout();

@@ -14,6 +14,7 @@ import io.quorumlb.node.api.pool.GenerationWaitHandler;
 import io.quorumlb.node.api.pool.GuardHandler;
 import io.quorumlb.node.api.pool.GuardHoldsHandler;
 import io.quorumlb.node.api.pool.Listings;
+import io.quorumlb.node.api.pool.PromotionHandler;
 import io.quorumlb.node.api.pool.UpgradeHandler;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.ListQuery;
@@ -55,6 +56,9 @@ record TableRpcs(
         rpcs.plan(
                 ControlServiceGrpc.getOverrideGuardsMethod(),
                 (request, _) -> GuardHandler.override(request, rpcs.applied()));
+        rpcs.plan(
+                ControlServiceGrpc.getPromoteMemberMethod(),
+                (request, _) -> PromotionHandler.plan(request, rpcs.applied(), rpcs.now()));
         rpcs.planOrDryRun(ControlServiceGrpc.getCompactPoolMethod(), (request, _) -> compact(request));
         rpcs.write(ControlServiceGrpc.getSetPoolMinEligibleMethod(), Commands::of);
         rpcs.write(ControlServiceGrpc.getSetSlotFunctionMethod(), this::slotFunction);

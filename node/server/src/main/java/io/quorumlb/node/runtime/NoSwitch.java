@@ -6,6 +6,7 @@ import io.quorumlb.ovs.connection.CopyKind;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.connection.StoredClient;
 import io.quorumlb.ovs.connection.StoredEntry;
+import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
@@ -38,6 +39,11 @@ final class NoSwitch implements Datapath, ConnectionTable {
 
     @Override
     public Fingerprint fingerprint(MacAddress source, MacAddress destination) throws DatapathException {
+        throw absent();
+    }
+
+    @Override
+    public void writeLease(List<Flow> flows) throws DatapathException {
         throw absent();
     }
 

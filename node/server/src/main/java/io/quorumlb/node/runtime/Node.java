@@ -210,6 +210,7 @@ public final class Node {
                                 database -> controller.deliver(new NodeEvent.DatabaseRead(database)),
                                 reason -> controller.deliver(new NodeEvent.DatabaseFailed(reason))));
                 var sweep = SweepThread.start(datapath.connections(), controller::state);
+                var _ = LeaseGuard.start(configuration.dataplane().datapathType(), controller::state);
                 var sourceNat = new SourceNatController(controller, datapath.sourceNat(), links);
                 var doctor = Doctor.start(
                         controller::state,

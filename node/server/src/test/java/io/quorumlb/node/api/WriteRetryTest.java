@@ -12,6 +12,7 @@ import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.VotingRole;
+import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.webhook.TestWebhooks;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.core.state.NodeState;
@@ -113,6 +114,22 @@ class WriteRetryTest {
                 "site { segments { name: 'p2' prefix: '10.20.0.0/24' gateways { node: 'n1' address: '10.20.0.251' } } }");
         write("CreateLoadBalancer", "load_balancer { name: 'owned' vip: '10.20.0.50' }");
         assertTrue(site.node.watch.await(state -> !state.cluster().vipOwners().isEmpty(), Duration.ofSeconds(60)));
+        var _ = site.node.commit(new Command.SetFeatureLevel(3));
+        write(
+                "CreatePool",
+                "pool { name: 'db' slots: 256 forwarding: FORWARDING_SOURCE_NAT single_primary: true %s }"
+                        .formatted(MONITOR));
+        write("CreateMember", "member { name: 'db1' pool: 'db' segment: 'p2' address: '10.20.0.2:5432' }");
+        write("HoldMember", "pool: 'db' member: 'db1' held_as: HELD_AS_UP duration_millis: 600000");
+        assertTrue(site.node.watch.await(
+                state -> state.cluster()
+                        .model()
+                        .pool("db")
+                        .flatMap(db -> state.cluster().generation(db.id()))
+                        .flatMap(PoolGeneration::primary)
+                        .isPresent(),
+                Duration.ofSeconds(60)));
+        write("PromoteMember", "pool: 'db' member: 'db1'");
         write("MoveVip", "address: '10.20.0.50' node: 'n1'");
         write("RebalanceVips", "");
         write("ResetClientConnections", "filter { pool: 'idle' }");

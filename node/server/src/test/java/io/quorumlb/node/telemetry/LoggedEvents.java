@@ -74,7 +74,9 @@ final class LoggedEvents {
      */
     private static List<String> names(String argument, List<String> otherNames) {
         if (argument.equals("hold.code()")) {
-            return Stream.concat(Stream.of(Guard.values()).map(Guard::code), Stream.of(Hold.PANIC, Hold.INTERVAL))
+            return Stream.concat(
+                            Stream.of(Guard.values()).map(Guard::code),
+                            Stream.of(Hold.PANIC, Hold.INTERVAL, Hold.SECOND_PRIMARY, Hold.UNFENCED_NODE))
                     .filter(code -> !new Hold(code, "").isTransient())
                     .toList();
         }

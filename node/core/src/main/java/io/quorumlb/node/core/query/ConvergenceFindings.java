@@ -40,7 +40,7 @@ final class ConvergenceFindings {
                 .forEach(found::add);
         HELD.values(reports).stream()
                 .flatMap(report -> report.holds().stream()
-                        .filter(hold -> !hold.isTransient())
+                        .filter(hold -> !hold.isTransient() && !hold.code().equals(Hold.SECOND_PRIMARY))
                         .flatMap(hold -> heldChange(state, report, hold).stream()))
                 .limit(POOLS_MAX)
                 .forEach(found::add);

@@ -1,13 +1,16 @@
 package io.quorumlb.node.core.report;
 
 import io.quorumlb.consensus.log.DiskLatency;
+import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.consensus.plan.Hold;
 import io.quorumlb.node.core.forwarding.PoolObstacles;
 import io.quorumlb.node.core.forwarding.RouteAnnouncement;
 import io.quorumlb.node.core.forwarding.TunnelIntents;
 import io.quorumlb.node.core.forwarding.VipObstacles;
 import io.quorumlb.node.core.install.state.FlowDumpState;
 import io.quorumlb.node.core.install.state.SwitchState;
+import io.quorumlb.node.core.leader.state.PoolHistory;
 import io.quorumlb.node.core.network.AttachmentCheck;
 import io.quorumlb.node.core.network.NetworkPolling;
 import io.quorumlb.node.core.network.SharedLinkCheck;
@@ -27,6 +30,10 @@ import java.util.List;
  * must not change with time alone.
  */
 public final class NodeConditions {
+    /** Only the leader has holds. */
+    private static final IdFilter<PoolHistory> CLAIMED = new IdFilter<>(
+            history -> history.holds().stream().anyMatch(hold -> hold.code().equals(Hold.SECOND_PRIMARY)));
+
     private final NodeState state;
     private final String self;
     private final List<Condition> found = new ArrayList<>();
@@ -74,6 +81,17 @@ public final class NodeConditions {
     private void checkPools() {
         found.addAll(Defects.conditions(state));
         found.addAll(UnservedListeners.of(state.cluster()));
+        for (int id : CLAIMED.ids(state.planning().pools())) {
+            state.cluster()
+                    .model()
+                    .pools()
+                    .find(id)
+                    .ifPresent(pool -> found.add(Condition.ofCluster(
+                                    FindingCode.SECOND_PRIMARY,
+                                    "pool %s has a second member that passes the primary's check: see 'lbctl status'"
+                                            .formatted(pool.name()))
+                            .about(Kind.POOL, pool.name())));
+        }
     }
 
     private void checkWitness() {

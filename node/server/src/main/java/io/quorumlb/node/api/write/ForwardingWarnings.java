@@ -46,6 +46,7 @@ public final class ForwardingWarnings {
         }
         found.warnings.addAll(FilterWarnings.between(found.before, found.after));
         found.findModeChanges();
+        found.findSinglePrimaries();
         found.findOverflowChanges();
         found.findListenerChanges();
         found.warnings.addAll(FormerPoolWarnings.between(state.cluster(), after));
@@ -97,6 +98,19 @@ public final class ForwardingWarnings {
                                 .formatted(now.name()));
             }
         }
+    }
+
+    private void findSinglePrimaries() {
+        after.pools().changedSince(before.pools()).stream()
+                .filter(id -> after.isSinglePrimary(id) && !before.isSinglePrimary(id))
+                .flatMap(id -> after.pools().find(id).stream())
+                .forEach(pool ->
+                        warnings.add("single-primary pool %s stops forwarding while the cluster has no quorum%s"
+                                .formatted(
+                                        pool.name(),
+                                        carriesTraffic(pool.id())
+                                                ? "; all members but the primary lose their connections now"
+                                                : "")));
     }
 
     private void findModeChanges() {

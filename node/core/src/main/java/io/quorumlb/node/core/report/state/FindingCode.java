@@ -34,6 +34,11 @@ public enum FindingCode {
             Severity.ERROR,
             "The node could not renew its lease for 3 s, so it forwards nothing to [single-primary pools](../configuration/single-primary.md).",
             "Restore the node's contact with a majority of the voters and with its switch. Other pools are not affected."),
+    SECOND_PRIMARY(
+            "second-primary",
+            Severity.ERROR,
+            "A member of a single-primary pool passes the primary's health check too. It gets no traffic.",
+            "The service may have a split brain: demote or drain one of the two. If standbys pass the check by design, run 'lbctl pool set POOL --healthy-standbys'."),
     SERVICE_DOWN(
             "service-down",
             Severity.ERROR,

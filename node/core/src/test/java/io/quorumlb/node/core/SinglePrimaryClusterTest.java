@@ -1,0 +1,181 @@
+package io.quorumlb.node.core;
+
+import static io.quorumlb.node.core.ClusterFixture.N1;
+import static io.quorumlb.node.core.ClusterFixture.N2;
+import static io.quorumlb.node.core.ClusterFixture.N3;
+import static io.quorumlb.node.core.OwnedVipCluster.LIMIT;
+import static io.quorumlb.node.core.OwnedVipCluster.OF_N1;
+import static io.quorumlb.node.core.OwnedVipCluster.OF_N3;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.consensus.field.PoolFields;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.node.core.leader.Successions;
+import io.quorumlb.node.core.query.LapsedPrimaries;
+import io.quorumlb.node.core.report.ServiceHealth;
+import io.quorumlb.node.core.report.state.FindingCode;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The lease, the wait for a fence and the status of a single-primary pool, in a running cluster. */
+@Tag("slow")
+class SinglePrimaryClusterTest {
+    private static final int APP = 2;
+    private static final int FIRST = OwnedVipCluster.MEMBER;
+    private static final int SECOND = FIRST + 1;
+
+    private final OwnedVipCluster cluster = new OwnedVipCluster();
+    private final SimCluster sim = cluster.sim;
+
+    @BeforeEach
+    void addStandby() {
+        sim.log.operator(new Command.UpdatePool("app", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
+        sim.log.operator(new Command.CreateMember(
+                "app", "p2", new Member(0, 0, 0, "app2", MemberKey.parse("10.20.0.3:9090"), 1, AdminState.ENABLED)));
+        sim.run(Duration.ofSeconds(3));
+    }
+
+    private void convert() {
+        sim.log.operator(new Command.UpdatePool("app", PoolFields.SINGLE_PRIMARY.to(true)));
+        sim.run(Duration.ofSeconds(3));
+    }
+
+    private Optional<Integer> primary() {
+        return sim.log.state().generation(APP).flatMap(PoolGeneration::primary);
+    }
+
+    private void awaitFence() {
+        sim.answers(SECOND, true);
+        sim.run(Duration.ofSeconds(3));
+        sim.answers(FIRST, false);
+        sim.until(() -> primary().isEmpty(), LIMIT);
+    }
+
+    private Duration awaitSuccessor() {
+        return sim.until(() -> primary().equals(Optional.of(SECOND)), LIMIT);
+    }
+
+    private ServiceHealth service() {
+        return cluster.service(N1, OF_N1);
+    }
+
+    @Test
+    void aLeaseExistsOnlyWithASinglePrimaryPool() {
+        assertEquals(List.of(), sim.node(N2).wanted(NodeEffect.WriteLease.class));
+        convert();
+        assertEquals(Set.of(FIRST), sim.node(N2).state().datapath().lease().granted());
+        assertEquals(ServiceHealth.State.SERVING, service().state());
+        assertEquals(List.of("primary: app1"), service().reasons());
+        assertTrue(sim.node(N2).state().schedule().idle(), "renewals leave a node idle");
+
+        sim.log.operator(new Command.UpdatePool("app", PoolFields.SINGLE_PRIMARY.to(false)));
+        sim.run(Duration.ofSeconds(2));
+        sim.forget();
+        sim.run(Duration.ofSeconds(5));
+        assertEquals(List.of(), sim.node(N2).wanted(NodeEffect.WriteLease.class));
+        assertEquals(List.of(), sim.node(N2).logged("no lease"));
+    }
+
+    @Test
+    void theSuccessorWaitsOnlyForVerificationWhileAllNodesRespond() {
+        convert();
+        awaitFence();
+        Duration took = awaitSuccessor();
+        assertTrue(took.toMillis() < 500, took::toString);
+    }
+
+    @Test
+    void theSuccessorWaitsForTheLeaseOfASilentNodeAlsoUnderANewLeader() {
+        convert();
+        cluster.kill(N3);
+        awaitFence();
+        MonotonicTime fenced = sim.now();
+        sim.run(Duration.ofSeconds(1));
+        sim.log.elect(N2);
+        awaitSuccessor();
+        long millis = sim.now().since(fenced).minus(Successions.FENCE_WAIT).toMillis();
+        assertTrue(millis >= 0 && millis < 300, () -> millis + " ms after the wait");
+    }
+
+    @Test
+    void noWaitFencesANodeThatHasMissedTheConversion() {
+        cluster.isolate(N3);
+        convert();
+        awaitFence();
+        sim.run(Duration.ofSeconds(20));
+        assertEquals(Optional.empty(), primary());
+        assertEquals(1, sim.node(N1).logged("the next primary waits for n3").size());
+
+        cluster.healNetwork();
+        sim.log.reconnect(N3);
+        awaitSuccessor();
+    }
+
+    @Test
+    void aSecondClaimantDegradesTheServiceAndGetsNothing() {
+        convert();
+        sim.answers(SECOND, true);
+        sim.run(Duration.ofSeconds(5));
+        assertEquals(Optional.of(FIRST), primary());
+        assertEquals(ServiceHealth.State.DEGRADED, service().state());
+        assertTrue(sim.node(N1).report().condition(FindingCode.SECOND_PRIMARY).isPresent());
+
+        sim.log.operator(new Command.UpdatePool("app", PoolFields.HEALTHY_STANDBYS.to(true)));
+        sim.run(Duration.ofSeconds(1));
+        assertEquals(ServiceHealth.State.SERVING, service().state());
+        assertEquals(Optional.empty(), sim.node(N1).report().condition(FindingCode.SECOND_PRIMARY));
+    }
+
+    @Test
+    void theLeaseSurvivesAnElectionButNotTheLossOfTheQuorum() {
+        convert();
+        sim.log.loseLeader();
+        sim.run(Duration.ofMillis(1800));
+        sim.log.elect(N1);
+        sim.run(Duration.ofSeconds(3));
+        assertEquals(List.of(), sim.node(N3).logged("no lease"));
+
+        sim.log.loseLeader();
+        sim.run(Duration.ofMillis(3500));
+        assertEquals(ServiceHealth.State.DOWN, service().state());
+        assertEquals(
+                List.of("no lease on nodes n1, n2, n3: a single-primary pool needs a quorum"),
+                service().reasons());
+        assertEquals(Set.of(APP), LapsedPrimaries.of(sim.node(N3).state(), sim.now(), _ -> false));
+
+        sim.log.elect(N2);
+        sim.run(Duration.ofSeconds(2));
+        assertEquals(ServiceHealth.State.SERVING, service().state());
+        assertEquals(Set.of(), LapsedPrimaries.of(sim.node(N3).state(), sim.now(), _ -> true));
+        assertEquals(N3, cluster.owner(OF_N3).node());
+    }
+
+    @Test
+    void aVipLeavesADeadControllerBeforeItsLeaseEnds() {
+        convert();
+        sim.node(N3).frozen = true;
+        cluster.awaitMovedFrom(OF_N3, N3, LIMIT);
+        assertEquals(Set.of(), LapsedPrimaries.of(sim.node(N3).state(), sim.now(), _ -> false));
+    }
+
+    @Test
+    void aVipLeavesANodeThatCannotRenew() {
+        convert();
+        sim.node(N3).muted.add(NodeEffect.ConfirmLease.class);
+        cluster.awaitMovedFrom(OF_N3, N3, LIMIT);
+        assertEquals(1, sim.node(N3).logged("no lease").size());
+    }
+}

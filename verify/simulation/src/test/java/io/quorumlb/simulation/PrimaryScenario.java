@@ -1,0 +1,135 @@
+package io.quorumlb.simulation;
+
+import io.quorumlb.consensus.field.PoolFields;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.plan.PrimaryChoice;
+import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.pool.Primacy;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.leader.Successions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Converts the pool to a single-primary pool, and changes its primary under any faults and writes. */
+final class PrimaryScenario {
+    private static final Duration SAMPLE = Duration.ofMillis(10);
+
+    private final World world;
+    private final Operators operators;
+    private final Nemesis nemesis;
+    private final SeededRandom dice;
+    private boolean promoting = true;
+
+    PrimaryScenario(World world, Operators operators, Nemesis nemesis) {
+        this.world = world;
+        this.operators = operators;
+        this.nemesis = nemesis;
+        this.dice = new SeededRandom(world.settings.seed()).fork("primaries");
+    }
+
+    void run() {
+        watch();
+        convert();
+        if (dice.percent(70)) {
+            // Otherwise the faults hit the conversion.
+            world.run(Duration.ofSeconds(3));
+        }
+        operators.work();
+        promote();
+        nemesis.plan(world.settings.faults());
+        world.run(world.settings.faults());
+        operators.rest();
+        promoting = false;
+        nemesis.healAll();
+        world.run(Operators.TIMED_MAX);
+        requireOnePrimary();
+        operators.requireAll();
+    }
+
+    private void convert() {
+        if (!pool().singlePrimary()) {
+            operators.write(
+                    dice.pick(world.nodes()),
+                    new Command.UpdatePool(SimTopology.POOL, PoolFields.SINGLE_PRIMARY.to(true)),
+                    _ -> world.scheduler.after(Duration.ofMillis(500), this::convert));
+        }
+    }
+
+    private void promote() {
+        world.scheduler.after(dice.millis(500, 6_000), () -> {
+            List<Member> members = latest().model().presentMembersOf(pool().id());
+            if (promoting && !members.isEmpty()) {
+                operators.write(
+                        dice.pick(world.nodes()),
+                        new Command.PromoteMember(
+                                SimTopology.POOL, dice.pick(members).name(), latest().generationNumber(pool().id())),
+                        _ -> {});
+                promote();
+            }
+        });
+    }
+
+    /** The guarantee begins once every node has installed the conversion. */
+    private void watch() {
+        world.scheduler.after(SAMPLE, () -> {
+            if (primacy().filter(primacy -> !primacy.unleased()).isPresent()) {
+                SortedMap<NodeId, IpAddress> receivers = receivers();
+                if (receivers.values().stream().distinct().count() > 1) {
+                    throw new InvariantViolation(Invariant.NEVER_TWO_PRIMARIES, "the switches forward to " + receivers);
+                }
+            }
+            watch();
+        });
+    }
+
+    /** Every switch counts, whether or not it attracts clients. */
+    private SortedMap<NodeId, IpAddress> receivers() {
+        SortedMap<NodeId, IpAddress> receivers = new TreeMap<>();
+        world.forwarders().stream()
+                .filter(node -> node.ovs.forwards() && !node.ovs.isAltered())
+                .forEach(node ->
+                        node.ovs.corpus.fate(0).member().ifPresent(member -> receivers.put(node.id, member.address())));
+        return receivers;
+    }
+
+    private void requireOnePrimary() {
+        Duration bound = ConvergenceBound.of(world.settings).plus(Successions.FENCE_WAIT);
+        long end = world.now() + bound.toNanos();
+        while (!isServed()) {
+            if (world.now() > end) {
+                throw new InvariantViolation(
+                        Invariant.CONVERGES_WITHIN_BOUND,
+                        "after %d ms the switches forward to %s with %s"
+                                .formatted(bound.toMillis(), receivers(), primacy()));
+            }
+            world.run(Duration.ofMillis(100));
+            operators.overrideHeldChanges();
+        }
+    }
+
+    private boolean isServed() {
+        boolean hasCandidate = latest().model().presentMembersOf(pool().id()).stream()
+                .anyMatch(member -> PrimaryChoice.isCandidate(latest(), member));
+        return primacy().filter(primacy -> !primacy.unleased()).isPresent()
+                && receivers().size() == (hasCandidate ? world.forwarders().size() : 0);
+    }
+
+    private Optional<Primacy> primacy() {
+        return latest().generation(pool().id()).flatMap(PoolGeneration::primacy);
+    }
+
+    private Pool pool() {
+        return latest().model().pool(SimTopology.POOL).orElseThrow();
+    }
+
+    private ClusterState latest() {
+        return world.checks.canon.latest();
+    }
+}
