@@ -65,6 +65,7 @@ class ServiceCommandsTest {
         cluster.runUntil("service show ledger", shown -> shown.out().contains("primary: b"));
         cluster.run("member explain ledger/a").prints("healthy, but not the primary");
 
+        ok("pool promote ledger a --dry-run").prints("primary b -> a");
         ok("member drain ledger/a");
         cluster.run("pool promote ledger a").endsWith(ExitCode.FAILURE).prints("it is drained");
         cluster.run("pool promote ledger c").endsWith(ExitCode.FAILURE).prints("does not exist");

@@ -26,7 +26,7 @@ public record ListenerBlock(SortedSet<String> ports, List<Rule> rules) {
     private static final int REGISTER = 0;
     private static final Comparator<Rule> MOST_SPECIFIC_FIRST = Comparator.comparing(
                     (Rule rule) -> rule.traffic().transport().isEmpty())
-            .thenComparing(rule ->
+            .thenComparingInt(rule ->
                     rule.traffic().ports().last() - rule.traffic().ports().first());
 
     /**

@@ -30,8 +30,8 @@ public final class PrimaryChoice {
                 .collect(Collectors.toSet());
         return Comparator.comparing((Member member) -> !serving.contains(member.id()))
                 .thenComparing(member -> member.id() != promoted)
-                .thenComparing(member -> -member.priority())
-                .thenComparing(Member::id);
+                .thenComparingInt(member -> -member.priority())
+                .thenComparingInt(Member::id);
     }
 
     /** Returns true if operators allow a member to be the primary. */

@@ -8,13 +8,13 @@ import java.util.Optional;
  * One state change.
  *
  * @param previous the type for the state before; empty for the first state
- * @param name the name of the listener, member, node or webhook, or the VIP
+ * @param name the name of the listener, member, pool, node or webhook, or the VIP
  * @param pool the pool of a listener or member; otherwise empty
  * @param address the VIP of a listener or the address of a member; otherwise empty
  * @param reason a readable explanation, truncated to {@value #REASON_MAX} characters; may be empty
  * @param atMillis the time of the commit, in milliseconds since 1970
- * @param owner the node that owns a VIP from now on; otherwise empty
- * @param previousOwner the node that owned the VIP before; empty for its first owner and for other events
+ * @param owner the node that owns a VIP from now on, or a pool's new primary; otherwise empty
+ * @param previousOwner the owner or primary before; empty for the first and for other events
  */
 @RecordBuilder
 public record WebhookEvent(

@@ -21,6 +21,7 @@ public enum WebhookEventType {
     NODE_MAINTENANCE,
     NODE_DELETED,
     VIP_OWNER,
+    POOL_PRIMARY,
     WEBHOOK_TEST;
 
     private final String text = name().toLowerCase(Locale.ROOT).replace('_', '.');

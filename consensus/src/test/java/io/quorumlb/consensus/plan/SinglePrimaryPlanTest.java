@@ -25,6 +25,11 @@ import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Primacy;
+import io.quorumlb.consensus.webhook.TestWebhooks;
+import io.quorumlb.consensus.webhook.WebhookCommand;
+import io.quorumlb.consensus.webhook.WebhookEvent;
+import io.quorumlb.consensus.webhook.WebhookQueue;
+import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.net.EmptyPolicy;
@@ -116,6 +121,22 @@ class SinglePrimaryPlanTest {
         web.apply(new Command.UpdateMember("web", "be2", MemberFields.PRIORITY.to(5)));
         web.apply(new Command.PromoteMember("web", "be3", web.current().number()));
         requireFenceAndThen(3);
+    }
+
+    @Test
+    void aNewPrimaryIsQueuedForWebhooks() {
+        web.apply(new Command.OnWebhooks(
+                new WebhookCommand.Create(TestWebhooks.webhook("ops").withEvents(List.of("pool.primary")), 1)));
+        web.apply(new Command.PromoteMember("web", "be2", web.current().number()));
+        web.commit();
+        web.apply(new Command.ConfirmLeases(WEB, web.current().number()));
+        WebhookQueue queue = web.state.webhooks().find("ops").orElseThrow();
+        WebhookEvent event = queue.head().orElseThrow().events().getFirst();
+        assertEquals(1, queue.size());
+        assertEquals(
+                List.of("web", "be1", "be2", "10.20.0.2:8080"),
+                List.of(event.name(), event.previousOwner(), event.owner(), event.address()));
+        assertEquals(web.state, SnapshotCodec.fromWire(SnapshotCodec.toWire(web.state)));
     }
 
     @Test

@@ -5,7 +5,7 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.InstallTarget;
 import io.quorumlb.lbctl.session.PagedList;
 import io.quorumlb.lbctl.session.Session;
-import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.Generation;
 import io.quorumlb.proto.v1.ListGenerationsRequest;
 import io.quorumlb.proto.v1.ListGenerationsResponse;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Make a healthy member the primary of a single-primary pool. Resets the connections of the current primary, and waits until the nodes forward to the new one. It does not change the member's own role, such as a database's.",
         footer = {"# Switch to the standby", "lbctl pool promote db db2"})
-public final class PoolPromote implements SessionCommand {
+public final class PoolPromote implements WriteCommand {
     private static final Duration WAIT_MAX = Duration.ofSeconds(60);
 
     @Parameters(index = "0", paramLabel = "POOL", description = "Pool name.")

@@ -34,7 +34,7 @@ final class WebhookOptions {
             split = ",",
             paramLabel = "EVENT",
             description =
-                    "Events to send: kinds such as service, member, node and vip, or types such as member.down. Default: all.")
+                    "Events to send: kinds such as service, member, pool, node and vip, or types such as member.down. Default: all.")
     private List<String> events = new ArrayList<>();
 
     @Option(

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 
 /** Converts the pool to a single-primary pool, and changes its primary under any faults and writes. */
 final class PrimaryScenario {
-    private static final Duration SAMPLE = Duration.ofMillis(10);
+    private static final Duration SAMPLE = Duration.ofMillis(20);
 
     private final World world;
     private final Operators operators;

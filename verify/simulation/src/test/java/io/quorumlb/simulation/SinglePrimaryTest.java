@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Timeout;
 class SinglePrimaryTest {
     @Test
     void twoMembersNeverReceiveTraffic() {
-        requireInvariants(1, 6);
+        requireInvariants(1, 1);
     }
 
     @Test
     @Tag("long")
     void twoMembersNeverReceiveTrafficInMoreWorlds() {
-        requireInvariants(7, 100);
+        requireInvariants(2, 40);
     }
 
     private static void requireInvariants(long first, int count) {

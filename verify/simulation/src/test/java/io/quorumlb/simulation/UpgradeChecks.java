@@ -27,7 +27,7 @@ final class UpgradeChecks {
         }
         ClusterState state = leader.state().cluster();
         Digest wanted = command.expected();
-        List<NodeId> missing = leader.state().settings().nodes().stream()
+        List<NodeId> missing = leader.state().settings().forwarders().stream()
                 .filter(state::inService)
                 .filter(node -> !built.getOrDefault(node, new TreeSet<>()).contains(wanted.hex()))
                 .toList();

@@ -176,7 +176,7 @@ final class WebhookReceivers {
         Map<String, Optional<WebhookEventType>> states = new TreeMap<>();
         Map<String, String> owners = new TreeMap<>();
         for (WebhookEvent event : events) {
-            if (event.type() == WebhookEventType.VIP_OWNER) {
+            if (event.type() == WebhookEventType.VIP_OWNER || event.type() == WebhookEventType.POOL_PRIMARY) {
                 // A VIP that was deleted and created again has no previous owner.
                 String before = owners.put(event.name(), event.owner());
                 require(

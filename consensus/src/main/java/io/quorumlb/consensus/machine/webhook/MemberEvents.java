@@ -3,6 +3,7 @@ package io.quorumlb.consensus.machine.webhook;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.Evidence;
 import io.quorumlb.consensus.pool.Health;
@@ -21,7 +22,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Queues a webhook event for each member whose state a command has changed. The change and its event are one log
+ * Queues a webhook event for each member whose state a command has changed, and for each new primary. The change and its event are one log
  * entry, so no failure can separate them. It visits only the changed members and the pools of new generations.
  */
 public final class MemberEvents {
@@ -81,10 +82,41 @@ public final class MemberEvents {
         for (int id : ids) {
             compare(id, millis);
         }
+        for (int pool : state.history().changedSince(before.state.history())) {
+            comparePrimary(pool, millis);
+        }
         return events.isEmpty()
                 ? state
                 : state.withWebhooks(
                         state.webhooks().withPendingMembers(pending).publish(events, millis));
+    }
+
+    /** Also reports a primary that returns after a fence, because its connections were reset. */
+    private void comparePrimary(int poolId, long millis) {
+        Model model = after.state.model();
+        Optional<PoolGeneration> generation = after.state.generation(poolId);
+        Optional<Integer> primary = generation.flatMap(PoolGeneration::primary);
+        if (primary.isEmpty() || primary.equals(before.state.generation(poolId).flatMap(PoolGeneration::primary))) {
+            return;
+        }
+        String pool = model.pools().find(poolId).map(Pool::name).orElse("");
+        String previous = before.state.history().getOrDefault(poolId, List.of()).reversed().stream()
+                .flatMap(earlier -> earlier.primary().stream())
+                .findFirst()
+                .flatMap(model.members()::find)
+                .map(Member::name)
+                .orElse("");
+        primary.flatMap(model.members()::find)
+                .ifPresent(member -> events.add(new WebhookEvent(
+                        WebhookEventType.POOL_PRIMARY,
+                        Optional.empty(),
+                        pool,
+                        pool,
+                        member.key().toString(),
+                        generation.orElseThrow().reason(),
+                        millis,
+                        member.name(),
+                        previous)));
     }
 
     private void compare(int id, long millis) {

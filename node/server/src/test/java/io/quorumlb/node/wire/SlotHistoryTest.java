@@ -56,7 +56,7 @@ class SlotHistoryTest {
                 1_000 * number,
                 Retention.NONE,
                 ReportedWeights.NONE,
-                LoadWeights.NONE),
+                LoadWeights.NONE,
                 Optional.empty()));
         return table;
     }

@@ -58,6 +58,9 @@ public final class PromotionHandler {
                                 state.settings().voters(),
                                 pool.monitor())
                         instanceof Verdict.Up;
+        if (state.penalty(member, now).heldDown()) {
+            return Optional.of("it is held down for flapping");
+        }
         return up ? Optional.empty() : Optional.of("it does not pass its health check");
     }
 }

@@ -5,7 +5,9 @@ import io.quorumlb.consensus.machine.command.AuditChange;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.revision.Configuration;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.node.wire.RevisionChanges;
@@ -29,10 +31,13 @@ public final class AuditChanges {
 
     private AuditChanges() {}
 
-    /** Returns a command's changes to nodes, VIP owners, webhooks and the slot function, which no revision records. */
+    /** Returns a command's changes to nodes, VIP owners, primaries, webhooks and the slot function, which no revision records. */
     public static List<AuditChange> outsideConfiguration(ClusterState before, Command command) {
         if (command instanceof Command.OnWebhooks(var change)) {
             return WebhookAudit.changes(before.webhooks(), change);
+        }
+        if (command instanceof Command.PromoteMember promote) {
+            return primary(before, promote);
         }
         if (command instanceof Command.AssignVips assign) {
             return vipOwners(before, assign);
@@ -81,6 +86,19 @@ public final class AuditChanges {
                 .filter(field -> !field.before().equals(field.after()))
                 .limit(VIPS_MAX)
                 .toList();
+    }
+
+    private static List<AuditChange> primary(ClusterState before, Command.PromoteMember promote) {
+        String current = before.model()
+                .pool(promote.pool())
+                .flatMap(pool -> before.generation(pool.id()))
+                .flatMap(PoolGeneration::primary)
+                .flatMap(before.model().members()::find)
+                .map(Member::name)
+                .orElse("");
+        return current.equals(promote.member())
+                ? List.of()
+                : List.of(new AuditChange("pool " + promote.pool(), "primary", current, promote.member()));
     }
 
     private static AuditChange nodeField(
