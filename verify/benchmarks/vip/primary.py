@@ -22,6 +22,8 @@ OURS, PEER = STREAMS = "quorumlb", "haproxy"
 # Each client uses the HAProxy on its side of the partition, as it would with keepalived.
 CLIENTS = {"be1": "k2", "be2": "k1"}
 MINORITY = ("n3", "r1", "k2", "be1")
+REDIS = ("redis-server", "--protected-mode", "no", "--save", "")
+HAPROXY = ("haproxy", "-db", "-f", "/opt/lab/haproxy-primary.cfg")
 OBSERVED_SECONDS = 14
 
 # An event makes r2 a primary. The writes are observed inside the context, whose value is the time of the event.
@@ -150,7 +152,7 @@ def measure(event: Event) -> dict[str, Result]:
 
 def start() -> None:
     for host, address in ADDRESSES.items():
-        program = ["redis-server", "--protected-mode", "no", "--save", ""] if host[0] == "r" else ["haproxy", "-db", "-f", "/opt/lab/haproxy-primary.cfg"]
+        program = REDIS if host.startswith("r") else HAPROXY
         run("docker", "run", "--detach", "--init", "--name", "quorumlb-" + host, "--network", "quorumlb_control", "--ip", address,
             "--entrypoint", program[0], "quorumlb/keepalived", *program[1:])
     wait_until("Redis has started", lambda: "PONG" in on("r2", "sh", "-c", "redis-cli PING || true"))
