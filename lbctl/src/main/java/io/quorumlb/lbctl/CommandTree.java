@@ -98,6 +98,7 @@ import io.quorumlb.lbctl.segment.SegmentType;
 import io.quorumlb.lbctl.service.ServiceCreate;
 import io.quorumlb.lbctl.service.ServiceDelete;
 import io.quorumlb.lbctl.service.ServiceList;
+import io.quorumlb.lbctl.service.ServiceSet;
 import io.quorumlb.lbctl.service.ServiceShow;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.lbctl.session.WriteCommand;
@@ -237,6 +238,7 @@ final class CommandTree {
                 new Verb("list", ServiceList::new),
                 new Verb("show", ServiceShow::new),
                 new Verb("create", ServiceCreate::new),
+                new Verb("set", ServiceSet::new),
                 new Verb("delete", ServiceDelete::new));
     }
 
@@ -411,16 +413,17 @@ final class CommandTree {
     }
 
     /**
-     * Rewrites 'help member list' and 'member help list' to 'member list --help'. Drops the help option after an
+     * Rewrites 'help member list' and 'member help list' to 'member list --help', and aliases to their commands. Drops the help option after an
      * unknown command, so that the error lists the valid commands.
      */
-    static String[] rewriteHelpCommand(String... arguments) {
+    static String[] rewrite(String... arguments) {
         List<String> words = new ArrayList<>(List.of(arguments));
         int nouns = words.isEmpty() || noun(words.getFirst()).isEmpty() ? 0 : 1;
         if (words.size() > nouns && words.get(nouns).equals(HELP)) {
             words.remove(nouns);
             words.add("--help");
         }
+        CommandAliases.rewrite(words);
         if (isUnknown(words)) {
             words.removeAll(List.of("--help", "-h"));
         }
@@ -438,6 +441,19 @@ final class CommandTree {
                         && !words.get(1).startsWith("-")
                         && noun.get().verbs().get().stream()
                                 .noneMatch(verb -> verb.name().equals(words.get(1)));
+    }
+
+    /** Returns true if the name is that of a group of commands. */
+    static boolean isNoun(String name) {
+        return noun(name).isPresent();
+    }
+
+    /** Returns the names of a group's commands. */
+    static List<String> verbs(String group) {
+        return noun(group).stream()
+                .flatMap(noun -> noun.verbs().get().stream())
+                .map(Verb::name)
+                .toList();
     }
 
     private static Optional<Noun> noun(String name) {

@@ -20,6 +20,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The entry point of the quorumlb command-line client. */
 final class Lbctl {
@@ -78,7 +79,7 @@ final class Lbctl {
             console.err().print(HelpText.of(fullCommandLine().getCommandSpec()));
             return ExitCode.USAGE.status();
         }
-        int status = runOnce(CommandTree.rewriteHelpCommand(args), console);
+        int status = runOnce(CommandTree.rewrite(args), console);
         if (console.flush()) {
             return status;
         }
@@ -157,8 +158,12 @@ final class Lbctl {
 
     private static int reportUsageError(ParameterException failure, Console console) {
         console.printMessage(UsageErrors.message(failure));
-        console.printMessage("run '%s --help' for usage"
-                .formatted(failure.getCommandLine().getCommandSpec().qualifiedName()));
+        CommandSpec command = failure.getCommandLine().getCommandSpec();
+        if (failure instanceof UnmatchedArgumentException
+                && !command.positionalParameters().isEmpty()) {
+            console.printMessage("usage: " + new CommandHelp(command).synopsis());
+        }
+        console.printMessage("run '%s --help' for usage".formatted(command.qualifiedName()));
         return ExitCode.USAGE.status();
     }
 

@@ -43,12 +43,7 @@ final class UsageErrors {
         Set<String> options = command.getCommandSpec().optionsMap().keySet();
         if (token.startsWith("-")) {
             String name = token.split("=", 2)[0];
-            return "unknown option '%s'%s"
-                    .formatted(
-                            name,
-                            Suggestions.closest(name, options)
-                                    .map(UsageErrors::didYouMean)
-                                    .orElse(""));
+            return "unknown option '%s'%s".formatted(name, optionHint(name, options));
         }
         if (command.getSubcommands().isEmpty()) {
             return "unexpected argument '%s'".formatted(token);
@@ -63,7 +58,17 @@ final class UsageErrors {
         return "unknown command '%s'%s".formatted(token, hint);
     }
 
-    /** Recognises kubectl's order, in which the verb comes before the object. */
+    private static String optionHint(String name, Set<String> options) {
+        return switch (name) {
+            case "--json", "--yaml", "--wide" -> didYouMean("-o " + name.substring(2));
+            case "--yes", "-y" -> "; lbctl never prompts, so remove it";
+            case "--force", "--recursive" -> options.contains("--cascade") ? didYouMean("--cascade") : "";
+            default ->
+                Suggestions.closest(name, options).map(UsageErrors::didYouMean).orElse("");
+        };
+    }
+
+    /** Recognises a verb without its object. */
     private static Optional<String> misplacedVerb(String token, CommandLine command) {
         String verb = token.equals("get") ? "list" : token.equals("describe") ? "show" : token;
         return command.getSubcommands().entrySet().stream()

@@ -35,8 +35,7 @@ class DryRunCommandsTest {
         cluster = new RunningDevCluster(27200);
         cluster.run("prefix-list create office 192.0.2.0/24").endsWith(ExitCode.SUCCESS);
         cluster.run("lb create shop 10.99.0.77").endsWith(ExitCode.SUCCESS);
-        // The nodes commit their membership a moment after they serve.
-        cluster.runUntil("node add n4 --address 127.0.0.4 --dry-run", result -> result.status() == 0);
+        cluster.runUntil("cluster status", status -> status.status() == 0);
         lastWrite = lastWrite();
     }
 
@@ -72,13 +71,15 @@ class DryRunCommandsTest {
             member delete web/be1                          | delete member web/be1
             listener create x 10.99.0.12:80 --pool mail --member-port 26 | create listener x
             listener when-empty smtp reject                | when_empty
+            service set wiki --rise 3 --connection-rate 5  | max_new_connections_per_second 1000 -> 5
+            member add web/be5 10.20.0.9                   | address 10.20.0.9:8080
+            member add --pool web 10.20.0.9:81             | create member web/10.20.0.9
             listener delete smtp                           | delete listener smtp
             lb set shop --description hello                | hello
             lb delete shop                                 | delete
             prefix-list add office 198.51.100.0/24         | office
             prefix-list delete office                      | delete
             segment set p2 --label a=b                     | labels
-            node add n4 --address 127.0.0.4                | set node n4: address (none) -> 127.0.0.4
             node maintenance on n2                         | set node n2: maintenance off -> on
             cluster transfer-leader                        | set cluster: leader
             """)
@@ -87,6 +88,21 @@ class DryRunCommandsTest {
 
         assertTrue(result.out().contains(part), result::out);
         assertEquals(lastWrite, lastWrite());
+    }
+
+    /** Fails if a default of the nodes changes, or a new one appears, without the list in ApplyView. */
+    @Test
+    void newObjectsAreShownWithoutTheirDefaults() {
+        assertEquals(
+                List.of(
+                        "create pool api: monitor.type tcp, forwarding source_nat, on_failure drain",
+                        "create member api/a: segment flat, address 10.60.0.41:80",
+                        "create listener api: vip 10.60.0.60, protocol tcp, port 80, pool api"),
+                cluster.run("service create api 10.60.0.60:80 a=10.60.0.41 --dry-run")
+                        .out()
+                        .lines()
+                        .limit(3)
+                        .toList());
     }
 
     @Test

@@ -30,6 +30,11 @@ class LbctlReferenceTest {
             Default tables fit 100 columns with typical names and addresses. They omit some columns, truncate long free
             text with `...`, and print the details of problems below the rows. `-o wide` shows every column in full.
             Scripts should use `-o json`, which prints the proto3 JSON of the response.
+            On a terminal, tables and text follow its width, or `COLUMNS` if that is set. In a pipe, a message is one line.
+
+            Common alternatives to the command names work too: plurals (`lbctl pools`), the verb first (`lbctl get pool web`),
+            `add` for `create`, `rm` or `remove` for `delete`, `ls` for `list`, `get` or `describe` for `show`, and `update`
+            or `edit` for `set`. Every command that changes the configuration or the nodes accepts `--dry-run`.
             """;
 
     private final CommandHelp root = new CommandHelp(Lbctl.fullCommandLine().getCommandSpec());

@@ -233,19 +233,50 @@ class MemberRunTest {
 
     @Test
     @Tag("long")
-    void interruptEndsTheCommandAndFreesThePoolForOtherRuns() throws IOException {
+    void signalEndsTheCommandAndFreesThePoolForOtherRuns() throws IOException, InterruptedException {
         pool("intr1", 3);
-        var result = new CompletableFuture<CommandResult>();
-        Thread thread = Thread.ofPlatform().start(() -> result.complete(run("intr1/m1", "echo $$ > log; " + GATED)));
-        awaitFile("started.m1");
+        Path output = directory.resolve("output");
+        List<String> line = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Lbctl.class.getName()));
+        line.addAll(List.of(("member run intr1/m1 --deadline 0 --endpoints " + cluster.endpoints()).split(" ")));
+        line.addAll(List.of("--", "sh", "-c", "echo $$ > log; " + GATED));
+        Process lbctl = new ProcessBuilder(line)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            awaitFile("started.m1");
+        } finally {
+            lbctl.destroy();
+        }
 
-        thread.interrupt();
-
-        result.join().endsWith(ExitCode.FAILURE).prints("sh was interrupted").prints("intr1/m1 stays drained");
+        assertEquals(143, lbctl.waitFor());
+        new CommandResult(0, "", Files.readString(output))
+                .prints("sh was interrupted")
+                .prints("intr1/m1 stays drained");
         assertTrue(ProcessHandle.of(Long.parseLong(log().getFirst())).stream().noneMatch(ProcessHandle::isAlive));
         run("intr1/m2 --command-timeout 1s", "sleep 100")
                 .endsWith(ExitCode.FAILURE)
                 .prints("--command-timeout");
+    }
+
+    @Test
+    @Tag("long")
+    void sourceNatMemberIsFreeWhenItsCountIsZero() {
+        cluster.runUntil(
+                "member list --host 10.60.0.21 -o json",
+                list -> list.out().matches("(?s).*\"openConnections\": [1-9].*"));
+
+        CommandResult result = run("wiki/wiki1 --deadline 10m", "true")
+                .endsWith(ExitCode.SUCCESS)
+                .prints("wiki/wiki1 has no open connections\n");
+
+        assertFalse(result.err().contains("no packets"), result::err);
     }
 
     @Test

@@ -81,6 +81,11 @@ final class RunningDevCluster {
                 arguments.toArray(String[]::new));
     }
 
+    /** Returns the endpoints of all nodes. */
+    String endpoints() {
+        return endpoints;
+    }
+
     /** Repeats a command until its result meets the condition, and returns that result. */
     CommandResult runUntil(String line, Predicate<CommandResult> condition) {
         long deadline = System.nanoTime() + WAIT_MAX.toNanos();

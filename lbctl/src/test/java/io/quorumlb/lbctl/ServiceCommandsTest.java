@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.lbctl.run.ExitCode;
 import java.io.IOException;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -231,5 +232,29 @@ class ServiceCommandsTest {
         cluster.runUntil("vip rebalance", again -> again.out().equals("no move improves the balance\n"));
         cluster.run("vip move 10.99.0.10 n1").endsWith(ExitCode.FAILURE).prints("BGP");
         cluster.run("vip move 198.51.100.60 n9").endsWith(ExitCode.FAILURE).prints("n9");
+    }
+
+    @Test
+    void serviceWithTcpAndUdpIsCreatedChangedAndDeletedAsOne() {
+        String create =
+                "service create both 10.60.0.153:53 10.60.0.143 10.60.0.144 --protocol udp,tcp --wait committed";
+        cluster.run(create).endsWith(ExitCode.SUCCESS);
+        assertTrue(cluster.run(create).endsWith(ExitCode.SUCCESS).out().contains("exists already"));
+
+        String changes = cluster.run("service set both --vip 10.60.0.153:54 --fall 9 --label team=a")
+                .endsWith(ExitCode.SUCCESS)
+                .out();
+        for (String part : List.of(
+                "set pool both: monitor.fall 3 -> 9",
+                "set member both/10.60.0.144: labels",
+                "set listener both: port 53 -> 54",
+                "set listener both-udp: port 53 -> 54")) {
+            assertTrue(changes.contains(part), changes);
+        }
+
+        cluster.run("listener create third 10.60.0.153:55 --pool both").endsWith(ExitCode.SUCCESS);
+        cluster.run("service delete both").endsWith(ExitCode.SUCCESS).prints("in use by listener third");
+        cluster.run("service show both-udp").endsWith(ExitCode.FAILURE);
+        cluster.run("service delete third").endsWith(ExitCode.SUCCESS);
     }
 }

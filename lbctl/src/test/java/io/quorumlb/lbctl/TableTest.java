@@ -17,6 +17,10 @@ import org.junit.jupiter.api.Test;
 class TableTest {
     private static final Palette PLAIN = new Palette(Console.Colour.OFF);
 
+    private static List<String> lines(Table table, Page.Width form) {
+        return new Page(PLAIN, form).table(table).text().lines().toList();
+    }
+
     @Test
     void columnsAreAsWideAsTheirWidestCellAndLinesHaveNoTail() {
         Table table = new Table("NAME", ">COUNT", "DETAIL");
@@ -24,7 +28,7 @@ class TableTest {
         table.row(Cell.of("b"), Cell.of(1_234_567), Cell.of("all of it"));
         assertEquals(
                 List.of("NAME           COUNT  DETAIL", "a-long-name        7  -", "b            1234567  all of it"),
-                table.lines(PLAIN, Page.Width.NORMAL));
+                lines(table, Page.Width.NORMAL));
     }
 
     @Test
@@ -33,9 +37,8 @@ class TableTest {
         table.row(Cell.of("a"), Cell.of(7), Cell.of("x".repeat(200)));
         table.note("a: see ID", Cell.Tone.WARNING);
         assertEquals(
-                List.of("NAME  TEXT", "a     " + "x".repeat(91) + "...", "a: see ID"),
-                table.lines(PLAIN, Page.Width.NORMAL));
-        assertEquals(List.of("NAME  ID  TEXT", "a      7  " + "x".repeat(200)), table.lines(PLAIN, Page.Width.WIDE));
+                List.of("NAME  TEXT", "a     " + "x".repeat(91) + "...", "a: see ID"), lines(table, Page.Width.NORMAL));
+        assertEquals(List.of("NAME  ID  TEXT", "a      7  " + "x".repeat(200)), lines(table, Page.Width.WIDE));
     }
 
     @Test
@@ -44,12 +47,12 @@ class TableTest {
         table.row(Cell.of("n".repeat(120)), Cell.of("x".repeat(200)));
         assertEquals(
                 "n".repeat(120) + "  xxxxxxxxx...",
-                table.lines(PLAIN, Page.Width.NORMAL).getLast());
+                lines(table, Page.Width.NORMAL).getLast());
     }
 
     @Test
     void emptyTableIsItsHeading() {
-        assertEquals(List.of("NAME  COUNT"), new Table("NAME", ">COUNT").lines(PLAIN, Page.Width.NORMAL));
+        assertEquals(List.of("NAME  COUNT"), lines(new Table("NAME", ">COUNT"), Page.Width.NORMAL));
     }
 
     @Test

@@ -75,6 +75,11 @@ record ExternalCommand(List<String> words, Optional<Duration> timeout) {
     void run(Map<String, String> variables, Interruption interruption) {
         var builder = new ProcessBuilder(words).inheritIO();
         builder.environment().putAll(variables);
+        // The launcher sets the locale for Java alone.
+        String locale = builder.environment().remove("LBCTL_ORIGINAL_LC_ALL");
+        if (locale != null) {
+            builder.environment().compute("LC_ALL", (_, _) -> locale.isEmpty() ? null : locale);
+        }
         Process process;
         try {
             process = builder.start();

@@ -27,10 +27,7 @@ final class Interruption implements AutoCloseable {
 
     /** Waits for the time or a signal, and returns true if there has been a signal. */
     boolean awaitSignal(Duration time) {
-        if (await(requested, time)) {
-            requested.countDown();
-        }
-        return requested.getCount() == 0;
+        return await(requested, time);
     }
 
     /**
@@ -44,11 +41,11 @@ final class Interruption implements AutoCloseable {
         }
     }
 
-    /** Returns true if the latch is open. An interrupt counts as that, and is consumed so that the cleanup can run. */
     private static boolean await(CountDownLatch latch, Duration time) {
         try {
             return latch.await(time.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
             return true;
         }
     }

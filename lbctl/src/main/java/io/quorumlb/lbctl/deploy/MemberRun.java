@@ -134,8 +134,14 @@ public final class MemberRun implements WriteCommand {
                 MemberRunStep.Builder claim = cluster.step(RunAction.RUN_ACTION_CLAIM, paths)
                         .setOwner(owner())
                         .setResumes(resume.orElse(""));
-                new Rollout(cluster, new RunTargets(cluster), options, interruption, session::report)
-                        .run(paths, claim, group, command);
+                try {
+                    new Rollout(cluster, new RunTargets(cluster), options, interruption, session::report)
+                            .run(paths, claim, group, command);
+                } catch (CommandFailure failure) {
+                    // After a signal, the JVM ends as soon as the interruption is closed.
+                    failure.lines().forEach(session::report);
+                    return failure.code();
+                }
             }
         }
         return ExitCode.SUCCESS;

@@ -26,7 +26,7 @@ final class RevisionsView {
                         sanitised(author(revision)),
                         sanitised(revision.getWrite().getAddress()),
                         sanitised(revision.getReason()),
-                        sanitised(summary(revision))));
+                        sanitised(summary(revision, page.width()))));
         page.table(table);
     }
 
@@ -40,7 +40,7 @@ final class RevisionsView {
                         author(revision),
                         address.isEmpty() ? "" : " from " + address,
                         revision.getReason())));
-        revision.getChangesList().forEach(change -> page.line(sanitised(ApplyView.describe(change))));
+        revision.getChangesList().forEach(change -> ApplyView.show(change, page));
         if (revision.getChangesCount() == 0) {
             page.line("no object fields changed");
         }
@@ -63,12 +63,12 @@ final class RevisionsView {
         };
     }
 
-    private static String summary(Revision revision) {
+    private static String summary(Revision revision, Page.Width form) {
         if (revision.getChangesCount() == 0) {
             return "";
         }
         ObjectChange first = revision.getChanges(0);
-        String description = ApplyView.describe(first);
+        String description = ApplyView.describe(first, form);
         int more = revision.getChangesCount() - 1;
         return more == 0 ? description : "%s, and %d more".formatted(description, more);
     }

@@ -69,7 +69,7 @@ public final class Diff implements SessionCommand {
     }
 
     private static void show(DiffRevisionsResponse response, Page page) {
-        response.getChangesList().forEach(change -> page.line(ApplyView.describe(change)));
+        response.getChangesList().forEach(change -> ApplyView.show(change, page));
         page.line("%s from revision %d to %d"
                 .formatted(
                         ApplyView.count(response.getChangesCount()),

@@ -1,6 +1,8 @@
 package io.quorumlb.lbctl.member;
 
+import io.quorumlb.lbctl.object.AddressName;
 import io.quorumlb.lbctl.object.MemberSetupHint;
+import io.quorumlb.lbctl.object.ObjectPages;
 import io.quorumlb.lbctl.object.SegmentFinder;
 import io.quorumlb.lbctl.option.BalanceOptions;
 import io.quorumlb.lbctl.option.CountConverter;
@@ -9,6 +11,7 @@ import io.quorumlb.lbctl.option.InstallWaitOption;
 import io.quorumlb.lbctl.option.LabelOptions;
 import io.quorumlb.lbctl.option.MemberPath;
 import io.quorumlb.lbctl.option.WaitLevel;
+import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.WriteCommand;
@@ -29,20 +32,27 @@ import picocli.CommandLine.Parameters;
         description = "Add a member to a pool.",
         footer = {
             "# Add a member and wait until it receives traffic",
-            "lbctl member create be5 10.20.0.6:8080 --pool web --wait serving"
+            "lbctl member create web/be5 10.20.0.6:8080 --wait serving"
         })
 public final class MemberCreate implements WriteCommand {
-    @Parameters(index = "0", paramLabel = "NAME", description = "Member name, unique within the pool.")
-    private String name = "";
+    @Parameters(
+            index = "0",
+            paramLabel = "POOL/NAME",
+            description =
+                    "The pool and a name that is unique within it. With --pool, only the name; without a name, the"
+                            + " member is named after its address.")
+    private String first = "";
 
     @Parameters(
             index = "1",
-            paramLabel = "ADDRESS:PORT",
-            description = "Address and port, for example 10.20.0.2:8080 or [fd00:20::2]:8080.")
-    private String address = "";
+            arity = "0..1",
+            paramLabel = "ADDRESS[:PORT]",
+            description = "Address and port, for example 10.20.0.2:8080 or [fd00:20::2]:8080. The port defaults to"
+                    + " that of the pool's other members.")
+    private Optional<String> second = Optional.empty();
 
-    @Option(names = "--pool", paramLabel = "POOL", required = true, description = "Pool to add the member to.")
-    private String pool = "";
+    @Option(names = "--pool", paramLabel = "POOL", description = "Pool to add the member to.")
+    private Optional<String> poolOption = Optional.empty();
 
     @Option(
             names = "--segment",
@@ -85,11 +95,15 @@ public final class MemberCreate implements WriteCommand {
     @Override
     public ExitCode run(Session session) {
         WaitLevel level = wait.level(WaitLevel.COMMITTED);
+        MemberPath path = path();
+        String pool = path.pool();
+        String name = path.member();
+        String address = withPort(second.orElse(first), pool, session);
         Member.Builder member = Member.newBuilder()
                 .setName(name)
                 .setAddress(address)
                 .setPool(pool)
-                .setSegment(segment.orElseGet(() -> findSegment(session)))
+                .setSegment(segment.orElseGet(() -> findSegment(session, address)))
                 .setStaticMac(mac)
                 .setPriority(priority)
                 .setAdmin(AdminState.ADMIN_STATE_ENABLED)
@@ -111,7 +125,50 @@ public final class MemberCreate implements WriteCommand {
                 : written;
     }
 
-    private String findSegment(Session session) {
+    private MemberPath path() {
+        int slash = first.indexOf('/');
+        if (second.isEmpty() && (slash >= 0 || poolOption.isEmpty())) {
+            throw usage("missing argument ADDRESS[:PORT]; write for example web/be3 10.20.0.3:8080");
+        }
+        if (slash >= 0) {
+            var path = new MemberPath(first.substring(0, slash), first.substring(slash + 1));
+            if (poolOption.filter(pool -> !pool.equals(path.pool())).isPresent()) {
+                throw usage("'%s' names another pool than --pool %s".formatted(first, poolOption.get()));
+            }
+            return path;
+        }
+        String pool = poolOption.orElseThrow(
+                () -> usage("the pool is missing: write POOL/%s, or add --pool POOL".formatted(first)));
+        return new MemberPath(
+                pool,
+                second.isPresent()
+                        ? first
+                        : AddressName.of(HostPort.parse("ADDRESS[:PORT]", first).address()));
+    }
+
+    /** Appends the port that all members of the pool have, unless the address has one. */
+    private static String withPort(String address, String pool, Session session) {
+        HostPort given = HostPort.parse("ADDRESS[:PORT]", address);
+        if (given.port() != 0) {
+            return address;
+        }
+        List<Integer> ports = session.read(ObjectPages.members(pool)).getMembersList().stream()
+                .map(status -> HostPort.parse("address", status.getMember().getAddress())
+                        .port())
+                .distinct()
+                .toList();
+        if (ports.size() != 1) {
+            throw usage("ADDRESS[:PORT]: '%s' needs a port, because the members of pool %s have no common one"
+                    .formatted(address, pool));
+        }
+        return new HostPort(given.address(), ports.getFirst()).toString();
+    }
+
+    private static CommandFailure usage(String message) {
+        return new CommandFailure(ExitCode.USAGE, message);
+    }
+
+    private static String findSegment(Session session, String address) {
         IpAddress member = HostPort.parse("ADDRESS:PORT", address).address();
         return SegmentFinder.read(session).find(member, Optional.empty());
     }

@@ -1,10 +1,16 @@
 package io.quorumlb.lbctl.member;
 
+import io.quorumlb.lbctl.option.HostPort;
 import io.quorumlb.lbctl.option.SelectorOption;
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.session.PagedList;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.proto.v1.ListMembersRequest;
+import io.quorumlb.proto.v1.ListMembersResponse;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -26,6 +32,12 @@ public final class MemberList implements SessionCommand {
     @Option(names = "--pool", paramLabel = "POOL", description = "Same as the POOL argument.")
     private String poolOption = "";
 
+    @Option(
+            names = "--host",
+            paramLabel = "ADDRESS",
+            description = "List only the members at an IP address. Repeat it for more addresses.")
+    private List<String> hosts = new ArrayList<>();
+
     @Mixin
     private final SelectorOption options = new SelectorOption();
 
@@ -36,7 +48,26 @@ public final class MemberList implements SessionCommand {
                 .setLabelSelector(options.selector())
                 .setIncludeTraffic(true)
                 .build();
-        session.showAll(MemberPages.of(request), new MembersView());
+        List<IpAddress> addresses =
+                hosts.stream().map(host -> HostPort.address("--host", host)).toList();
+        PagedList<ListMembersResponse> all = MemberPages.of(request);
+        session.showAll(
+                addresses.isEmpty()
+                        ? all
+                        : new PagedList<>(
+                                all.fetch().andThen(page -> at(addresses, page)), all.nextToken(), all.merge()),
+                new MembersView());
         return ExitCode.SUCCESS;
+    }
+
+    private static ListMembersResponse at(List<IpAddress> addresses, ListMembersResponse page) {
+        return page.toBuilder()
+                .clearMembers()
+                .addAllMembers(page.getMembersList().stream()
+                        .filter(status -> addresses.contains(
+                                HostPort.parse("address", status.getMember().getAddress())
+                                        .address()))
+                        .toList())
+                .build();
     }
 }

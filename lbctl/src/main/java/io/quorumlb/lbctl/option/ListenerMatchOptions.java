@@ -5,9 +5,11 @@ import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Protocol;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The options for the protocol and ports that a listener matches. */
@@ -22,7 +24,8 @@ public final class ListenerMatchOptions {
     @Option(
             names = "--protocol",
             paramLabel = "tcp|udp|any",
-            description = "IP protocol; any matches all IP packets to the VIP. Default: tcp.")
+            description =
+                    "IP protocol; any matches all IP packets to the VIP. A service may have tcp,udp. Default: tcp.")
     private String protocol = "tcp";
 
     @Option(
@@ -48,6 +51,25 @@ public final class ListenerMatchOptions {
      * @throws CommandFailure if the VIP or a port is malformed, or the port is missing or specified twice
      */
     public void applyTo(String vip, Listener.Builder listener) {
+        if (protocols().size() > 1) {
+            throw usageError(
+                    "--protocol '%s': a listener has one protocol; create one listener for each, or use 'lbctl service create'"
+                            .formatted(protocol));
+        }
+        applyFirstTo(vip, listener);
+    }
+
+    /** Returns the distinct protocols, TCP first. */
+    public List<Protocol> protocols() {
+        return Stream.of(protocol.split(",", -1))
+                .map(text -> EnumNames.parse(Protocol.values(), text.strip(), "--protocol"))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** Sets the listener as {@link #applyTo} does, with the first of the protocols. */
+    public void applyFirstTo(String vip, Listener.Builder listener) {
         Matcher parts = VIP.matcher(vip);
         if (!parts.matches()) {
             throw usageError(
@@ -59,7 +81,7 @@ public final class ListenerMatchOptions {
             throw usageError("--port '%s' conflicts with port '%s' of the VIP; specify only one"
                     .formatted(ports.get(), vipPort.get()));
         }
-        Protocol parsedProtocol = EnumNames.parse(Protocol.values(), protocol, "--protocol");
+        Protocol parsedProtocol = protocols().getFirst();
         listener.setProtocol(parsedProtocol)
                 .setVip(Optional.ofNullable(parts.group(1))
                         .or(() -> Optional.ofNullable(parts.group(2)))

@@ -10,10 +10,10 @@ import io.quorumlb.proto.v1.ObjectKind;
 import io.quorumlb.proto.v1.PlannedGeneration;
 import io.quorumlb.proto.v1.PoolChange;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** Shows the changes that a manifest makes and their effect on the pools. */
 public enum ApplyView implements View<ApplyResponse> {
@@ -22,9 +22,33 @@ public enum ApplyView implements View<ApplyResponse> {
     /** The changes are a dry run. */
     PLANNED;
 
+    /** Fields with their default values, as the nodes print them. */
+    private static final Set<String> DEFAULT_FIELDS = Set.of(
+            "algorithm v2",
+            "slots 1024",
+            "monitor.interval_millis 1000",
+            "monitor.timeout_millis 500",
+            "monitor.rise 2",
+            "monitor.fall 3",
+            "monitor.fast_interval_millis 200",
+            "guards.mass_failure_percent 50",
+            "guards.moved_max_percent 60",
+            "guards.panic_percent 0",
+            "guards.flap_limit 4000",
+            "guards.flap_reuse 1500",
+            "guards.flap_half_life_millis 60000",
+            "guards.generation_interval_millis 200",
+            "guards.settle_max_millis 3000",
+            "weight 100",
+            "admin enabled",
+            "state enabled",
+            "hash five_tuple",
+            "affinity slot",
+            "when_empty drop");
+
     @Override
     public void show(ApplyResponse response, Page page) {
-        response.getChangesList().forEach(change -> page.line(describe(change)));
+        response.getChangesList().forEach(change -> show(change, page));
         int changes = response.getChangesCount();
         if (changes == 0) {
             page.line(
@@ -65,29 +89,41 @@ public enum ApplyView implements View<ApplyResponse> {
         return changes == 1 ? "1 change" : changes + " changes";
     }
 
-    /** Describes the change to one object, including its fields. */
-    public static String describe(ObjectChange change) {
-        return "%s %s %s%s"
+    /**
+     * Shows the change to one object. The default form fits the page, and omits the fields that a created or deleted
+     * object has by default.
+     */
+    public static void show(ObjectChange change, Page page) {
+        page.list(heading(change), details(change, page.width()));
+    }
+
+    /** Describes the change to one object in one line, including its fields. */
+    public static String describe(ObjectChange change, Page.Width form) {
+        List<String> details = details(change, form);
+        return heading(change) + (details.isEmpty() ? "" : ": " + String.join(", ", details));
+    }
+
+    private static String heading(ObjectChange change) {
+        return "%s %s %s"
                 .formatted(
                         EnumNames.lower(ChangeVerb.class, change.getVerbValue()),
                         EnumNames.lower(ObjectKind.class, change.getKindValue()),
-                        change.getName(),
-                        details(change));
+                        change.getName());
     }
 
-    private static String details(ObjectChange change) {
-        String details = switch (change.getVerb()) {
-            case CHANGE_VERB_CREATE -> fields(change, FieldChange::getAfter);
-            case CHANGE_VERB_DELETE -> fields(change, FieldChange::getBefore);
-            default -> String.join(", ", change.getDetailsList());
+    private static List<String> details(ObjectChange change, Page.Width form) {
+        return switch (change.getVerb()) {
+            case CHANGE_VERB_CREATE -> fields(change, FieldChange::getAfter, form);
+            case CHANGE_VERB_DELETE -> fields(change, FieldChange::getBefore, form);
+            default -> change.getDetailsList();
         };
-        return details.isEmpty() ? "" : ": " + details;
     }
 
-    private static String fields(ObjectChange change, Function<FieldChange, String> value) {
+    private static List<String> fields(ObjectChange change, Function<FieldChange, String> value, Page.Width form) {
         return change.getFieldsList().stream()
                 .map(field -> field.getField() + " " + value.apply(field))
-                .collect(Collectors.joining(", "));
+                .filter(field -> form == Page.Width.WIDE || !DEFAULT_FIELDS.contains(field))
+                .toList();
     }
 
     /** Returns the pools whose generations verify that the changes are installed. */

@@ -1,16 +1,21 @@
 package io.quorumlb.lbctl.output;
 
+import io.quorumlb.lbctl.run.Console;
+import io.quorumlb.lbctl.run.LineWrap;
+import io.quorumlb.text.ControlEscapes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.stream.Collectors;
 
 /** A buffer of human-readable output lines. */
 public final class Page {
-    /** The terminal width that default tables and help texts fit. */
+    /** The width of help texts, and of default tables unless a terminal has another. */
     public static final int COLUMNS = 100;
 
     private final Palette palette;
     private final Width width;
+    private final OptionalInt terminalColumns;
     private final List<String> lines = new ArrayList<>();
 
     /** The level of detail. */
@@ -19,9 +24,19 @@ public final class Page {
         WIDE
     }
 
-    /** Creates an empty page. */
+    /** Creates an empty page that follows the width of the console's terminal. */
+    public Page(Console console, Width width) {
+        this(new Palette(console.colour()), width, console.columns());
+    }
+
+    /** Creates an empty page that wraps no prose. */
     public Page(Palette palette, Width width) {
+        this(palette, width, OptionalInt.empty());
+    }
+
+    private Page(Palette palette, Width width, OptionalInt terminalColumns) {
         this.palette = palette;
+        this.terminalColumns = terminalColumns;
         this.width = width;
     }
 
@@ -39,9 +54,26 @@ public final class Page {
         return line(new Cell(line, Cell.Tone.PLAIN));
     }
 
-    /** Adds a line that concatenates the cells. */
+    /** Adds a line that concatenates the cells. It is wrapped on a terminal. */
     public Page line(Cell... cells) {
-        return rawLine(List.of(cells).stream().map(palette::paint).collect(Collectors.joining()));
+        String line = List.of(cells).stream().map(palette::paint).collect(Collectors.joining());
+        lines.addAll(terminalColumns.isEmpty() ? List.of(line) : LineWrap.prose(line, terminalColumns.getAsInt()));
+        return this;
+    }
+
+    /** Adds a heading followed by a list, on as many lines as it needs. The wide form keeps it on one line. */
+    Page list(String heading, List<String> items) {
+        List<String> parts = new ArrayList<>(List.of(ControlEscapes.of(heading) + (items.isEmpty() ? "" : ":")));
+        for (int i = 0; i < items.size(); i++) {
+            parts.add(ControlEscapes.of(items.get(i)) + (i + 1 < items.size() ? "," : ""));
+        }
+        int columns = width == Width.WIDE ? Integer.MAX_VALUE : columns();
+        LineWrap.fill(parts, "", "    ", columns).forEach(line -> lines.addAll(LineWrap.prose(line, columns)));
+        return this;
+    }
+
+    private int columns() {
+        return terminalColumns.orElse(COLUMNS);
     }
 
     /** Adds an already styled line without escaping it. The line must contain no untrusted text. */
@@ -57,7 +89,10 @@ public final class Page {
 
     /** Adds a table. */
     public Page table(Table table) {
-        lines.addAll(table.lines(palette, width));
+        lines.addAll(table.lines(palette, width, columns()));
+        if (width == Width.NORMAL) {
+            table.notes().forEach(this::line);
+        }
         return this;
     }
 

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 /**
  * A text table. Each column is as wide as its widest cell, and columns are two spaces apart.
  *
- * <p>The default form should fit {@link Page#COLUMNS}: it omits the wide-only columns and truncates free text. Names,
+ * <p>The default form should fit the terminal, or {@link Page#COLUMNS}: it omits the wide-only columns and truncates free text. Names,
  * addresses and numbers are never truncated. The wide form shows everything.
  */
 public final class Table {
@@ -95,8 +95,13 @@ public final class Table {
         notes.add(new Cell(text, tone));
     }
 
-    /** Returns the heading, the rows and the notes, without trailing spaces. */
-    public List<String> lines(Palette palette, Page.Width form) {
+    /** Returns the lines that go below the default form. */
+    List<Cell> notes() {
+        return Collections.unmodifiableList(notes);
+    }
+
+    /** Returns the heading and the rows, without trailing spaces. The default form aims at the given width. */
+    List<String> lines(Palette palette, Page.Width form, int width) {
         boolean wide = form == Page.Width.WIDE;
         List<List<Cell>> all = new ArrayList<>();
         all.add(columns.stream()
@@ -113,17 +118,14 @@ public final class Table {
         }
         if (!wide) {
             for (int column : optional) {
-                if (total(widths) > Page.COLUMNS) {
+                if (total(widths) > width) {
                     widths.remove(column);
                 }
             }
-            shrink(widths);
+            shrink(widths, width);
         }
         List<String> lines = new ArrayList<>();
         all.forEach(row -> lines.add(line(row, widths, palette)));
-        if (!wide) {
-            notes.forEach(note -> lines.add(palette.paint(note)));
-        }
         return Collections.unmodifiableList(lines);
     }
 
@@ -135,8 +137,8 @@ public final class Table {
     }
 
     /** Narrows the widest truncatable column until the table fits or all such columns are at their minimum. */
-    private void shrink(SortedMap<Integer, Integer> widths) {
-        for (int excess = total(widths) - Page.COLUMNS; excess > 0; excess--) {
+    private void shrink(SortedMap<Integer, Integer> widths, int available) {
+        for (int excess = total(widths) - available; excess > 0; excess--) {
             Optional<Map.Entry<Integer, Integer>> widest = widths.entrySet().stream()
                     .filter(column -> truncated.contains(column.getKey()) && column.getValue() > TRUNCATED_WIDTH_MIN)
                     .max(Map.Entry.comparingByValue());

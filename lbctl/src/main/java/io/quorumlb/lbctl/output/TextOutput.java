@@ -11,7 +11,7 @@ import io.quorumlb.lbctl.run.Console;
 public record TextOutput(Console console, Page.Width width) implements Output {
     @Override
     public <R extends Message> void print(R response, View<? super R> view) {
-        Page page = new Page(new Palette(console.colour()), width);
+        Page page = new Page(console, width);
         view.show(response, page);
         console.out().print(page.text());
     }

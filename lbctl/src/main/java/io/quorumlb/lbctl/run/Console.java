@@ -6,6 +6,7 @@ import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.OptionalInt;
 
 /**
  * The standard streams and environment of a command.
@@ -16,6 +17,8 @@ import java.util.Map;
  * @param environment the environment variables
  */
 public record Console(PrintStream out, PrintStream err, Colour colour, Map<String, String> environment) {
+    private static final int COLUMNS_MIN = 40;
+
     /** Whether escape sequences may be written. */
     public enum Colour {
         ON,
@@ -49,8 +52,23 @@ public record Console(PrintStream out, PrintStream err, Colour colour, Map<Strin
         return !out.checkError();
     }
 
-    /** Prints a diagnostic line to standard error. */
+    /** Returns the width of standard output; empty unless it is a terminal of known width. */
+    public OptionalInt columns() {
+        return isTerminal() ? terminalColumns() : OptionalInt.empty();
+    }
+
+    /** The launcher sets the property if standard output or standard error is a terminal. */
+    private OptionalInt terminalColumns() {
+        String text = environment.getOrDefault("COLUMNS", System.getProperty("lbctl.columns", ""));
+        return text.matches("[1-9][0-9]{1,3}")
+                ? OptionalInt.of(Math.max(COLUMNS_MIN, Integer.parseInt(text)))
+                : OptionalInt.empty();
+    }
+
+    /** Prints a diagnostic to standard error: wrapped on a terminal, and otherwise as one line. */
     public void printMessage(String message) {
-        err.println("lbctl: " + ControlEscapes.of(message));
+        String line = "lbctl: " + ControlEscapes.of(message);
+        OptionalInt columns = Boolean.getBoolean("lbctl.errorTerminal") ? terminalColumns() : OptionalInt.empty();
+        err.println(columns.isEmpty() ? line : String.join("\n", LineWrap.prose(line, columns.getAsInt())));
     }
 }

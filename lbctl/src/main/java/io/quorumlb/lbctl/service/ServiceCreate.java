@@ -4,23 +4,17 @@ import io.quorumlb.client.manifest.HostNames;
 import io.quorumlb.client.manifest.ServiceDefinition;
 import io.quorumlb.client.manifest.ServiceException;
 import io.quorumlb.lbctl.object.SegmentFinder;
-import io.quorumlb.lbctl.option.BalanceOptions;
 import io.quorumlb.lbctl.option.HostPort;
 import io.quorumlb.lbctl.option.InstallWaitOption;
 import io.quorumlb.lbctl.option.LabelOptions;
 import io.quorumlb.lbctl.option.ListenerMatchOptions;
 import io.quorumlb.lbctl.option.ListenerOptions;
-import io.quorumlb.lbctl.option.MonitorOptions;
-import io.quorumlb.lbctl.option.PrimaryOptions;
 import io.quorumlb.lbctl.option.TakeOverOption;
-import io.quorumlb.lbctl.option.TimeoutOptions;
-import io.quorumlb.lbctl.option.TunnelOptions;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.ForwardingText;
 import io.quorumlb.lbctl.output.ListenerText;
-import io.quorumlb.lbctl.output.OnFailureText;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -29,17 +23,15 @@ import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.proto.v1.ApplyResponse;
-import io.quorumlb.proto.v1.Forwarding;
-import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.MonitorType;
-import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Site;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -60,7 +52,9 @@ import picocli.CommandLine.Parameters;
             "# Keep the client's address with direct server return",
             "lbctl service create tls 192.0.2.52:443 192.0.2.21 192.0.2.22 --forwarding direct",
             "# Serve DNS over UDP and IPv6, and check the members' TCP port",
-            "lbctl service create dns [2001:db8::53]:53 2001:db8::21 --protocol udp --monitor tcp"
+            "lbctl service create dns [2001:db8::53]:53 2001:db8::21 --protocol udp --monitor tcp",
+            "# Serve TCP and UDP, as the listeners ns and ns-udp",
+            "lbctl service create ns 192.0.2.53:53 192.0.2.21 192.0.2.22 --protocol tcp,udp"
         })
 public final class ServiceCreate implements SessionCommand {
     @Parameters(
@@ -85,18 +79,6 @@ public final class ServiceCreate implements SessionCommand {
     private List<String> members = new ArrayList<>();
 
     @Option(
-            names = "--forwarding",
-            paramLabel = ForwardingText.VALUES,
-            description = ForwardingText.HELP + " Default: source-nat.")
-    private Optional<String> forwarding = Optional.empty();
-
-    @Option(
-            names = "--on-failure",
-            paramLabel = OnFailureText.VALUES,
-            description = OnFailureText.HELP + " Default: drain for TCP, otherwise reset.")
-    private Optional<String> onFailure = Optional.empty();
-
-    @Option(
             names = "--segment",
             paramLabel = "SEGMENT",
             description = "Segment of all members. Default: the segment that contains each member, or else the one"
@@ -113,19 +95,7 @@ public final class ServiceCreate implements SessionCommand {
     private final ListenerOptions listenerOptions = new ListenerOptions();
 
     @Mixin
-    private final BalanceOptions balance = new BalanceOptions();
-
-    @Mixin
-    private final PrimaryOptions primary = new PrimaryOptions();
-
-    @Mixin
-    private final TimeoutOptions timeouts = new TimeoutOptions();
-
-    @Mixin
-    private final TunnelOptions tunnel = new TunnelOptions();
-
-    @Mixin
-    private final MonitorOptions monitor = new MonitorOptions();
+    private final ServicePoolOptions poolOptions = new ServicePoolOptions();
 
     @Mixin
     private final LabelOptions labels = new LabelOptions();
@@ -161,16 +131,11 @@ public final class ServiceCreate implements SessionCommand {
     /** Validates all arguments before it sends a request. */
     private Site manifest(Session session) {
         Listener listener = listener();
-        Pool.Builder pool = Pool.newBuilder().setMonitor(monitor.applyTo(HealthMonitor.getDefaultInstance()));
-        forwarding.ifPresent(text -> pool.setForwarding(EnumNames.parse(Forwarding.values(), text, "--forwarding")));
-        onFailure.ifPresent(text -> pool.setOnFailure(EnumNames.parse(OnFailure.values(), text, "--on-failure")));
-        balance.applyTo(pool);
-        primary.applyTo(pool);
-        timeouts.applyTo(pool);
-        tunnel.applyTo(pool);
+        Pool.Builder pool = Pool.newBuilder();
+        poolOptions.applyTo(pool);
         Site.Builder service = expand(new ServiceDefinition(
                         listener,
-                        List.of(listener.getProtocol()),
+                        match.protocols(),
                         pool.build(),
                         members.stream().map(ServiceDefinition::member).toList()))
                 .toBuilder();
@@ -212,7 +177,7 @@ public final class ServiceCreate implements SessionCommand {
         }
         Listener.Builder listener = Listener.newBuilder().setName(name).putAllLabels(labels.labels());
         listenerOptions.applyTo(listener);
-        match.applyTo(vip, listener);
+        match.applyFirstTo(vip, listener);
         return listener.build();
     }
 
@@ -241,7 +206,9 @@ public final class ServiceCreate implements SessionCommand {
                         name, response.getChangesCount() == 0 ? "exists already" : "created", response.getRevision()));
         page.line("%s to %d %s, forwarding %s, %s health check"
                 .formatted(
-                        ListenerText.address(service.getListeners(0)),
+                        service.getListenersList().stream()
+                                .map(ListenerText::address)
+                                .collect(Collectors.joining(" and ")),
                         service.getMembersCount(),
                         service.getMembersCount() == 1 ? "member" : "members",
                         ForwardingText.name(pool.getForwardingValue()),

@@ -39,7 +39,7 @@ final class ServiceCreation {
     private final ApplyRequest request;
     private final String name;
 
-    /** Takes a manifest with one listener, one pool of the same name and the pool's members. */
+    /** Takes a manifest with one pool, a listener of the same name, possibly a second one for UDP, and the pool's members. */
     ServiceCreation(Session session, Site service) {
         this.session = session;
         this.request = ApplyRequest.newBuilder().setSite(service).build();
@@ -78,7 +78,7 @@ final class ServiceCreation {
         long created = plan.getChangesList().stream()
                 .filter(change -> change.getVerb() == ChangeVerb.CHANGE_VERB_CREATE)
                 .count();
-        if (created == request.getSite().getMembersCount() + 2) {
+        if (created == request.getSite().getMembersCount() + request.getSite().getListenersCount() + 1) {
             return plan;
         }
         if (plan.getChangesCount() > 0) {
@@ -157,7 +157,7 @@ final class ServiceCreation {
             lines.add("rejected: %s '%s' exists already; nothing was changed"
                     .formatted(listener.isPresent() ? "listener" : "pool", name));
         }
-        lines.add("choose another name, or change the objects with 'lbctl listener', 'lbctl pool' and 'lbctl member'");
+        lines.add("choose another name, or change the objects with 'lbctl service set' and 'lbctl member'");
         return new CommandFailure(ExitCode.FAILURE, lines);
     }
 

@@ -1,6 +1,5 @@
 package io.quorumlb.lbctl.service;
 
-import io.quorumlb.lbctl.listener.ServiceFilter;
 import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.output.NameList;
 import io.quorumlb.lbctl.output.Page;
@@ -14,12 +13,11 @@ import io.quorumlb.proto.v1.DeleteCascadeRequest;
 import io.quorumlb.proto.v1.DeleteListenerRequest;
 import io.quorumlb.proto.v1.ExportRequest;
 import io.quorumlb.proto.v1.ExportResponse;
+import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.ObjectChange;
 import io.quorumlb.proto.v1.ObjectKind;
-import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.WriteOptions;
 import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -46,10 +44,11 @@ public final class ServiceDelete implements SessionCommand {
     /** Only the wide form lists the fields of the deleted objects. */
     private void show(ApplyResponse response, Page page) {
         response.getChangesList()
-                .forEach(change -> page.line(ApplyView.describe(
+                .forEach(change -> ApplyView.show(
                         page.width() == Page.Width.WIDE
                                 ? change
-                                : change.toBuilder().clearFields().build())));
+                                : change.toBuilder().clearFields().build(),
+                        page));
         page.line(
                 dryRun
                         ? "service %s would be deleted".formatted(name)
@@ -61,12 +60,9 @@ public final class ServiceDelete implements SessionCommand {
         // pool.
         ExportResponse current = session.query(stub -> stub.export(ExportRequest.getDefaultInstance()));
         var unchanged = WriteOptions.newBuilder().setExpectedRevision(current.getRevision());
-        String pool = current.getSite().getListenersList().stream()
-                .filter(listener -> listener.getName().equals(name))
-                .findFirst()
-                .orElseThrow(() -> ServiceFilter.notFound(name))
-                .getPool();
-        List<String> users = otherUsers(current.getSite(), pool);
+        List<Listener> own = ServiceListeners.of(current.getSite().getListenersList(), name);
+        String pool = own.getFirst().getPool();
+        List<String> users = ServiceListeners.otherUsers(current.getSite(), own);
         if (users.isEmpty()) {
             var request = DeleteCascadeRequest.newBuilder()
                     .setKind(ObjectKind.OBJECT_KIND_POOL)
@@ -76,33 +72,23 @@ public final class ServiceDelete implements SessionCommand {
                     .build();
             return ApplyView.convert(session.writeSilently(stub -> stub.deleteCascade(request)));
         }
-        var request = DeleteListenerRequest.newBuilder()
-                .setName(name)
-                .setOptions(unchanged)
-                .build();
-        long revision = dryRun
-                ? current.getRevision()
-                : session.writeSilently(stub -> stub.deleteListener(request)).getRevision();
+        var response = ApplyResponse.newBuilder().setRevision(current.getRevision());
+        // The named listener goes last, so that a repeated command still finds the service.
+        for (Listener listener : own.reversed()) {
+            var request = DeleteListenerRequest.newBuilder()
+                    .setName(listener.getName())
+                    .setOptions(unchanged.setExpectedRevision(response.getRevision()))
+                    .build();
+            if (!dryRun) {
+                response.setRevision(session.writeSilently(stub -> stub.deleteListener(request))
+                        .getRevision());
+            }
+            response.addChanges(ObjectChange.newBuilder()
+                    .setKind(ObjectKind.OBJECT_KIND_LISTENER)
+                    .setName(listener.getName())
+                    .setVerb(ChangeVerb.CHANGE_VERB_DELETE));
+        }
         session.report("pool %s and its members stay, in use by %s".formatted(pool, NameList.of(users)));
-        return ApplyResponse.newBuilder()
-                .setRevision(revision)
-                .addChanges(ObjectChange.newBuilder()
-                        .setKind(ObjectKind.OBJECT_KIND_LISTENER)
-                        .setName(name)
-                        .setVerb(ChangeVerb.CHANGE_VERB_DELETE))
-                .build();
-    }
-
-    private List<String> otherUsers(Site site, String pool) {
-        return Stream.concat(
-                        site.getListenersList().stream()
-                                .filter(listener -> !listener.getName().equals(name))
-                                .filter(listener -> listener.getPool().equals(pool)
-                                        || listener.getFallbackPool().equals(pool))
-                                .map(listener -> "listener " + listener.getName()),
-                        site.getPoolsList().stream()
-                                .filter(linked -> linked.getFollow().equals(pool))
-                                .map(linked -> "linked pool " + linked.getName()))
-                .toList();
+        return response.build();
     }
 }

@@ -41,8 +41,7 @@ final class DrainWait {
     /** Prints the current connections. */
     void report() {
         RemainingConnections.Sample sample = connections.sample();
-        console.printMessage(
-                sample.text() + (sample.exact() ? "" : "; idle connections are counted only with source NAT"));
+        console.printMessage(sample.text() + (sample.exact() ? "" : "; its idle connections are not counted"));
     }
 
     /** Succeeds once no connection remains; fails if the budget expires first. */

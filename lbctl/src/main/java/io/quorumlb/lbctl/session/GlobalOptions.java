@@ -143,6 +143,15 @@ public final class GlobalOptions {
                         .build());
     }
 
+    /** Returns true if the argument is a global option whose value is the next argument. */
+    public static boolean takesValue(String argument) {
+        return argument.startsWith("-")
+                && new GlobalOptions()
+                        .specs().stream()
+                                .anyMatch(option -> option.arity().max() > 0
+                                        && List.of(option.names()).contains(argument));
+    }
+
     private static OptionSpec.Builder option(OptionValue<?> holder, Class<?> type, String... names) {
         return OptionSpec.builder(names)
                 .type(type)

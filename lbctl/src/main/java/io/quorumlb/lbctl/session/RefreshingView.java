@@ -3,7 +3,6 @@ package io.quorumlb.lbctl.session;
 import com.google.protobuf.Message;
 import io.quorumlb.lbctl.output.OutputFormat;
 import io.quorumlb.lbctl.output.Page;
-import io.quorumlb.lbctl.output.Palette;
 import io.quorumlb.lbctl.output.View;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.Console;
@@ -59,9 +58,7 @@ final class RefreshingView {
 
     /** Overwrites the screen line by line, because clearing it would flicker. */
     private <R extends Message> void draw(R response, View<? super R> view) {
-        Page page = new Page(
-                new Palette(console.colour()),
-                options.output() == OutputFormat.WIDE ? Page.Width.WIDE : Page.Width.NORMAL);
+        Page page = new Page(console, options.output() == OutputFormat.WIDE ? Page.Width.WIDE : Page.Width.NORMAL);
         view.show(response, page);
         var screen = new StringBuilder(HOME);
         page.text()

@@ -147,14 +147,14 @@ public final class RemainingConnections {
         return new Sample(
                 false,
                 false,
-                "%s has %s, %s"
+                "%s %s%s"
                         .formatted(
                                 subject,
                                 describeConnections(nodes, watched),
                                 describeTraffic(sent, QUIET.minus(silence.remaining()))));
     }
 
-    /** Describes the open connections on which the switches have seen packets since the drain. */
+    /** Begins a sentence with the connections that have had packets since the drain; empty if there are none. */
     private static String describeConnections(List<NodeCounters> nodes, Set<MemberPath> watched) {
         SortedMap<String, Long> byNode = new TreeMap<>();
         nodes.forEach(node -> node.getLeavingList().stream()
@@ -162,16 +162,16 @@ public final class RemainingConnections {
                 .forEach(of -> byNode.merge(node.getNode(), of.getConnections(), Long::sum)));
         long connections = byNode.values().stream().mapToLong(Long::longValue).sum();
         return connections == 0
-                ? "no connections active since the drain"
-                : "%d connection%s on %d node%s"
+                ? ""
+                : "has %d connection%s on %d node%s and "
                         .formatted(
                                 connections, connections == 1 ? "" : "s", byNode.size(), byNode.size() == 1 ? "" : "s");
     }
 
     private static String describeTraffic(List<Count> sent, Duration silence) {
         return silence.compareTo(COUNTER_PERIOD) > 0
-                ? "idle for %d s".formatted(silence.toSeconds())
-                : "%.0f packets/s"
+                ? "has been idle for %d s".formatted(silence.toSeconds())
+                : "receives %.0f packets/s"
                         .formatted(sent.stream()
                                 .mapToDouble(Count::getPacketsPerSecond)
                                 .sum());

@@ -11,7 +11,9 @@ import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.BackupRequest;
 import io.quorumlb.proto.v1.CompactPoolRequest;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
+import io.quorumlb.proto.v1.DryRunRequest;
 import io.quorumlb.proto.v1.LinearizableReadRequest;
+import io.quorumlb.proto.v1.RemoveNodeRequest;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -70,6 +72,12 @@ class RequiredRoleTest {
 
     private static Role apply(Message.Builder request) {
         return RequiredRole.of(method("Apply"), request.build());
+    }
+
+    @Test
+    void aDryRunRequiresTheRoleOfTheWrappedWrite() {
+        var request = DryRunRequest.newBuilder().setRemoveNode(RemoveNodeRequest.getDefaultInstance());
+        assertEquals(Role.ADMIN, RequiredRole.of(method("DryRun"), request.build()));
     }
 
     @Test

@@ -128,6 +128,9 @@ class TenantTest {
             DeleteMember    | pool: 'near' member: 'm'                                         | also applies to members[db/m]
             DrainMember     | pool: 'near' member: 'm' deadline_millis: 9000 final_action: DRAIN_ACTION_DELETE | also applies to members[db/m]
             Undo            | revision: 1                                                      | requires role operator
+            DryRun          | create_segment {}                                                | requires role
+            DryRun          | drain_member {pool: 'db' member: 'm'}                            | lacks those labels
+            StepMemberRun   | step {run: 'a' action: RUN_ACTION_CLAIM members: 'db/m'}         | lacks those labels
             LinearizableRead | backup {}                                                       | requires role admin
             """)
     void requestBeyondTheSelectorIsDeniedAndChangesNothing(String method, String request, String expected) {

@@ -1,0 +1,138 @@
+package io.quorumlb.lbctl.service;
+
+import io.quorumlb.lbctl.option.CountConverter;
+import io.quorumlb.lbctl.option.HostPort;
+import io.quorumlb.lbctl.option.LabelUpdateOptions;
+import io.quorumlb.lbctl.option.ListenerOptions;
+import io.quorumlb.lbctl.option.TakeOverOption;
+import io.quorumlb.lbctl.output.NameList;
+import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.session.Session;
+import io.quorumlb.lbctl.session.WriteCommand;
+import io.quorumlb.proto.v1.ApplyRequest;
+import io.quorumlb.proto.v1.ExportRequest;
+import io.quorumlb.proto.v1.ExportResponse;
+import io.quorumlb.proto.v1.Listener;
+import io.quorumlb.proto.v1.Member;
+import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.Site;
+import io.quorumlb.proto.v1.WriteOptions;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Updates a service's listeners, pool and members in one revision. */
+@Command(
+        description = {
+            "Update a service. Changes its listener and pool in one revision, and omitted options keep their current"
+                    + " values. Labels also apply to the members.",
+            "To change the members, use 'lbctl member create' and 'lbctl member delete'."
+        },
+        footer = {
+            "# Change the health check and limit new connections",
+            "lbctl service set web --monitor http --path /health --connection-rate 1000",
+            "# Move the service to another port",
+            "lbctl service set web --vip 192.0.2.50:8080"
+        })
+public final class ServiceSet implements WriteCommand {
+    @Parameters(paramLabel = "SERVICE", description = "Service name, which is the name of its listener.")
+    private String name = "";
+
+    @Option(
+            names = "--vip",
+            paramLabel = "VIP[:PORT]",
+            description = "New address, and optionally a single new port. Connections to the old one end.")
+    private Optional<String> vip = Optional.empty();
+
+    @Option(
+            names = "--member-port",
+            paramLabel = "PORT",
+            converter = CountConverter.Port.class,
+            description = "Destination port on the members; 0 means each member's port.")
+    private Optional<Integer> memberPort = Optional.empty();
+
+    @Mixin
+    private final ListenerOptions listenerOptions = new ListenerOptions();
+
+    @Option(names = "--no-allow-list", description = "Stop using the allow list.")
+    private boolean noAllowList;
+
+    @Option(names = "--no-deny-list", description = "Stop using the deny list.")
+    private boolean noDenyList;
+
+    @Mixin
+    private final ServicePoolOptions poolOptions = new ServicePoolOptions();
+
+    @Mixin
+    private final LabelUpdateOptions labels = new LabelUpdateOptions();
+
+    @Mixin
+    private final TakeOverOption takeOver = new TakeOverOption();
+
+    @Override
+    public ExitCode run(Session session) {
+        session.takeOver(takeOver.addresses());
+        // Validate the options before sending any request.
+        var _ = update(Listener.getDefaultInstance());
+        return session.change(stub -> stub.export(ExportRequest.getDefaultInstance()), current -> {
+            ApplyRequest request = request(current, session);
+            return stub -> stub.apply(request);
+        });
+    }
+
+    private ApplyRequest request(ExportResponse current, Session session) {
+        Site all = current.getSite();
+        List<Listener> listeners = ServiceListeners.of(all.getListenersList(), name);
+        Site.Builder changed = Site.newBuilder()
+                .addAllListeners(listeners.stream().map(this::update).toList());
+        for (Pool before : all.getPoolsList()) {
+            if (before.getName().equals(listeners.getFirst().getPool())) {
+                Pool.Builder pool =
+                        before.toBuilder().clearLabels().putAllLabels(labels.applyTo(before.getLabelsMap()));
+                poolOptions.applyTo(pool);
+                if (!pool.build().equals(before)) {
+                    changed.addPools(pool);
+                }
+            }
+        }
+        for (Member before : all.getMembersList()) {
+            if (before.getPool().equals(listeners.getFirst().getPool())
+                    && !labels.applyTo(before.getLabelsMap()).equals(before.getLabelsMap())) {
+                changed.addMembers(
+                        before.toBuilder().clearLabels().putAllLabels(labels.applyTo(before.getLabelsMap())));
+            }
+        }
+        List<String> others = ServiceListeners.otherUsers(all, listeners);
+        if (changed.getPoolsCount() > 0 && !others.isEmpty()) {
+            session.report("warning: pool %s is also used by %s"
+                    .formatted(listeners.getFirst().getPool(), NameList.of(others)));
+        }
+        return ApplyRequest.newBuilder()
+                .setSite(changed)
+                .setOptions(WriteOptions.newBuilder().setExpectedRevision(current.getRevision()))
+                .build();
+    }
+
+    private Listener update(Listener before) {
+        Listener.Builder listener =
+                before.toBuilder().clearLabels().putAllLabels(labels.applyTo(before.getLabelsMap()));
+        vip.map(text -> HostPort.parse("--vip", text)).ifPresent(address -> {
+            listener.setVip(address.address().toString());
+            if (address.port() != 0) {
+                listener.setPort(address.port()).clearPortLast().clearAllPorts();
+            }
+        });
+        memberPort.ifPresent(listener::setMemberPort);
+        if (noAllowList) {
+            listener.clearAllowList();
+        }
+        if (noDenyList) {
+            listener.clearDenyList();
+        }
+        listenerOptions.applyTo(listener);
+        return listener.build();
+    }
+}
