@@ -104,7 +104,10 @@ public final class MonitorOptions {
 
     /** Returns the monitor for a new pool. */
     public HealthMonitor newMonitor() {
-        return MonitorDefaults.fill(applyTo(HealthMonitor.getDefaultInstance()));
+        // The options are checked against the type, so its default comes first.
+        MonitorType initial = type.isEmpty() ? MonitorType.MONITOR_TYPE_HTTP : MonitorType.MONITOR_TYPE_UNSPECIFIED;
+        return MonitorDefaults.fill(
+                applyTo(HealthMonitor.newBuilder().setType(initial).build()));
     }
 
     /**
