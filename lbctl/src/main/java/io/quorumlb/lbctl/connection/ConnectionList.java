@@ -5,6 +5,7 @@ import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Table;
+import io.quorumlb.lbctl.output.TrafficText;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -79,6 +80,9 @@ public final class ConnectionList implements SessionCommand {
             page.line("%d of %d open connections; add a filter, raise --limit, or continue with"
                     .formatted(response.getConnectionsCount(), response.getOpenConnections()));
             page.line("  --page-token " + response.getNextPageToken());
+        }
+        if (response.getSimulated()) {
+            TrafficText.showSimulated(page);
         }
         response.getSilentList()
                 .forEach(node -> page.line(new Cell(

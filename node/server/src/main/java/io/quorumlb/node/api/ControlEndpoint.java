@@ -93,7 +93,7 @@ public final class ControlEndpoint implements BindableService {
         var maintenance = new MaintenanceHandler(watch, links, nanoTime);
         var transfer = new LeadershipTransferHandler(watch, log, routes);
         new NodeRpcs(rpcs, watch, writes, offers, maintenance, transfer).register();
-        new ConnectionRpcs(rpcs, watch, new ConnectionHandler(links, sourceNat, nanoTime)).register();
+        new ConnectionRpcs(rpcs, watch, new ConnectionHandler(links, sourceNat, nanoTime), traffic).register();
         new WebhookRpcs(rpcs, watch).register();
         rpcs.dryRun();
         rpcs.linearizableRead();

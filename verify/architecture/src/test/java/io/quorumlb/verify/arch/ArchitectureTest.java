@@ -66,6 +66,8 @@ class ArchitectureTest {
             "io.quorumlb.node.cli.DevMode",
             "io.quorumlb.node.peer.SourceNatTable",
             "io.quorumlb.lbctl.output.View",
+            "io.quorumlb.lbctl.run.Screen",
+            "io.quorumlb.lbctl.session.LiveView",
             "io.quorumlb.lbctl.session.SessionCommand",
             "io.quorumlb.simulated.log.Applier",
             "io.quorumlb.simulated.log.ReplicaNetwork",
