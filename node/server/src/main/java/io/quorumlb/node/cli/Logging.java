@@ -18,8 +18,10 @@ final class Logging {
     /** Like {@link #enable}, but logs only errors. */
     static void errorsOnly() {
         enable();
-        if (LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME) instanceof ch.qos.logback.classic.Logger root) {
-            root.setLevel(Level.ERROR);
+        Logger root = LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+        // Without logging, Logback may not be on the class path.
+        if (root.isWarnEnabled() && root instanceof ch.qos.logback.classic.Logger logback) {
+            logback.setLevel(Level.ERROR);
         }
     }
 }

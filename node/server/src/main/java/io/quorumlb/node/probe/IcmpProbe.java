@@ -41,10 +41,9 @@ final class IcmpProbe {
                     ? new ProbeResult(true, "echo reply").withLatency(deadline.elapsedMillis())
                     : Prober.silent("no echo reply within %d ms".formatted(limit));
         } catch (LinuxException e) {
-            boolean unprivileged = e.notPermitted() && e.call().equals("socket");
-            throw new LocalSendException(
-                    target.source(),
-                    new IOException(unprivileged ? "ICMP probes need CAP_NET_RAW" : e.getMessage(), e));
+            throw e.notPermitted() && e.call().equals("socket")
+                    ? new LocalSendException("ICMP probes need CAP_NET_RAW", e)
+                    : new LocalSendException(target.source(), new IOException(e.getMessage(), e));
         } catch (CompletionException e) {
             throw new LocalSendException(target.source(), new IOException(e));
         } finally {

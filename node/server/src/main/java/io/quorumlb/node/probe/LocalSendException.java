@@ -12,10 +12,11 @@ final class LocalSendException extends IOException {
     private static final long serialVersionUID = 1L;
 
     LocalSendException(IpAddress source, IOException cause) {
-        super(
-                "cannot send from %s: %s"
-                        .formatted(source, String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT)),
-                cause);
+        this("cannot send from %s: %s".formatted(source, String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT)), cause);
+    }
+
+    LocalSendException(String reason, Exception cause) {
+        super(reason, cause);
     }
 
     /** Returns the reason, never null. */

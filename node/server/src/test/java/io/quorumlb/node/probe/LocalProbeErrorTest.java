@@ -121,7 +121,7 @@ class LocalProbeErrorTest {
     void icmpWithoutTheCapabilityIsALocalError() throws Exception {
         assumeTrue("root".equals(System.getProperty("user.name")), "network namespaces need root");
         assertEquals(
-                List.of(NOT_SENT + "127.0.0.1: icmp probes need cap_net_raw]"),
+                List.of("NotSent[error=ICMP probes need CAP_NET_RAW]"),
                 run(
                         List.of("unshare", "-n", "setpriv", "--bounding-set=-net_raw", "--inh-caps=-net_raw"),
                         "icmp,127.0.0.1,127.0.0.1,9"));
