@@ -12,7 +12,10 @@ final class LocalSendException extends IOException {
     private static final long serialVersionUID = 1L;
 
     LocalSendException(IpAddress source, IOException cause) {
-        this("cannot send from %s: %s".formatted(source, String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT)), cause);
+        this(
+                "cannot send from %s: %s"
+                        .formatted(source, String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT)),
+                cause);
     }
 
     LocalSendException(String reason, Exception cause) {
