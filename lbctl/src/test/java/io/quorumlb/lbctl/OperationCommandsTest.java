@@ -1,5 +1,8 @@
 package io.quorumlb.lbctl;
 
+import io.quorumlb.proto.v1.AdminState;
+import io.quorumlb.proto.v1.ListMembersResponse;
+import io.quorumlb.proto.v1.MemberBalance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.Message;
@@ -229,6 +232,28 @@ class OperationCommandsTest {
                 .build();
     }
 
+    private static ListMembersResponse balancedMembers() {
+        var members = ListMembersResponse.newBuilder();
+        for (int i = 1; i <= 2; i++) {
+            members.addMembersBuilder()
+                    .setMember(ObjectSamples.members().getMembers(i - 1).getMember().toBuilder().setWeight(100).setAdmin(AdminState.ADMIN_STATE_ENABLED))
+                    .setEffectiveWeight(100)
+                    .setBalance(MemberBalance.newBuilder().setMaxConnections(50).setWeightPercent(40).setFull(i == 2));
+        }
+        return members.build();
+    }
+
+    @Test
+    void explainShowsTheCountThePercentageAndTheLimit() {
+        var balance = MemberBalance.newBuilder().setOpenConnections(52).setWeightPercent(40).setMaxConnections(50).setFull(true).setPoolFull(true);
+        node.answers("ExplainMember", serving().toBuilder().setBalance(balance).build());
+        CommandResult.at(node, "member explain web/be1")
+                .endsWith(ExitCode.SUCCESS)
+                .prints("open connections: 52, as counted by a majority")
+                .prints("least connections: uses 40 % of its effective weight")
+                .prints("full (limit 50): still gets new connections, because all members are full");
+    }
+
     static Stream<Arguments> reads() {
         return Stream.of(
                 Arguments.of("member explain web/be1", "ExplainMember", heldDown(), ExitCode.FAILURE, "explained.txt"),
@@ -238,6 +263,7 @@ class OperationCommandsTest {
                         serving(),
                         ExitCode.SUCCESS,
                         "explained-serving.txt"),
+                Arguments.of("member list", "ListMembers", balancedMembers(), ExitCode.SUCCESS, "balanced-members.txt"),
                 Arguments.of("member list", "ListMembers", timedMembers(), ExitCode.SUCCESS, "timed-members.txt"),
                 Arguments.of("cluster status", "GetClusterStatus", timedStatus(), ExitCode.SUCCESS, "timed-status.txt"),
                 Arguments.of(

@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl;
 
+import io.quorumlb.proto.v1.BalanceMethod;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.Any;
@@ -190,6 +191,20 @@ class ServiceCreateTest {
             node.answers("Apply", created(4));
             CommandResult.at(node, CREATE + arguments).endsWith(ExitCode.SUCCESS);
             assertEquals(expected, applied(node).getLast().getSite().getPools(0).getOnFailure());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--balance least-connections --max-connections 500, BALANCE_METHOD_LEAST_CONNECTIONS, 500",
+        "--balance hash --max-connections 0, BALANCE_METHOD_UNSPECIFIED, 0"
+    })
+    void balanceSettingsAreSentUnlessTheyAreTheDefaults(String arguments, BalanceMethod method, int limit) {
+        try (var node = node(3, segment("lan", "192.0.2.0/24", ""))) {
+            node.answers("Apply", created(4));
+            CommandResult.at(node, CREATE + "192.0.2.21 " + arguments).endsWith(ExitCode.SUCCESS);
+            var pool = applied(node).getLast().getSite().getPools(0);
+            assertEquals(List.of(method, limit), List.of(pool.getBalance(), pool.getMemberMaxConnections()));
         }
     }
 

@@ -98,7 +98,7 @@ class ApiWritesTest {
                             .clearFollow()
                             .clearPort()
                             .clearForwarding()
-                            .clearOnFailure()
+                            .clearOnFailure().clearBalance().clearMemberMaxConnections()
                             .clearTcpIdleTimeoutMillis()
                             .clearUdpIdleTimeoutMillis()
                             .clearAffinityTimeoutMillis();

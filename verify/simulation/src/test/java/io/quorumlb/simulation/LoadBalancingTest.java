@@ -34,6 +34,12 @@ class LoadBalancingTest {
         requireInvariants(1, 12, seed -> WorldSettings.drawn(seed, seed % 4 == 0 ? 5 : 3));
     }
 
+    @Test
+    @Tag("long")
+    void invariantsHoldWithAWitness() {
+        requireInvariants(0, 3, seed -> WorldSettings.withWitness(seed, 3));
+    }
+
     private static void requireInvariants(int skipped, int count, LongFunction<WorldSettings> worlds) {
         LongStream.iterate(1, seed -> seed + 1)
                 .mapToObj(worlds)

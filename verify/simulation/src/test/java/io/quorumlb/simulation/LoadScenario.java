@@ -136,7 +136,7 @@ final class LoadScenario {
                 open.merge(table.owner(dice.below(table.slots())), 1, Integer::sum);
             }
         }
-        world.nodes().stream().filter(SimNode::running).forEach(this::deliverCounts);
+        world.forwarders().stream().filter(SimNode::running).forEach(this::deliverCounts);
         world.scheduler.after(PERIOD, this::advanceModel);
     }
 

@@ -1,5 +1,6 @@
 package io.quorumlb.simulation;
 
+import io.quorumlb.proto.v1.BalanceMethod;
 import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.wire.GuardCodec;
 import io.quorumlb.consensus.wire.MonitorCodec;
@@ -95,6 +96,9 @@ final class RequestObjects {
                 // The checks of the permanent pool's slots expect its listener's own hash.
                 .setAffinityTimeoutMillis(name.equals(SimTopology.POOL) ? 0 : dice.pick(List.of(0, 0, 20_000)))
                 .putAllLabels(labels());
+        if (pool.getForwarding() == WireEnums.FORWARDING.toWire(Forwarding.SOURCE_NAT) && pool.getMinEligible() > 1) {
+            pool.setBalance(BalanceMethod.BALANCE_METHOD_LEAST_CONNECTIONS).setMemberMaxConnections(5);
+        }
         if (dice.percent(20)) {
             pool.setFollow(dice.percent(50) ? SimTopology.POOL : dice.pick(POOLS))
                     .setPort(9000 + POOLS.indexOf(name));

@@ -119,7 +119,7 @@ final class WriteRequests {
             "guards",
             "min_eligible,expected_healthy",
             "follow,port",
-            "forwarding",
+            "forwarding,balance,member_max_connections",
             "on_failure",
             "tcp_idle_timeout_millis,udp_idle_timeout_millis",
             "affinity_timeout_millis",
