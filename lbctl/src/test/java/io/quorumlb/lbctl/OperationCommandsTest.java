@@ -1,13 +1,11 @@
 package io.quorumlb.lbctl;
 
-import io.quorumlb.proto.v1.AdminState;
-import io.quorumlb.proto.v1.ListMembersResponse;
-import io.quorumlb.proto.v1.MemberBalance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.DiffGenerationsResponse;
 import io.quorumlb.proto.v1.DiffRevisionsResponse;
 import io.quorumlb.proto.v1.DrainMemberRequest;
@@ -22,7 +20,9 @@ import io.quorumlb.proto.v1.GetNodeStatusResponse;
 import io.quorumlb.proto.v1.HoldMemberRequest;
 import io.quorumlb.proto.v1.HoldMemberResponse;
 import io.quorumlb.proto.v1.ListGenerationsResponse;
+import io.quorumlb.proto.v1.ListMembersResponse;
 import io.quorumlb.proto.v1.ListRevisionsResponse;
+import io.quorumlb.proto.v1.MemberBalance;
 import io.quorumlb.proto.v1.MemberTimers;
 import io.quorumlb.proto.v1.ReleaseMemberRequest;
 import io.quorumlb.proto.v1.ReleaseMemberResponse;
@@ -236,16 +236,26 @@ class OperationCommandsTest {
         var members = ListMembersResponse.newBuilder();
         for (int i = 1; i <= 2; i++) {
             members.addMembersBuilder()
-                    .setMember(ObjectSamples.members().getMembers(i - 1).getMember().toBuilder().setWeight(100).setAdmin(AdminState.ADMIN_STATE_ENABLED))
+                    .setMember(ObjectSamples.members().getMembers(i - 1).getMember().toBuilder()
+                            .setWeight(100)
+                            .setAdmin(AdminState.ADMIN_STATE_ENABLED))
                     .setEffectiveWeight(100)
-                    .setBalance(MemberBalance.newBuilder().setMaxConnections(50).setWeightPercent(40).setFull(i == 2));
+                    .setBalance(MemberBalance.newBuilder()
+                            .setMaxConnections(50)
+                            .setWeightPercent(40)
+                            .setFull(i == 2));
         }
         return members.build();
     }
 
     @Test
     void explainShowsTheCountThePercentageAndTheLimit() {
-        var balance = MemberBalance.newBuilder().setOpenConnections(52).setWeightPercent(40).setMaxConnections(50).setFull(true).setPoolFull(true);
+        var balance = MemberBalance.newBuilder()
+                .setOpenConnections(52)
+                .setWeightPercent(40)
+                .setMaxConnections(50)
+                .setFull(true)
+                .setPoolFull(true);
         node.answers("ExplainMember", serving().toBuilder().setBalance(balance).build());
         CommandResult.at(node, "member explain web/be1")
                 .endsWith(ExitCode.SUCCESS)

@@ -1,6 +1,5 @@
 package io.quorumlb.lbctl;
 
-import io.quorumlb.proto.v1.BalanceMethod;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.Any;
@@ -9,6 +8,7 @@ import io.grpc.Status;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ApplyResponse;
+import io.quorumlb.proto.v1.BalanceMethod;
 import io.quorumlb.proto.v1.ChangeVerb;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.ListSegmentsResponse;

@@ -98,7 +98,9 @@ class ApiWritesTest {
                             .clearFollow()
                             .clearPort()
                             .clearForwarding()
-                            .clearOnFailure().clearBalance().clearMemberMaxConnections()
+                            .clearOnFailure()
+                            .clearBalance()
+                            .clearMemberMaxConnections()
                             .clearTcpIdleTimeoutMillis()
                             .clearUdpIdleTimeoutMillis()
                             .clearAffinityTimeoutMillis();

@@ -1,12 +1,12 @@
 package io.quorumlb.simulation;
 
-import io.quorumlb.proto.v1.BalanceMethod;
 import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.wire.GuardCodec;
 import io.quorumlb.consensus.wire.MonitorCodec;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.proto.v1.Affinity;
+import io.quorumlb.proto.v1.BalanceMethod;
 import io.quorumlb.proto.v1.EmptyPolicy;
 import io.quorumlb.proto.v1.Gateway;
 import io.quorumlb.proto.v1.HashAlgorithm;

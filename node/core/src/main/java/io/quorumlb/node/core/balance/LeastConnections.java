@@ -64,7 +64,7 @@ final class LeastConnections {
     /** The change of the total since the last step. */
     private final double growth;
 
-    /** True if the last step had the same members and weights, so that the counts can be compared. */
+    /** True if the last step had the same members, weights and limits, so that the counts can be compared. */
     private final boolean comparable;
 
     private final boolean wasCorrecting;
@@ -80,7 +80,9 @@ final class LeastConnections {
         this.total = Arrays.stream(counts).sum();
         this.growth = total - sum(i -> before(i).count());
         this.comparable = last.members().size() == members.size()
-                && indices().allMatch(i -> before(i).weight() == members.get(i).weight());
+                && indices()
+                        .allMatch(i -> before(i).weight() == members.get(i).weight()
+                                && before(i).limit() == members.get(i).limit());
     }
 
     /**
@@ -183,6 +185,7 @@ final class LeastConnections {
         double opened = (total * lifetimes + growth) * share;
         return new Track(
                 members.get(i).weight(),
+                members.get(i).limit(),
                 counts[i],
                 drift(i),
                 uneven,
@@ -252,7 +255,7 @@ final class LeastConnections {
 
     private Track before(int i) {
         Track known = last.members().get(members.get(i).id());
-        return known == null ? new Track(0, counts[i], 0, 0, 0, 0, 0, 0, 0) : known;
+        return known == null ? new Track(0, 0, counts[i], 0, 0, 0, 0, 0, 0, 0) : known;
     }
 
     private IntStream indices() {

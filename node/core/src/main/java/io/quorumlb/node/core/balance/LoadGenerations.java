@@ -129,8 +129,18 @@ public final class LoadGenerations {
         double seconds = step.now.since(state.proposedAt()).toMillis() / 1e3;
         boolean reweights = pool.balance() == BalanceMethod.LEAST_CONNECTIONS
                 && (!full.equals(committed.full())
+                        || favoursOutsider(state.control(), current)
                         || LeastConnections.justifiesGeneration(state.control(), committed, seconds));
         return new LoadWeights(reweights ? percents(state.control(), current) : committed.percents(), full);
+    }
+
+    /** Returns true if a member still gets most connections although it has begun to fail during its correction. */
+    private static boolean favoursOutsider(ControlState control, PoolGeneration current) {
+        int highest = control.members().keySet().stream()
+                .map(current.load()::percent)
+                .reduce(Math::max)
+                .orElse(LoadWeights.ALL);
+        return current.eligible().stream().anyMatch(member -> current.load().percent(member.id()) > 2 * highest);
     }
 
     /** A member that the control law has left out, because it is failing or new, is not favoured over any other. */

@@ -5,6 +5,7 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.VipWithdrawal;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
@@ -218,13 +219,19 @@ public final class ClusterViews {
                 || (report.state() != InstallState.CONVERGED && report.state() != InstallState.INSTALLING)) {
             return false;
         }
-        return (report.generation() == committed + 1 && report.installed().isPresent())
-                || (cluster.isCurrent(report.poolId(), report.generation())
-                        && cluster.history().getOrDefault(report.poolId(), List.of()).reversed().stream()
-                                .limit(ADJUSTMENTS_BEHIND_MAX + 1)
-                                .filter(generation -> cluster.isCurrent(report.poolId(), generation.number()))
-                                .anyMatch(generation -> report.installed().equals(Optional.of(generation.expected()))
-                                        && generation.number() <= report.generation()));
+        if (report.generation() == committed + 1) {
+            return report.installed().isPresent();
+        }
+        List<PoolGeneration> latest =
+                cluster.history().getOrDefault(report.poolId(), List.of()).reversed();
+        return !latest.isEmpty()
+                && latest.getFirst().onlyAdjustsLoad()
+                && report.generation() <= committed
+                && latest.stream()
+                        .filter(held -> held.number() >= committed - ADJUSTMENTS_BEHIND_MAX
+                                && held.number() <= report.generation()
+                                && cluster.isCurrent(report.poolId(), held.number()))
+                        .anyMatch(held -> report.installed().equals(Optional.of(held.expected())));
     }
 
     public static Optional<PoolReport> report(NodeView node, int poolId) {

@@ -170,6 +170,10 @@ class LeastConnectionsTest {
         assertEquals(540, counts[0], 40);
         assertEquals(95, counts[1], 10);
         assertEquals(180, counts[2], 20);
+
+        model.limits[1] = 0;
+        model.run(40);
+        assertEquals(167, model.average(100)[1], 15);
     }
 
     @Test

@@ -27,6 +27,7 @@ public record ControlState(
      * The recent history of one member.
      *
      * @param weight its effective weight at the last step
+     * @param limit its connection limit at the last step
      * @param count its open connections at the last step
      * @param drift the last change of the count, less the member's part of the change of the total
      * @param uneven the number of consecutive steps for which it has been above (positive) or below its tolerance
@@ -38,6 +39,7 @@ public record ControlState(
      */
     public record Track(
             int weight,
+            int limit,
             double count,
             double drift,
             int uneven,
