@@ -12,7 +12,7 @@ import time
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from balancers import on, query, run, succeeds
+from balancers import on, query, run, succeeds, wait_until
 
 MEMBERS = {"be1": "172.30.0.31", "be2": "172.30.0.32", "be3": "172.30.0.33", "be4": "10.30.0.3"}
 RESTARTED = "be1"
@@ -59,7 +59,7 @@ class Clients:
         return [sample for sample in self.samples if sample.at >= start]
 
     def generation(self) -> int:
-        return int(query("pool", "history", self.pool)["generations"][0]["number"]) if self.pool else 0
+        return int(query("--timeout", "60s", "pool", "history", self.pool)["generations"][0]["number"]) if self.pool else 0
 
 
 @contextlib.contextmanager
@@ -79,9 +79,11 @@ def clients(name: str, pool: str, address: str) -> Iterator[Clients]:
 
 @contextlib.contextmanager
 def service(pool: str, vip: str, method: str) -> Iterator[Clients]:
+    create = ["docker", "exec", "quorumlb-n1", "lbctl", "service", "create", pool, vip + ":80", "--balance", method,
+              "--interval", "1s", "--rise", "2", "--fall", "3", *(f"{name}={address}:8080" for name, address in MEMBERS.items())]
     try:
-        on("n1", "lbctl", "service", "create", pool, vip + ":80", *(f"{name}={address}:8080" for name, address in MEMBERS.items()),
-           "--balance", method, "--interval", "1s", "--rise", "2", "--fall", "3")
+        # The command is idempotent, and can time out while a new lab's controllers warm up.
+        wait_until(f"service {pool} is serving", lambda: subprocess.run(create, stdout=subprocess.DEVNULL).returncode == 0)
         with clients("quorumlb, " + method, pool, vip) as started:
             yield started
     finally:
@@ -142,7 +144,7 @@ def steady(balancers: list[Clients]) -> list[tuple[int, float]]:
 
 
 def set_limit(balancer: Clients, member: str, limit: int) -> None:
-    on("n1", "lbctl", "member", "set", f"{balancer.pool}/{member}", "--max-connections", str(limit))
+    on("n1", "lbctl", "--timeout", "60s", "member", "set", f"{balancer.pool}/{member}", "--max-connections", str(limit))
 
 
 def overshoot(balancer: Clients) -> None:

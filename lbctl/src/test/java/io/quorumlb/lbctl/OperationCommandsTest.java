@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
@@ -257,11 +258,14 @@ class OperationCommandsTest {
                 .setFull(true)
                 .setPoolFull(true);
         node.answers("ExplainMember", serving().toBuilder().setBalance(balance).build());
-        CommandResult.at(node, "member explain web/be1")
+        String out = CommandResult.at(node, "member explain web/be1")
                 .endsWith(ExitCode.SUCCESS)
-                .prints("open connections: 52, as counted by a majority")
-                .prints("least connections: uses 40 % of its effective weight")
-                .prints("full (limit 50): still gets new connections, because all members are full");
+                .out();
+        assertTrue(out.contains("""
+                open connections: 52, as counted by a majority
+                least connections: uses 40 % of its effective weight
+                full (limit 50): still gets new connections, because all members are full
+                """), out);
     }
 
     static Stream<Arguments> reads() {

@@ -88,7 +88,7 @@ enum Invariant {
     NO_GENERATION_STORM,
     /** The leader adjusts a pool to its load at most once per second, and all pools at most five times per second. */
     ADJUSTMENTS_ARE_PACED,
-    /** A member is full only while a majority of all voters counts it near its limit. */
+    /** A member is full only while a majority of the voters that carry traffic counts it near its limit. */
     FULL_BY_MAJORITY,
     /** Least connections evens out a slow member and then rests, and an idle pool returns to its plain weights. */
     LOAD_BECOMES_EVEN,

@@ -59,8 +59,10 @@ final class LoadChecks {
         Pool pool = state.model().pools().find(command.poolId()).orElseThrow();
         command.load()
                 .full()
-                .forEach(id ->
-                        state.model().members().find(id).ifPresent(member -> requireMajority(leader, pool, member)));
+                .forEach(id -> state.model()
+                        .members()
+                        .find(id)
+                        .ifPresent(member -> requireMajority(leader, state, pool, member)));
     }
 
     private void requirePause(SimNode leader, long since, Duration pause) {
@@ -74,21 +76,26 @@ final class LoadChecks {
         }
     }
 
-    private void requireMajority(SimNode leader, Pool pool, Member member) {
+    private void requireMajority(SimNode leader, ClusterState state, Pool pool, Member member) {
         long since = world.now() - OLDEST.plus(world.longestRecentStall()).toNanos();
-        List<NodeId> witnesses = world.voters().stream()
+        List<NodeId> carrying = world.voters().stream()
                 .map(node -> node.id)
+                .filter(state.nodes()::isForwarding)
+                .filter(node -> state.movedGateways().keySet().stream()
+                        .noneMatch(moved -> moved.home().equals(node)))
+                .toList();
+        List<NodeId> agreeing = carrying.stream()
                 .filter(node -> {
                     NavigableMap<Long, OpenConnections> counts = counted.getOrDefault(node, new TreeMap<>());
                     return counts.tailMap(Objects.requireNonNullElse(counts.floorKey(since), since)).values().stream()
                             .anyMatch(open -> open.ofMember(member.id()).known() > 0.9 * pool.limitOf(member));
                 })
                 .toList();
-        if (pool.limitOf(member) == 0 || witnesses.size() < world.majority()) {
+        if (pool.limitOf(member) == 0 || 2 * agreeing.size() <= carrying.size()) {
             throw new InvariantViolation(
                     Invariant.FULL_BY_MAJORITY,
                     "%s proposes %s as full at the limit %d, but only %s counted that"
-                            .formatted(leader.id, member.name(), pool.limitOf(member), witnesses));
+                            .formatted(leader.id, member.name(), pool.limitOf(member), agreeing));
         }
     }
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.command.Command;
@@ -16,6 +17,7 @@ import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.query.GenerationVerification;
 import io.quorumlb.node.core.query.GenerationVerifications;
@@ -27,13 +29,17 @@ import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.report.WitnessWarnings;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.ovs.connection.OpenConnections;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -111,6 +117,28 @@ class WitnessTest {
     private void assertRejected(Command command, String message) {
         String actual = assertInstanceOf(Outcome.Rejected.class, apply(command)).message();
         assertTrue(actual.contains(message), actual);
+    }
+
+    @Test
+    void connectionLimitNeedsTheCountsOfBothHostsUntilOneIsLost() {
+        cluster.log.operator(new Command.UpdatePool(
+                "web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT).and(PoolFields.MEMBER_MAX_CONNECTIONS.to(10))));
+        var counts = new OpenConnections(
+                new TreeMap<>(Map.of(new OpenConnections.Key(1, 1), new OpenConnections.Count(10, 0, 0))));
+        cluster.node(N1).deliver(new NodeEvent.ConnectionsCounted(Optional.of(counts)));
+        cluster.node(N2).deliver(new NodeEvent.ConnectionsCounted(Optional.of(OpenConnections.NONE)));
+        BooleanSupplier full = () -> cluster.log
+                .state()
+                .generation(ClusterFixture.WEB)
+                .orElseThrow()
+                .load()
+                .full()
+                .contains(1);
+        cluster.run(SOON.multipliedBy(2));
+        assertFalse(full.getAsBoolean());
+
+        lose(N2);
+        cluster.until(full, GRACE);
     }
 
     @Test

@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
- * The voters' counts of one pool. Every node counts the whole cluster's connections, so each count is a vote, and a figure
- * is believed only as far as a majority of all voters supports it.
+ * The nodes' counts of one pool. Every node counts the whole cluster's connections, so each count is a vote, and a figure
+ * is believed only as far as a majority of the voters that carry traffic supports it.
  */
 public final class CountVotes {
     private static final Duration FRESH_FOR = Duration.ofSeconds(2);
@@ -28,11 +30,23 @@ public final class CountVotes {
     /** Returns the fresh votes; empty unless a majority has one. */
     public static Optional<CountVotes> of(NodeState state, int poolId, MonotonicTime now) {
         List<PoolCounts> votes = new ArrayList<>();
-        for (NodeId voter : state.settings().voters()) {
+        SortedSet<NodeId> counting = countingVoters(state);
+        for (NodeId voter : counting) {
             vote(state, voter, poolId, now).ifPresent(votes::add);
         }
-        int majority = state.settings().majority();
+        int majority = counting.size() / 2 + 1;
         return votes.size() < majority ? Optional.empty() : Optional.of(new CountVotes(votes, majority));
+    }
+
+    /**
+     * Leaves out witnesses and the nodes that the cluster has taken out of traffic or failed over, so that limits hold on
+     * the last of two hosts. That is committed state, so no single node can shrink the majority.
+     */
+    private static SortedSet<NodeId> countingVoters(NodeState state) {
+        SortedSet<NodeId> counting = new TreeSet<>(state.settings().voters());
+        counting.removeIf(node -> !state.cluster().nodes().isForwarding(node));
+        state.cluster().movedGateways().keySet().forEach(gateway -> counting.remove(gateway.home()));
+        return counting;
     }
 
     private static Optional<PoolCounts> vote(NodeState state, NodeId voter, int poolId, MonotonicTime now) {
