@@ -2,7 +2,6 @@ package io.quorumlb.net;
 
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * An IP address or a host name, with an optional port, as a user writes it.
@@ -15,7 +14,7 @@ public record HostAndPort(String host, int port) {
     public static final int PORT_MAX = 65_535;
 
     /** The first or the last label begins with a letter, so that a mistyped IPv4 address is not a name. */
-    private static final Pattern NAME = Pattern.compile("(?:[0-9_][A-Za-z0-9._-]{0,251}\\.)?[A-Za-z][A-Za-z0-9._-]*");
+    private static final String NAME = "(?:[0-9_][A-Za-z0-9._-]{0,251}\\.)?[A-Za-z][A-Za-z0-9._-]*";
 
     /**
      * Parses HOST, HOST:PORT or [ADDRESS]:PORT.
@@ -55,7 +54,7 @@ public record HostAndPort(String host, int port) {
     }
 
     private static String parseHost(String text) {
-        return NAME.matcher(text).matches()
+        return text.matches(NAME)
                 ? text.toLowerCase(Locale.ROOT)
                 : IpAddress.parse(text).toString();
     }
@@ -75,7 +74,7 @@ public record HostAndPort(String host, int port) {
 
     /** Returns the address; empty if the host is a name. */
     public Optional<IpAddress> address() {
-        return NAME.matcher(host).matches() ? Optional.empty() : Optional.of(IpAddress.parse(host));
+        return host.matches(NAME) ? Optional.empty() : Optional.of(IpAddress.parse(host));
     }
 
     /** Returns the host as an object name, which cannot contain a colon: {@code 2001-db8--21}. */
