@@ -4,8 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.FieldMask;
 import io.grpc.StatusRuntimeException;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.DrainMemberRequest;
+import io.quorumlb.proto.v1.Forwarding;
+import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.SearchChangesRequest;
 import io.quorumlb.proto.v1.SearchChangesResponse;
 import io.quorumlb.proto.v1.SearchMembersRequest;
@@ -15,15 +20,19 @@ import io.quorumlb.proto.v1.SearchServicesResponse;
 import io.quorumlb.proto.v1.ServiceCounts;
 import io.quorumlb.proto.v1.ServiceMatch;
 import io.quorumlb.proto.v1.ServiceState;
+import io.quorumlb.proto.v1.Site;
+import io.quorumlb.proto.v1.UpdatePoolRequest;
 import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /** Checks SearchServices, SearchMembers and SearchChanges against {@link SampleServices}. */
+@Tag("slow")
 class SearchTest {
     private final StandaloneNode node = StandaloneNode.leading();
 
@@ -155,6 +164,41 @@ class SearchTest {
                                 .setService("shop")
                                 .setPage(by(key))),
                         key));
+    }
+
+    @Test
+    void aStandbyThatFailsItsCheckIsTroubledOnlyIfItShouldPass() {
+        var _ = node.commit(new Command.SetFeatureLevel(3));
+        node.silentMember = "10.20.0.31:5432";
+        var pool = SampleRequests.POOL.getPool().toBuilder()
+                .clearId()
+                .setName("db")
+                .setForwarding(Forwarding.FORWARDING_SOURCE_NAT)
+                .setSinglePrimary(true);
+        var site = Site.newBuilder().addPools(pool);
+        for (int index = 1; index <= 2; index++) {
+            site.addMembers(Member.newBuilder()
+                    .setName("db" + index)
+                    .setPool("db")
+                    .setSegment("p2")
+                    .setAddress("10.20.0.3%d:5432".formatted(index))
+                    .setStaticMac("02:00:00:00:02:09"));
+        }
+        var _ = node.api().apply(ApplyRequest.newBuilder().setSite(site).build());
+        var request = SearchMembersRequest.newBuilder().setText("db");
+        Await.until(
+                "db2 is the primary",
+                () -> node.api().searchMembers(request.build()).getMembers(0).getPrimary());
+        assertEquals("db2 db1", members(request));
+        assertTrue(node.api().searchMembers(request.build()).getMembers(1).getStandby());
+        assertEquals("", members(request.setTroubled(true)));
+
+        var _ = node.api()
+                .updatePool(UpdatePoolRequest.newBuilder()
+                        .setPool(pool.setHealthyStandbys(true))
+                        .setUpdateMask(FieldMask.newBuilder().addPaths("healthy_standbys"))
+                        .build());
+        Await.until("db1 is troubled", () -> members(request).equals("db1"));
     }
 
     @Test
