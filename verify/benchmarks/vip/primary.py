@@ -80,9 +80,9 @@ def second_primary() -> Iterator[float]:
 def promoted_by_hand() -> Iterator[float]:
     promote_replica()
     time.sleep(4)  # it passes its check
-    started = time.time()
     on("n1", "lbctl", "pool", "promote", "redis", "r2")
-    yield started
+    # The outage begins with the old primary's last write, not with the start of lbctl.
+    yield int(redis("r1", "XREVRANGE", OURS, "+", "-", "COUNT", "1").split("-")[0]) / 1000
 
 
 @contextlib.contextmanager

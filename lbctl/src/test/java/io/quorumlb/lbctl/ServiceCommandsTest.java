@@ -64,9 +64,9 @@ class ServiceCommandsTest {
         cluster.runUntil("pool promote ledger b", promoted -> promoted.status() == 0)
                 .prints("b is the primary of pool ledger");
         cluster.runUntil("service show ledger", shown -> shown.out().contains("primary: b"));
-        cluster.run("member explain ledger/a").prints("healthy, but not the primary");
+        assertShows(cluster.run("member explain ledger/a"), "healthy, but not the primary");
 
-        ok("pool promote ledger a --dry-run").prints("primary b -> a");
+        assertShows(ok("pool promote ledger a --dry-run"), "primary b -> a");
         ok("member drain ledger/a");
         cluster.run("pool promote ledger a").endsWith(ExitCode.FAILURE).prints("it is drained");
         cluster.run("pool promote ledger c").endsWith(ExitCode.FAILURE).prints("does not exist");

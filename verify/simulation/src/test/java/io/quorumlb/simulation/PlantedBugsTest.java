@@ -140,7 +140,7 @@ class PlantedBugsTest {
         requireFound(
                 seed -> WorldSettings.withSinglePrimary(seed, 3),
                 PlantedBug.SKIPS_FENCE_WAIT,
-                1,
+                2,
                 EnumSet.of(Invariant.NEVER_TWO_PRIMARIES));
     }
 
