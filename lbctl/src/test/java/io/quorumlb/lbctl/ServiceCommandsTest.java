@@ -67,6 +67,8 @@ class ServiceCommandsTest {
         assertShows(cluster.run("member explain ledger/a"), "healthy, but not the primary");
 
         assertShows(ok("pool promote ledger a --dry-run"), "primary b -> a");
+        ok("member create d 198.51.100.93:5432 --pool ledger --segment office --wait serving")
+                .prints("ledger/d is a healthy standby");
         ok("member drain ledger/a");
         cluster.run("pool promote ledger a").endsWith(ExitCode.FAILURE).prints("it is drained");
         cluster.run("pool promote ledger c").endsWith(ExitCode.FAILURE).prints("does not exist");

@@ -184,10 +184,11 @@ final class RandomObjects {
                 .follow(labelling.nextInt(4) == 0 ? Optional.of(followed()) : Optional.empty())
                 .meta(meta())
                 .build();
-        if (forwarding == Forwarding.SOURCE_NAT && interval.toMillis() % 2 == 0) {
+        if (forwarding == Forwarding.SOURCE_NAT && interval.toMillis() % 2 == 1) {
             pool = pool.with()
                     .singlePrimary(true)
-                    .healthyStandbys(interval.toMillis() % 4 == 0)
+                    .healthyStandbys(interval.toMillis() % 4 == 1)
+                    .memberMaxConnections(0)
                     .minEligible(1)
                     .guards(PoolGuards.DEFAULT)
                     .build();

@@ -166,6 +166,7 @@ public final class MemberReplace implements WriteCommand {
                         .setSegment(segment.isEmpty() ? before.getSegment() : segment)
                         .setWeight(before.getWeight())
                         .setMaxConnections(before.getMaxConnections())
+                        .setPriority(before.getPriority())
                         .setAdmin(AdminState.ADMIN_STATE_ENABLED)
                         .putAllLabels(before.getLabelsMap()))
                 .build();

@@ -41,7 +41,7 @@ final class ServingWait {
     }
 
     /**
-     * Returns YES once all members serve. Returns NO if a member does not serve within the budget or cannot without an
+     * Returns YES once all members serve or are healthy standbys. Returns NO if a member does not serve within the budget or cannot without an
      * operator, and UNKNOWN if the budget expires before all members are checked.
      */
     ExitCode await(List<MemberPath> members) {
@@ -70,6 +70,10 @@ final class ServingWait {
             ExplainMemberResponse found = client.poll(stub -> stub.explainMember(request));
             if (found.getEffectiveWeight() > 0) {
                 return awaitInstalled(member, found.getGeneration());
+            }
+            if (found.getRuling() == Ruling.RULING_STANDBY) {
+                console.printMessage("%s is a healthy standby".formatted(member));
+                return ExitCode.SUCCESS;
             }
             budget = initial.plus(extension.apply(
                     Duration.ofMillis(found.getMonitor().getIntervalMillis()).multipliedBy(found.getRise())));

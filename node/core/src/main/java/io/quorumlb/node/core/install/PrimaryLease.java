@@ -32,9 +32,6 @@ public final class PrimaryLease {
 
     private static final Duration RETRY = Duration.ofMillis(100);
 
-    /** The time for the first lease, before the node reports that it has none. */
-    private static final Duration FIRST_LEASE = Duration.ofSeconds(1);
-
     /** Three of the switch's revalidation periods. */
     private static final Duration REVALIDATION = Duration.ofMillis(1500);
 
@@ -58,7 +55,7 @@ public final class PrimaryLease {
         if (lease(step).validUntil().isEmpty()) {
             step.setLease(lease(step)
                     .with()
-                    .validUntil(Optional.of(step.now.plus(FIRST_LEASE)))
+                    .validUntil(Optional.of(step.now.plus(LeaseFlows.DURATION)))
                     .nextAt(step.now)
                     .build());
         }
