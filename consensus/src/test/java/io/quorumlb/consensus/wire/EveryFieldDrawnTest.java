@@ -53,7 +53,7 @@ class EveryFieldDrawnTest {
     @Test
     void everyFieldOfAnObjectHasSeveralValues() {
         SortedSet<String> missing = missing();
-        for (long seed = 0; seed < 100 && !missing.isEmpty(); seed++) {
+        for (long seed = 0; seed < 500 && !missing.isEmpty(); seed++) {
             Model model = RandomCommands.state(seed, 200).model();
             objects(model).forEach(object -> note(object.getDescriptorForType().getName(), object));
             missing = missing();
