@@ -103,7 +103,8 @@ public final class ConnectionList implements SessionCommand {
                                 : connection.getPool() + "/" + connection.getMember()),
                 Cell.of(address),
                 Cell.of(endpoint(connection.getSource(), connection.getSourcePort())),
-                Cell.of(EnumNames.lower(ConnectionState.class, connection.getStateValue())),
+                Cell.of(EnumNames.lower(ConnectionState.class, connection.getStateValue())
+                        .replace('_', '-')),
                 Cell.of(connection.getNode()),
                 Cell.of(connection.getCopied() ? "yes" : "no"));
     }

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /** Source NAT connections in a list. */
-public final class FakeSourceNatTable implements SourceNatTable {
+public class FakeSourceNatTable implements SourceNatTable {
     static final String NOT_READY = "the switch is not ready";
 
     private static final int BATCH = 256;

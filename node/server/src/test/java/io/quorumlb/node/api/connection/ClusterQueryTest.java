@@ -4,10 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.ConnectionFilter;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.state.NodeSettings;
+import io.quorumlb.node.peer.FakeSourceNatTable;
+import io.quorumlb.node.peer.PeerLinks;
+import io.quorumlb.node.peer.PeerStatistics;
 import io.quorumlb.node.peer.QueryOutcome;
 import io.quorumlb.node.wire.ConnectionQueryCodec;
 import io.quorumlb.ovs.hash.Tuple;
@@ -16,10 +23,15 @@ import io.quorumlb.ovs.sourcenat.ConnectionQuery;
 import io.quorumlb.ovs.sourcenat.ListedConnection;
 import io.quorumlb.ovs.sourcenat.ListedConnection.State;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class ClusterQueryTest {
@@ -66,6 +78,42 @@ class ClusterQueryTest {
                 () -> merge(new QueryOutcome.Listed(ConnectionQuery.Result.NONE), new QueryOutcome.Failed("busy")));
 
         assertTrue(String.valueOf(error.getMessage()).endsWith("n2: busy"), error::getMessage);
+    }
+
+    @Test
+    void queryThatDoesNotEndIsCancelledAndEverySilentNodeIsNamed() {
+        var endless = new CompletableFuture<ConnectionQuery.Result>();
+        var table = new FakeSourceNatTable() {
+            @Override
+            public CompletableFuture<ConnectionQuery.Result> query(ConnectionQuery query) {
+                return endless;
+            }
+        };
+        var clock = new AtomicLong();
+        var nodes = new TreeSet<>(List.of(new NodeId("n1"), new NodeId("n2")));
+        var settings = new NodeSettings(
+                "site",
+                nodes.first(),
+                nodes,
+                1,
+                new Attachment("x-uplink", "uplink"),
+                new TreeMap<>(Map.of(IpFamily.IPV4, IpAddress.parse("10.10.0.1"))),
+                new TreeMap<>());
+        try (var links = new PeerLinks(
+                settings,
+                new TreeMap<>(),
+                _ -> InsecureChannelCredentials.create(),
+                new PeerStatistics(_ -> {}),
+                clock::get)) {
+            var cluster = new ClusterQuery(links, table, () -> clock.addAndGet(TimeUnit.MINUTES.toNanos(1)));
+
+            var error = assertThrows(StatusRuntimeException.class, () -> cluster.run(nodes.first(), nodes, QUERY));
+
+            assertTrue(
+                    String.valueOf(error.getMessage()).endsWith("n1: request timed out; n2: no link to the node"),
+                    error::getMessage);
+            assertTrue(endless.isCancelled());
+        }
     }
 
     private static ClusterQuery.Merged merge(QueryOutcome... outcomes) {
