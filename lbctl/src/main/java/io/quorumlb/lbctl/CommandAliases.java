@@ -86,6 +86,9 @@ final class CommandAliases {
             words.addAll(verb + 1, canonical.subList(2, canonical.size()));
             if (canonical.get(0).equals("member")) {
                 joinPoolAndMember(canonical.get(1), verb + 1);
+            } else if (hasName && canonical.equals(List.of("pool", "promote"))) {
+                // This command takes the pool and the member as two arguments.
+                words.addAll(verb + 1, List.of(words.remove(verb + 1).split("/", 2)));
             }
         }
     }

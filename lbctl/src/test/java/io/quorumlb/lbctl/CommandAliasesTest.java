@@ -40,6 +40,7 @@ class CommandAliasesTest {
             member add web be5 10.0.0.5      | member create web/be5 10.0.0.5
             service stats web                | listener stats web
             plan site.yaml                   | diff -f site.yaml
+            pool promote db/b                | pool promote db b
             logs                             | events
             version                          | --version
             help member add                  | member create --help

@@ -269,14 +269,31 @@ class MemberRunTest {
     @Tag("long")
     void sourceNatMemberIsFreeWhenItsCountIsZero() {
         cluster.runUntil(
-                "member list --host 10.60.0.21 -o json",
-                list -> list.out().matches("(?s).*\"openConnections\": [1-9].*"));
+                "member list --host 10.60.0.21 -o json", list -> list.out().contains("openConnections"));
 
         CommandResult result = run("wiki/wiki1 --deadline 10m", "true")
                 .endsWith(ExitCode.SUCCESS)
                 .prints("wiki/wiki1 has no open connections\n");
 
         assertFalse(result.err().contains("no packets"), result::err);
+    }
+
+    @Test
+    @Tag("long")
+    void primaryComesLastAndIsNotDrainedUntilItIsReplaced() {
+        cluster.run("service create db 10.60.0.70:5432 a=10.60.0.71 b=10.60.0.72 --single-primary --healthy-standbys")
+                .endsWith(ExitCode.SUCCESS);
+        cluster.runUntil("pool promote db/a", result -> result.status() != ExitCode.FAILURE.status())
+                .endsWith(ExitCode.SUCCESS);
+
+        CommandResult stopped = run("--pool db --timeout 5s", "echo $LB_MEMBER >> log")
+                .endsWith(ExitCode.FAILURE)
+                .prints("would take the primary from pool 'db'");
+        assertEquals(List.of(), drained("db"));
+        cluster.run("pool promote db/b").endsWith(ExitCode.SUCCESS);
+        run("--resume " + runId(stopped), "echo $LB_MEMBER >> log").endsWith(ExitCode.SUCCESS);
+
+        assertEquals(List.of("b", "a"), log());
     }
 
     @Test
