@@ -9,6 +9,7 @@ import com.google.protobuf.TextFormat;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.proto.v1.ListClientConnectionsResponse;
 import io.quorumlb.proto.v1.ListPrefixListsResponse;
 import io.quorumlb.proto.v1.ListVipsResponse;
 import io.quorumlb.proto.v1.ListWebhooksResponse;
@@ -89,6 +90,10 @@ class TableWidthTest {
                         services { listener { name: 'web-http' vip: '10.99.0.11' protocol: PROTOCOL_TCP port: 80 }
                                    state: SERVICE_STATE_DEGRADED forwarding: FORWARDING_SOURCE_NAT
                                    vip_owned: true vip_owner: 'n1' }"""),
+                sample("connection list", "ListClientConnections", ListClientConnectionsResponse.newBuilder(), """
+                        connections { protocol: PROTOCOL_TCP client: '203.0.113.200' client_port: 51000 vip: '192.0.2.50'
+                                      vip_port: 443 pool: 'web' member: 'be1' source: '192.0.2.14' source_port: 44914
+                                      state: CONNECTION_STATE_CLIENT_CLOSED node: 'n1' }"""),
                 sample("vip list", "ListVips", ListVipsResponse.newBuilder(), """
                         vips { address: '10.20.0.50' segment: 'p2' owner: 'n1' state: VIP_STATE_UNANSWERED
                                listeners: ['web-http', 'web', 'web1', 'web2'] revision: 1798000000 }"""),

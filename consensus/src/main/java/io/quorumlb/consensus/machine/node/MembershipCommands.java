@@ -16,7 +16,6 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.model.VotingRole;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -134,7 +133,7 @@ public final class MembershipCommands {
                     "node",
                     "there is no node %s: the cluster has %s".formatted(remove.node(), members.keySet()));
         }
-        if (!members.isEmpty() && state.nodes().forwarders().equals(Set.of(remove.node()))) {
+        if (!members.isEmpty() && List.copyOf(state.nodes().forwarders()).equals(List.of(remove.node()))) {
             return ApplyResults.rejected(
                     state,
                     Cause.LIMIT,

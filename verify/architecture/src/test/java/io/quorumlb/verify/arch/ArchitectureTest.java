@@ -69,6 +69,7 @@ class ArchitectureTest {
             "io.quorumlb.lbctl.run.Screen",
             "io.quorumlb.lbctl.session.LiveView",
             "io.quorumlb.lbctl.session.SessionCommand",
+            "io.quorumlb.lbctl.session.WriteCommand",
             "io.quorumlb.simulated.log.Applier",
             "io.quorumlb.simulated.log.ReplicaNetwork",
             "io.quorumlb.simulated.log.VirtualTime"));

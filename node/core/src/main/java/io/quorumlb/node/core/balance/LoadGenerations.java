@@ -25,12 +25,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Proposes the generations that adjust the weights to the load, on the leader, and bounds their rate. */
-public final class LoadGenerations {
+final class LoadGenerations {
     /** The minimum time between two adjustments of one pool. */
-    public static final Duration POOL_PAUSE = Duration.ofSeconds(1);
+    static final Duration POOL_PAUSE = Duration.ofSeconds(1);
 
     /** The minimum time between two adjustments of any pools. */
-    public static final Duration CLUSTER_PAUSE = Duration.ofMillis(200);
+    static final Duration CLUSTER_PAUSE = Duration.ofMillis(200);
 
     /** A larger table counts as several adjustments, because the switches replace most of its flows. */
     private static final int SLOTS_PER_PAUSE = 4096;
