@@ -10,7 +10,8 @@ import java.util.Set;
 /** The write RPCs, as the service descriptor lists them. */
 final class WriteRpcs {
     /** These need more than the viewer role and change nothing. */
-    private static final Set<String> PRIVILEGED_READS = Set.of("TracePacket", "ListClientConnections", "Backup");
+    private static final Set<String> PRIVILEGED_READS =
+            Set.of("TracePacket", "ListClientConnections", "Backup", "DryRun");
 
     /** Every RPC that a viewer may not call, except the privileged reads. */
     static final List<Descriptors.MethodDescriptor> ALL =
