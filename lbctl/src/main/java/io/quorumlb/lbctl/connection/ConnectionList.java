@@ -68,7 +68,8 @@ public final class ConnectionList implements SessionCommand {
             var table = new Table(
                             "PROTO", "CLIENT", "VIP", "SERVICE", "MEMBER", "ADDRESS", "SOURCE", "STATE", "NODE",
                             "COPIED")
-                    .wideOnly("SERVICE", "ADDRESS", "COPIED");
+                    .wideOnly("SERVICE", "ADDRESS", "COPIED")
+                    .optional("PROTO", "NODE");
             response.getConnectionsList().forEach(connection -> addRow(connection, table));
             page.table(table);
         } else if (filter.getClientPort() != 0 || filter.getSourcePort() != 0) {

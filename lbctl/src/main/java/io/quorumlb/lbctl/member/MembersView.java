@@ -72,7 +72,7 @@ public final class MembersView implements View<ListMembersResponse> {
         });
         page.table(table.table()
                 .wideOnly("SEGMENT", "SLOTS", "IN", "OUT", "OBSERVATIONS")
-                .optional("NEW/S", "TRAFFIC", "CONNS"));
+                .optional("NEW/S", "TRAFFIC", "CONNS", "WEIGHT"));
         TrafficText.showNotes(response.getTrafficSource(), page);
         response.getMembersList()
                 .forEach(status -> TimersText.describe(status.getTimers())
