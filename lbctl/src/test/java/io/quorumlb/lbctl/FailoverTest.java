@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.grpc.Status;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.DrainMemberResponse;
+import io.quorumlb.proto.v1.GetCountersResponse;
 import io.quorumlb.proto.v1.LinearizableReadResponse;
 import io.quorumlb.proto.v1.WaitForGenerationResponse;
 import java.io.IOException;
@@ -86,6 +87,7 @@ class FailoverTest {
 
     @Test
     void deadEndpointIsPassedOverByWritesToo() {
+        second.answers("GetCounters", GetCountersResponse.getDefaultInstance());
         String dead = first.endpoint();
         first.close();
         CommandResult ran = CommandResult.line(

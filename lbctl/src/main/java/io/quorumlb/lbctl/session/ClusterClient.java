@@ -6,6 +6,7 @@ import io.grpc.ClientInterceptor;
 import io.quorumlb.client.ChangeWatch;
 import io.quorumlb.client.ClientBuilder;
 import io.quorumlb.client.CredentialsException;
+import io.quorumlb.client.Endpoint;
 import io.quorumlb.client.QuorumlbClient;
 import io.quorumlb.client.QuorumlbException;
 import io.quorumlb.client.RejectedException;
@@ -20,7 +21,9 @@ import io.quorumlb.proto.v1.CommittedChange;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.GetClusterStatusRequest;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -46,9 +49,15 @@ final class ClusterClient implements AutoCloseable {
      * Creates the client without connecting. It tries each endpoint once, so that a command fails fast.
      *
      * @param interceptors see every request, the last one first
+     * @param failed the addresses that have failed during this command; the client tries them last, and adds to them
      * @throws CommandFailure if the settings are inconsistent or a file is unusable
      */
-    ClusterClient(GlobalOptions options, TimeBudget budget, Console console, List<ClientInterceptor> interceptors) {
+    ClusterClient(
+            GlobalOptions options,
+            TimeBudget budget,
+            Console console,
+            List<ClientInterceptor> interceptors,
+            Set<String> failed) {
         this.interceptors = interceptors;
         ClusterConnection connection = options.connection(console.environment());
         this.endpoints = connection.endpoints().size();
@@ -56,9 +65,15 @@ final class ClusterClient implements AutoCloseable {
         this.console = console;
         ClientBuilder builder = connection
                 .builder()
+                .endpoints(connection.endpoints().stream()
+                        .sorted(Comparator.comparing(endpoint -> failed.contains(address(endpoint))))
+                        .toList())
                 .maxAttemptsPerEndpoint(1)
                 .timeout(budget.limit().multipliedBy(endpoints))
-                .onRetry(failure -> console.printMessage(StatusMessages.describe(failure) + "; trying the next node"));
+                .onRetry(failure -> {
+                    failed.add(address(failure.endpoint()));
+                    console.printMessage(StatusMessages.describe(failure) + "; trying the next node");
+                });
         try {
             client = builder.build();
             control = options.linearizable() ? client.linearizable() : client.control();
@@ -68,6 +83,11 @@ final class ClusterClient implements AutoCloseable {
             // The only invalid combination is a token without TLS.
             throw new CommandFailure(ExitCode.USAGE, e.getMessage() + " (see --tls-ca)");
         }
+    }
+
+    /** Omits the scheme, which the client library fills in. */
+    private static String address(Endpoint endpoint) {
+        return endpoint.host() + ":" + endpoint.port();
     }
 
     /** Sends a read request within the budget. */

@@ -9,6 +9,7 @@ import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.run.TimeBudget;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
@@ -40,7 +41,8 @@ final class RefreshingView {
             throw usage("--watch requires a terminal: repeat the command instead, or use 'lbctl watch'");
         }
         Duration interval = options.interval().orElseThrow();
-        try (var client = new ClusterClient(options, new TimeBudget(options.timeout()), console, List.of())) {
+        try (var client =
+                new ClusterClient(options, new TimeBudget(options.timeout()), console, List.of(), new HashSet<>())) {
             console.out().print(CLEAR);
             while (true) {
                 try {

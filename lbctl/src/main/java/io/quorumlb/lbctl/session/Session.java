@@ -35,7 +35,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -54,6 +56,7 @@ public final class Session {
     private final GuardReport guards;
     private Duration requestTime = Duration.ZERO;
     private Duration waitTime = Duration.ZERO;
+    private final Set<String> failedEndpoints = ConcurrentHashMap.newKeySet();
     private List<String> takeOver = List.of();
     private boolean dryRun;
 
@@ -159,7 +162,7 @@ public final class Session {
         // Failover messages would garble the screen.
         var discarded = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         var quiet = new Console(console.out(), discarded, console.colour(), console.environment());
-        try (var client = new ClusterClient(options, requestBudget(), quiet, List.of())) {
+        try (var client = new ClusterClient(options, requestBudget(), quiet, List.of(), failedEndpoints)) {
             var live = new LiveScreen<>(() -> client.readWithin(options.timeout(), call), options.refreshInterval());
             Optional<Terminal> opened = Terminal.open(console);
             if (opened.isEmpty()) {
@@ -537,7 +540,11 @@ public final class Session {
         }
         var addresses = new TakeOverInterceptor(takeOver);
         return new ClusterClient(
-                options, budget, console, dryRun ? List.of(new DryRunInterceptor(), addresses) : List.of(addresses));
+                options,
+                budget,
+                console,
+                dryRun ? List.of(new DryRunInterceptor(), addresses) : List.of(addresses),
+                failedEndpoints);
     }
 
     private Output output() {
