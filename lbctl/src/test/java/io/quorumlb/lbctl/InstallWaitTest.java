@@ -15,6 +15,7 @@ import io.quorumlb.proto.v1.DrainMemberRequest;
 import io.quorumlb.proto.v1.DrainMemberResponse;
 import io.quorumlb.proto.v1.EnableMemberResponse;
 import io.quorumlb.proto.v1.ExplainMemberResponse;
+import io.quorumlb.proto.v1.GetCountersResponse;
 import io.quorumlb.proto.v1.ListMembersResponse;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.MemberStatus;
@@ -75,7 +76,7 @@ class InstallWaitTest {
                 .endsWith(ExitCode.SUCCESS)
                 .prints("lbctl: web/be1 drained, committed as revision 18\n")
                 .writesGolden("verified.txt");
-        var requested = (WaitForGenerationRequest) node.requests().getLast();
+        var requested = (WaitForGenerationRequest) node.requests().get(1);
         assertEquals("web", requested.getPool());
         assertEquals(18, requested.getRevision());
         assertTrue(requested.getTimeoutMillis() > 0 && requested.getTimeoutMillis() <= 5000, requested::toString);
@@ -85,11 +86,13 @@ class InstallWaitTest {
     void progressIsPrintedWhenItChanges() {
         node.answers("WaitForGeneration", NOT_YET)
                 .answers("WaitForGeneration", NOT_YET)
-                .answers("WaitForGeneration", VERIFIED);
+                .answers("WaitForGeneration", VERIFIED)
+                .answers("GetCounters", GetCountersResponse.getDefaultInstance());
         CommandResult ran = CommandResult.at(node, "member drain web/be1").endsWith(ExitCode.SUCCESS);
         assertEquals("""
             lbctl: web/be1 drained, committed as revision 18
             lbctl: waiting for revision 18 of pool web: verified by 1 of 3 nodes; missing n2 (INSTALLING), n3 (not heard for 4.2 s)
+            lbctl: web/be1 receives 0 packets/s; its idle connections are not counted
             """, ran.err());
     }
 

@@ -82,6 +82,7 @@ public final class ConnectionList implements SessionCommand {
                     .formatted(response.getConnectionsCount(), response.getOpenConnections()));
             page.line("  --page-token " + response.getNextPageToken());
         }
+        response.getWarningsList().forEach(warning -> page.line(new Cell("warning: " + warning, Cell.Tone.WARNING)));
         if (response.getSimulated()) {
             TrafficText.showSimulated(page);
         }

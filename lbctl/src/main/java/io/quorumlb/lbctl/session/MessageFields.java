@@ -9,7 +9,7 @@ final class MessageFields {
     private MessageFields() {}
 
     /**
-     * Returns the field {@code options} of a request or {@code warnings} of a response. Get and List RPCs have neither,
+     * Returns the field {@code options} of a request or {@code warnings} of a response. Get and List RPCs need neither,
      * which spares their commands the API's descriptors: building those takes a quarter of a start.
      */
     static Optional<FieldDescriptor> find(Message message, String name) {
