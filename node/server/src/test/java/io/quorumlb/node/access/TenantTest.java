@@ -145,12 +145,12 @@ class TenantTest {
     void inferenceWorksForATenantAndStaysInsideItsSelector() {
         String service = """
                 pools {name: 'flat' OWN}
-                members {pool: 'flat' name: 'm' address: '10.20.0.30:80' OWN}
+                members {pool: 'flat' name: 'm' address: '10.20.0.93:80' OWN}
                 listeners { WEB vip: '10.20.0.50' pool: 'flat' OWN}
                 """;
         write(tenant, "Apply", "site {%s} dry_run: true".formatted(service));
 
-        write(admin, "Apply", "site {pools {name: 'idle'} members {pool: 'idle' name: 'm' address: '10.20.0.31:80'}}");
+        write(admin, "Apply", "site {pools {name: 'idle'} members {pool: 'idle' name: 'm' address: '10.20.0.94:80'}}");
         Model before = site.node.configured();
         failed(
                 Code.PERMISSION_DENIED,

@@ -29,6 +29,9 @@ final class WritesTest {
     private static final Set<String> NODE_WRITES =
             Set.of("AddNode", "ReplaceNode", "RemoveNode", "SetNodeMaintenance", "SetNodeRole");
 
+    /** These need a single-primary pool, or end or wait for the connections that the checker expects to last. */
+    private static final Set<String> NOT_DRAWN = Set.of("PromoteMember", "ResetClientConnections", "StepMemberRun");
+
     private static final int ROUNDS_MAX = 60;
 
     /** A write that the cluster always rejects would test nothing, and so would a new RPC that no client draws. */
@@ -38,7 +41,7 @@ final class WritesTest {
                 ApplyRequest.getDescriptor().getFile().findServiceByName("ControlService").getMethods().stream()
                         .filter(method -> method.getInputType().findFieldByName("options") != null)
                         .map(MethodDescriptor::getName)
-                        .filter(name -> !NODE_WRITES.contains(name))
+                        .filter(name -> !NODE_WRITES.contains(name) && !NOT_DRAWN.contains(name))
                         .collect(Collectors.toCollection(TreeSet::new));
         // Only the flat layout has owned VIPs.
         Plan plan = Planner.plan(1, Layout.FLAT, List.of(Forwarding.FORWARDING_SOURCE_NAT), Duration.ZERO);
