@@ -49,7 +49,7 @@ final class InstalledHost implements AutoCloseable {
     /** Returns a host without Open vSwitch, whose commands run as the user nobody. */
     static InstalledHost witness(FlatHost host, Path parent) throws IOException {
         Path directory = Files.createDirectories(parent.resolve(host.name()));
-        // The class path may be in a home directory that nobody cannot enter.
+        // The class path may be in a home directory that the unprivileged user cannot read.
         List<String> entries = new ArrayList<>();
         for (String entry : System.getProperty("java.class.path").split(":", -1)) {
             if (Files.exists(Path.of(entry))) {
