@@ -158,37 +158,44 @@ async function listing(members) {
   figures.add(`list ${members} members, median of 5`, quantile(times, 0.5), 'ms', 1_000);
 }
 
-/** Resolves to the reason why the cluster has not settled, or to an empty string. */
-async function unsettled() {
-  try {
-    const listed = await cluster.list('ListMembers', 'members');
-    const waiting = listed.filter(({ member, slots }) => member.pool.startsWith(PREFIX) && slots === 0).length;
-    const { converged, verdict } = await cluster.call('GetClusterStatus');
-    return waiting === 0 && converged ? '' : `${waiting} members take no traffic yet; ${verdict}`;
-  } catch (error) {
-    // A node rejects reads while it is more than five seconds behind, as it can be right after a large write.
-    if (error.code === status.UNAVAILABLE) {
-      return error.message;
-    }
-    throw error;
-  }
+/** Resolves to the benchmark's members that take no traffic, in one pool or in all. */
+async function waitingMembers(pool = '') {
+  const listed = await cluster.list('ListMembers', 'members', { pool });
+  return listed.filter(({ member, slots }) => member.pool.startsWith(PREFIX) && slots === 0);
 }
 
-/** Waits until every benchmark member is eligible and every node has verified every pool. Resolves to the seconds. */
+/**
+ * Waits until every benchmark member is eligible and every node has verified every pool. Resolves to the seconds.
+ *
+ * Listing all members would slow the cluster down, so it is repeated only when the last pool that was waiting is complete
+ * and the cluster has converged.
+ */
 async function settled() {
   const begin = Date.now();
-  const end = begin + SETTLE_MILLIS;
-  for (;;) {
-    const problem = await unsettled();
-    if (!problem) {
-      return (Date.now() - begin) / 1_000;
+  let lastWaiting = `${PREFIX}0`;
+  let problem = '';
+  while (Date.now() < begin + SETTLE_MILLIS) {
+    try {
+      const { converged, verdict } = await cluster.call('GetClusterStatus', { brief: true });
+      problem = converged ? `members of pool ${lastWaiting} take no traffic` : verdict;
+      if (converged && (await waitingMembers(lastWaiting)).length === 0) {
+        const waiting = await waitingMembers();
+        if (waiting.length > 0) {
+          lastWaiting = waiting.at(-1).member.pool;
+        } else if ((await cluster.call('GetClusterStatus', { brief: true })).converged) {
+          return (Date.now() - begin) / 1_000;
+        }
+      }
+    } catch (error) {
+      // A node rejects reads while it is more than five seconds behind, as it can be right after a large write.
+      if (error.code !== status.UNAVAILABLE) {
+        throw error;
+      }
+      problem = error.message;
     }
-    if (Date.now() > end) {
-      throw new Error(`not settled after ${SETTLE_MILLIS / 1_000} s: ${problem}`);
-    }
-    console.error(problem);
-    await pause(2_000);
+    await pause(500);
   }
+  throw new Error(`not settled after ${SETTLE_MILLIS / 1_000} s: ${problem}`);
 }
 
 /** Generations by pool, and the flow-mods that all switches were sent. */
