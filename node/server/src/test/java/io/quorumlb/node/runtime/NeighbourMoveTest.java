@@ -36,9 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Moves addresses between hosts on real networks and checks the flows of a real switch. */
 @Tag("slow")
 class NeighbourMoveTest {
-    /** How long a look at the switch takes on a machine that has nothing else to do. */
     private static final String SLOTS = "table=11";
-
     private static final String EGRESS = "table=21";
     private static final String RETURN_EGRESS = "table=25";
     private static final IpAddress MEMBER = IpAddress.parse("198.18.20.2");
@@ -183,7 +181,8 @@ class NeighbourMoveTest {
         assertEquals(4, node().watch.current().neighbours(now()).size());
         assertEquals(health, node().logged("member-health"), "the member stayed up");
         assertEquals(suspicions, node().logged("member-suspect"), "every probe of the member succeeded");
-        assertEquals(NeighbourView.State.REACHABLE, view(MEMBER).state());
+        // The flood fills the switch's queues, so the member's ARP replies can be lost while it lasts.
+        Await.until("the member answers ARP requests", () -> view(MEMBER).state() == NeighbourView.State.REACHABLE);
         long grown = usedMemory() - before;
         System.out.printf("flood of 20000 strangers: heap grew by %d KiB%n", grown / 1024);
         assertTrue(grown < 8L << 20, () -> "heap grew by " + grown);
