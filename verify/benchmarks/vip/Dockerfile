@@ -2,4 +2,6 @@
 FROM quorumlb/base
 RUN apt-get update && apt-get install -y --no-install-recommends keepalived haproxy redis-server && apt-get clean && rm -rf /var/lib/apt/lists/*
 COPY haproxy.cfg haproxy-primary.cfg keepalived.conf leastconn.cfg /opt/lab/
+# cluster-compose/down removes containers with this label.
+LABEL quorumlb.benchmark=vip
 ENTRYPOINT ["haproxy", "-db", "-f", "/opt/lab/haproxy.cfg"]

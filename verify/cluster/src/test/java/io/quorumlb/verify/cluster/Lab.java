@@ -269,7 +269,7 @@ final class Lab implements AutoCloseable {
         router().unpin();
         docker.listContainersCmd()
                 .withShowAll(true)
-                .withNameFilter(List.of("^/quorumlb-"))
+                .withLabelFilter(Map.of("com.docker.compose.project", "quorumlb"))
                 .exec()
                 .forEach(container -> {
                     if ("paused".equals(container.getState())) {
