@@ -71,21 +71,23 @@ public final class Undo implements SessionCommand {
         WaitLevel level = wait.level(WaitLevel.COMMITTED);
         ExitCode exitCode = switch (level) {
             case NONE, COMMITTED -> {
-                session.writeAndCheckGuards(
-                        stub -> stub.undo(request),
-                        response -> ApplyView.affectedPools(response.getChangesList()),
-                        UndoResponse::getRevision,
-                        this::showResult);
+                session.checked()
+                        .writeAndCheckGuards(
+                                stub -> stub.undo(request),
+                                response -> ApplyView.affectedPools(response.getChangesList()),
+                                UndoResponse::getRevision,
+                                this::showResult);
                 yield ExitCode.SUCCESS;
             }
             case INSTALLED, SERVING, GONE ->
-                session.writeAndVerifyAll(
-                        stub -> stub.undo(request),
-                        response -> ApplyView.affectedPools(response.getChangesList()),
-                        UndoResponse::getChangesList,
-                        response -> level == WaitLevel.SERVING ? restoredMembers(response) : List.of(),
-                        UndoResponse::getRevision,
-                        this::showResult);
+                session.checked()
+                        .writeAndVerifyAll(
+                                stub -> stub.undo(request),
+                                response -> ApplyView.affectedPools(response.getChangesList()),
+                                UndoResponse::getChangesList,
+                                response -> level == WaitLevel.SERVING ? restoredMembers(response) : List.of(),
+                                UndoResponse::getRevision,
+                                this::showResult);
         };
         return exitCode;
     }

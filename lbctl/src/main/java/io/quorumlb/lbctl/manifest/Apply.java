@@ -118,24 +118,26 @@ public final class Apply implements SessionCommand {
         WaitLevel requested = wait.level(WaitLevel.COMMITTED);
         ExitCode exitCode = switch (requested) {
             case NONE, COMMITTED -> {
-                boolean held = session.writeAndCheckGuards(
-                        stub -> stub.apply(request),
-                        response -> affectedPools(response, request.getSite()),
-                        ApplyResponse::getRevision,
-                        file.resultView(request.getSite()));
+                boolean held = session.checked()
+                        .writeAndCheckGuards(
+                                stub -> stub.apply(request),
+                                response -> affectedPools(response, request.getSite()),
+                                ApplyResponse::getRevision,
+                                file.resultView(request.getSite()));
                 // An explicit --wait committed requires only the commit.
                 yield held && !wait.isSpecified() ? ExitCode.FAILURE : ExitCode.SUCCESS;
             }
             case INSTALLED, SERVING, GONE ->
-                session.writeAndVerifyAll(
-                        stub -> stub.apply(request),
-                        response -> ApplyView.affectedPools(response.getChangesList()),
-                        ApplyResponse::getChangesList,
-                        response -> requested == WaitLevel.SERVING
-                                ? membersToAwait(response, request.getSite())
-                                : List.of(),
-                        ApplyResponse::getRevision,
-                        file.resultView(request.getSite()));
+                session.checked()
+                        .writeAndVerifyAll(
+                                stub -> stub.apply(request),
+                                response -> ApplyView.affectedPools(response.getChangesList()),
+                                ApplyResponse::getChangesList,
+                                response -> requested == WaitLevel.SERVING
+                                        ? membersToAwait(response, request.getSite())
+                                        : List.of(),
+                                ApplyResponse::getRevision,
+                                file.resultView(request.getSite()));
         };
         return exitCode;
     }

@@ -111,17 +111,18 @@ public final class MemberCreate implements WriteCommand {
         weight.ifPresent(member::setWeight);
         maxConnections.ifPresent(member::setMaxConnections);
         var request = CreateMemberRequest.newBuilder().setMember(member).build();
-        ExitCode written = session.writeAndWait(
-                level,
-                stub -> stub.createMember(request),
-                pool,
-                CreateMemberResponse::getRevision,
-                "member " + name + " created",
-                (response, page) -> page.line("member %s created with id %d, revision %d"
-                        .formatted(name, response.getId(), response.getRevision())));
+        ExitCode written = session.checked()
+                .writeAndWait(
+                        level,
+                        stub -> stub.createMember(request),
+                        pool,
+                        CreateMemberResponse::getRevision,
+                        "member " + name + " created",
+                        (response, page) -> page.line("member %s created with id %d, revision %d"
+                                .formatted(name, response.getId(), response.getRevision())));
         MemberSetupHint.reportIfDirect(session, pool);
         return level == WaitLevel.SERVING && written == ExitCode.SUCCESS
-                ? session.awaitServing(List.of(new MemberPath(pool, name)))
+                ? session.waits().awaitServing(List.of(new MemberPath(pool, name)))
                 : written;
     }
 

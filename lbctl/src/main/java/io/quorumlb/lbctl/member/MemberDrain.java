@@ -75,7 +75,7 @@ public final class MemberDrain implements WriteCommand {
         }
         MemberWriteOptions member = single.get();
         if (member.untilGone()) {
-            session.requireTimeForDrain();
+            session.waits().requireTimeForDrain();
         }
         var request = DrainMemberRequest.newBuilder()
                 .setPool(member.path().pool())
@@ -93,10 +93,10 @@ public final class MemberDrain implements WriteCommand {
                 DrainMemberResponse::getRevision,
                 done);
         if (!member.untilGone() && written == ExitCode.SUCCESS && member.awaitsInstall()) {
-            session.reportConnections(List.of(member.path()));
+            session.waits().reportConnections(List.of(member.path()));
         }
         return member.untilGone() && written == ExitCode.SUCCESS
-                ? session.awaitDrained(List.of(member.path()))
+                ? session.waits().awaitDrained(List.of(member.path()))
                 : written;
     }
 }

@@ -107,7 +107,7 @@ public final class MemberReplace implements WriteCommand {
         }
         ExitCode created = existing.isPresent() ? ExitCode.SUCCESS : create(session, before.get(), next);
         if (created != ExitCode.SUCCESS
-                || (!session.isDryRun() && session.awaitServing(List.of(next)) != ExitCode.SUCCESS)) {
+                || (!session.isDryRun() && session.waits().awaitServing(List.of(next)) != ExitCode.SUCCESS)) {
             session.report("%s is unchanged; repeat the command to resume, or remove %s with 'lbctl member delete %s'"
                     .formatted(old, next.member(), next));
             return ExitCode.FAILURE;
@@ -171,12 +171,13 @@ public final class MemberReplace implements WriteCommand {
                         .putAllLabels(before.getLabelsMap()))
                 .build();
         try {
-            return session.writeAndWait(
-                    WaitLevel.COMMITTED,
-                    stub -> stub.createMember(request),
-                    next.pool(),
-                    CreateMemberResponse::getRevision,
-                    "%s created at %s".formatted(next, newAddress(before)));
+            return session.checked()
+                    .writeAndWait(
+                            WaitLevel.COMMITTED,
+                            stub -> stub.createMember(request),
+                            next.pool(),
+                            CreateMemberResponse::getRevision,
+                            "%s created at %s".formatted(next, newAddress(before)));
         } catch (CommandFailure failure) {
             Optional<String> followed = failure.rejection().flatMap(Rejection::followedPool);
             if (followed.isPresent()) {
@@ -196,12 +197,13 @@ public final class MemberReplace implements WriteCommand {
                 .setDeadlineMillis(deadline.toMillis())
                 .setFinalAction(DrainAction.DRAIN_ACTION_DELETE)
                 .build();
-        return session.writeAndWait(
-                WaitLevel.INSTALLED,
-                stub -> stub.drainMember(request),
-                old.pool(),
-                DrainMemberResponse::getRevision,
-                "%s drained, will be deleted in %s even if connections remain"
-                        .formatted(old, DurationText.of(deadline)));
+        return session.checked()
+                .writeAndWait(
+                        WaitLevel.INSTALLED,
+                        stub -> stub.drainMember(request),
+                        old.pool(),
+                        DrainMemberResponse::getRevision,
+                        "%s drained, will be deleted in %s even if connections remain"
+                                .formatted(old, DurationText.of(deadline)));
     }
 }

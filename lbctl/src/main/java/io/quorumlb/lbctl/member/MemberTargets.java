@@ -92,32 +92,34 @@ final class MemberTargets {
                 .build();
         WaitLevel level = request.hasDrain() && wait.untilGone() ? WaitLevel.GONE : wait.level(WaitLevel.INSTALLED);
         if (level == WaitLevel.NONE || level == WaitLevel.COMMITTED) {
-            session.writeAndCheckGuards(
-                    stub -> stub.changeMembers(request),
-                    MemberTargets::pools,
-                    ChangeMembersResponse::getRevision,
-                    ApplyView.DONE.converting());
+            session.checked()
+                    .writeAndCheckGuards(
+                            stub -> stub.changeMembers(request),
+                            MemberTargets::pools,
+                            ChangeMembersResponse::getRevision,
+                            ApplyView.DONE.converting());
             return ExitCode.SUCCESS;
         }
         if (level == WaitLevel.GONE) {
-            session.requireTimeForDrain();
+            session.waits().requireTimeForDrain();
         }
         List<MemberPath> selected = new ArrayList<>();
         var listed = new AtomicBoolean();
-        ExitCode installed = session.writeAndVerifyAll(
-                stub -> {
-                    ChangeMembersResponse response = stub.changeMembers(request);
-                    selected.addAll(members(response));
-                    listed.set(response.getMembersCount() > 0);
-                    return response;
-                },
-                MemberTargets::pools,
-                _ -> List.of(),
-                _ -> level == WaitLevel.SERVING ? selected : List.of(),
-                ChangeMembersResponse::getRevision,
-                ApplyView.DONE.converting());
+        ExitCode installed = session.checked()
+                .writeAndVerifyAll(
+                        stub -> {
+                            ChangeMembersResponse response = stub.changeMembers(request);
+                            selected.addAll(members(response));
+                            listed.set(response.getMembersCount() > 0);
+                            return response;
+                        },
+                        MemberTargets::pools,
+                        _ -> List.of(),
+                        _ -> level == WaitLevel.SERVING ? selected : List.of(),
+                        ChangeMembersResponse::getRevision,
+                        ApplyView.DONE.converting());
         if (request.hasDrain() && level == WaitLevel.INSTALLED && installed == ExitCode.SUCCESS && listed.get()) {
-            session.reportConnections(selected);
+            session.waits().reportConnections(selected);
         }
         if (level != WaitLevel.GONE || installed != ExitCode.SUCCESS) {
             return installed;
@@ -128,7 +130,7 @@ final class MemberTargets {
                     ExitCode.FAILURE,
                     "the drain is committed, but the response to its retry does not list the selected members: run the command again to wait for them");
         }
-        return session.awaitDrained(selected);
+        return session.waits().awaitDrained(selected);
     }
 
     /**

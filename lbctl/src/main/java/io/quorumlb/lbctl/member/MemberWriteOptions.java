@@ -65,9 +65,9 @@ final class MemberWriteOptions {
             Function<R, Long> revision,
             String summary) {
         WaitLevel effectiveLevel = level == WaitLevel.GONE ? level : wait.level(level);
-        ExitCode written = session.writeAndWait(effectiveLevel, call, path.pool(), revision, summary);
+        ExitCode written = session.checked().writeAndWait(effectiveLevel, call, path.pool(), revision, summary);
         return effectiveLevel == WaitLevel.SERVING && written == ExitCode.SUCCESS
-                ? session.awaitServing(List.of(path))
+                ? session.waits().awaitServing(List.of(path))
                 : written;
     }
 }

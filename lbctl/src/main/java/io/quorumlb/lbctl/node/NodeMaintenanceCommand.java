@@ -98,7 +98,7 @@ public final class NodeMaintenanceCommand implements WriteCommand {
         MaintenanceProgress progress =
                 on ? new MaintenanceEntry(session::report) : new MaintenanceExit(session::report);
         GetNodeMaintenanceResponse last =
-                session.pollUntil(DEFAULT_TIMEOUT, stub -> stub.getNodeMaintenance(query), progress::update);
+                session.waits().pollUntil(DEFAULT_TIMEOUT, stub -> stub.getNodeMaintenance(query), progress::update);
         session.print(last, (response, page) -> page.line(progress.summary(response)));
         if (!on && progress.isDone()) {
             suggestRebalance(session);

@@ -37,11 +37,12 @@ public final class DeleteOptions {
         }
         var request =
                 DeleteCascadeRequest.newBuilder().setKind(kind).setName(name).build();
-        session.writeAndCheckGuards(
-                stub -> stub.deleteCascade(request),
-                response -> ApplyView.affectedPools(response.getChangesList()),
-                DeleteCascadeResponse::getRevision,
-                ApplyView.DONE.converting());
+        session.checked()
+                .writeAndCheckGuards(
+                        stub -> stub.deleteCascade(request),
+                        response -> ApplyView.affectedPools(response.getChangesList()),
+                        DeleteCascadeResponse::getRevision,
+                        ApplyView.DONE.converting());
         return ExitCode.SUCCESS;
     }
 

@@ -46,13 +46,14 @@ public final class PoolCompact implements SessionCommand {
             session.show(stub -> stub.compactPool(request), (response, page) -> page.line(describe(response)));
             return ExitCode.SUCCESS;
         }
-        return session.writeAndWait(
-                wait.level(WaitLevel.INSTALLED),
-                stub -> stub.compactPool(request),
-                name,
-                CompactPoolResponse::getRevision,
-                "pool %s compacted".formatted(name),
-                (response, page) -> page.line(describe(response)));
+        return session.checked()
+                .writeAndWait(
+                        wait.level(WaitLevel.INSTALLED),
+                        stub -> stub.compactPool(request),
+                        name,
+                        CompactPoolResponse::getRevision,
+                        "pool %s compacted".formatted(name),
+                        (response, page) -> page.line(describe(response)));
     }
 
     private String describe(CompactPoolResponse response) {

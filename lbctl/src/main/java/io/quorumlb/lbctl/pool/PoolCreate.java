@@ -67,14 +67,15 @@ public final class PoolCreate implements WriteCommand {
                 .putAllLabels(labels.labels());
         options.applyTo(pool);
         var request = CreatePoolRequest.newBuilder().setPool(pool).build();
-        ExitCode written = session.writeAndWait(
-                wait.level(WaitLevel.COMMITTED),
-                stub -> stub.createPool(request),
-                name,
-                CreatePoolResponse::getRevision,
-                "pool " + name + " created",
-                (response, page) -> page.line("pool %s created with id %d, revision %d"
-                        .formatted(name, response.getId(), response.getRevision())));
+        ExitCode written = session.checked()
+                .writeAndWait(
+                        wait.level(WaitLevel.COMMITTED),
+                        stub -> stub.createPool(request),
+                        name,
+                        CreatePoolResponse::getRevision,
+                        "pool " + name + " created",
+                        (response, page) -> page.line("pool %s created with id %d, revision %d"
+                                .formatted(name, response.getId(), response.getRevision())));
         if (ForwardingText.returnsDirectly(pool.getForwarding())) {
             session.report(ForwardingText.setupHint(name));
         }

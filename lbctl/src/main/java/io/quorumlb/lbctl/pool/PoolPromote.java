@@ -41,15 +41,16 @@ public final class PoolPromote implements WriteCommand {
         session.report("promotion of %s/%s committed; waiting for the fence".formatted(pool, member));
         var history =
                 ListGenerationsRequest.newBuilder().setPool(pool).setLimit(1).build();
-        var latest = session.pollUntil(
-                WAIT_MAX,
-                stub -> stub.listGenerations(history),
-                response -> admitted(response, fence).isPresent());
+        var latest = session.waits()
+                .pollUntil(
+                        WAIT_MAX,
+                        stub -> stub.listGenerations(history),
+                        response -> admitted(response, fence).isPresent());
         long generation = admitted(latest, fence)
                 .orElseThrow(() -> new CommandFailure(
                         ExitCode.FAILURE,
                         "pool %1$s has no primary yet: see 'lbctl status' and 'lbctl doctor'".formatted(pool)));
-        ExitCode installed = session.awaitInstalled(new InstallTarget(pool, generation, 0));
+        ExitCode installed = session.waits().awaitInstalled(new InstallTarget(pool, generation, 0));
         var members = ListMembersRequest.newBuilder().setPool(pool).build();
         String primary = session
                 .read(PagedList.of(

@@ -54,13 +54,14 @@ public final class PoolRollback implements SessionCommand {
             session.show(stub -> stub.rollbackPool(request), this::show);
             return ExitCode.SUCCESS;
         }
-        return session.writeAndWait(
-                wait.level(WaitLevel.INSTALLED),
-                stub -> stub.rollbackPool(request),
-                pool,
-                RollbackPoolResponse::getRevision,
-                "pool %s rolled back to generation %d".formatted(pool, generation),
-                this::show);
+        return session.checked()
+                .writeAndWait(
+                        wait.level(WaitLevel.INSTALLED),
+                        stub -> stub.rollbackPool(request),
+                        pool,
+                        RollbackPoolResponse::getRevision,
+                        "pool %s rolled back to generation %d".formatted(pool, generation),
+                        this::show);
     }
 
     private void show(RollbackPoolResponse response, Page page) {

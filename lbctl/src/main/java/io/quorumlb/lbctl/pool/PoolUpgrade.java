@@ -96,16 +96,17 @@ public final class PoolUpgrade implements SessionCommand {
             session.report("nothing was changed, because connections would break; add --yes to proceed");
             return ExitCode.FAILURE;
         }
-        session.allowLongerWaits(UPGRADE_MAX);
+        session.waits().allowLonger(UPGRADE_MAX);
         WaitLevel level = wait.level(WaitLevel.INSTALLED);
-        ExitCode exitCode = session.writeAndWait(
-                level,
-                stub -> stub.upgradePool(request.build()),
-                name,
-                UpgradePoolResponse::getRevision,
-                planned.hasPlan()
-                        ? "pool %s is upgrading: %s".formatted(name, UpgradeView.describe(planned.getPlan()))
-                        : "pool %s already has the requested slot table".formatted(name));
+        ExitCode exitCode = session.checked()
+                .writeAndWait(
+                        level,
+                        stub -> stub.upgradePool(request.build()),
+                        name,
+                        UpgradePoolResponse::getRevision,
+                        planned.hasPlan()
+                                ? "pool %s is upgrading: %s".formatted(name, UpgradeView.describe(planned.getPlan()))
+                                : "pool %s already has the requested slot table".formatted(name));
         if (level == WaitLevel.NONE || level == WaitLevel.COMMITTED) {
             return exitCode;
         }

@@ -43,6 +43,6 @@ public final class PoolWait implements SessionCommand {
         if (generation > 0 && revision > 0) {
             throw new CommandFailure(ExitCode.USAGE, "--generation and --revision are mutually exclusive");
         }
-        return session.awaitInstalled(new InstallTarget(pool, generation, revision));
+        return session.waits().awaitInstalled(new InstallTarget(pool, generation, revision));
     }
 }

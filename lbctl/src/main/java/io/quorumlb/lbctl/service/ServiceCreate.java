@@ -122,7 +122,7 @@ public final class ServiceCreate implements SessionCommand {
         ForwardingText.consequences(service.getPools(0).getForwarding(), name).forEach(session::report);
         return switch (level) {
             case NONE, COMMITTED -> ExitCode.SUCCESS;
-            case INSTALLED -> session.awaitInstalled(new InstallTarget(name, 0, created.getRevision()));
+            case INSTALLED -> session.waits().awaitInstalled(new InstallTarget(name, 0, created.getRevision()));
             case SERVING, GONE ->
                 new ServiceWait(session, name).await(service.getPools(0).getMonitor());
         };

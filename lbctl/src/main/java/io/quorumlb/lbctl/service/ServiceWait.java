@@ -44,10 +44,11 @@ final class ServiceWait {
      */
     ExitCode await(HealthMonitor monitor) {
         Duration rise = Duration.ofMillis(monitor.getIntervalMillis()).multipliedBy(monitor.getRise());
-        ListServicesResponse last = session.pollUntil(
-                LIMIT.plus(rise),
-                stub -> stub.listServices(ListServicesRequest.getDefaultInstance()),
-                response -> find(response).filter(this::hasEnded).isPresent());
+        ListServicesResponse last = session.waits()
+                .pollUntil(
+                        LIMIT.plus(rise),
+                        stub -> stub.listServices(ListServicesRequest.getDefaultInstance()),
+                        response -> find(response).filter(this::hasEnded).isPresent());
         ServiceStatus service = find(last)
                 .orElseThrow(() -> new CommandFailure(
                         ExitCode.UNKNOWN,

@@ -5,8 +5,14 @@ import io.quorumlb.lbctl.context.ConnectionSettings;
 import io.quorumlb.lbctl.context.ContextFile;
 import io.quorumlb.lbctl.context.Contexts;
 import io.quorumlb.lbctl.option.DurationConverter;
+import io.quorumlb.lbctl.output.JsonOutput;
+import io.quorumlb.lbctl.output.Output;
 import io.quorumlb.lbctl.output.OutputFormat;
+import io.quorumlb.lbctl.output.Page;
+import io.quorumlb.lbctl.output.TextOutput;
+import io.quorumlb.lbctl.output.YamlOutput;
 import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.lbctl.run.Console;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -245,6 +251,16 @@ public final class GlobalOptions {
     /** Returns the output format. */
     OutputFormat output() {
         return output.value().orElseThrow();
+    }
+
+    /** Returns the printer for the selected output format. */
+    Output printer(Console console) {
+        return switch (output()) {
+            case TABLE -> new TextOutput(console, Page.Width.NORMAL);
+            case WIDE -> new TextOutput(console, Page.Width.WIDE);
+            case JSON -> new JsonOutput(console);
+            case YAML -> new YamlOutput(console);
+        };
     }
 
     /** Returns the value of {@code --every}. */

@@ -84,10 +84,11 @@ final class MoveOptions {
     }
 
     private static ExitCode await(Session session, List<VipMove> moves) {
-        ListVipsResponse last = session.pollUntil(
-                WAIT_MAX,
-                ObjectPages.vips("")::fetchAll,
-                response -> pending(moves, response).isEmpty());
+        ListVipsResponse last = session.waits()
+                .pollUntil(
+                        WAIT_MAX,
+                        ObjectPages.vips("")::fetchAll,
+                        response -> pending(moves, response).isEmpty());
         List<String> pending = pending(moves, last);
         if (!pending.isEmpty()) {
             pending.forEach(session::report);

@@ -30,10 +30,11 @@ public final class WebhookTestCommand implements SessionCommand {
         WebhookStatus before = status(session.query(stub -> stub.listWebhooks(list)));
         var _ = session.writeSilently(stub ->
                 stub.testWebhook(TestWebhookRequest.newBuilder().setName(name).build()));
-        WebhookStatus after = status(session.pollUntil(
-                WAIT,
-                stub -> stub.listWebhooks(list),
-                response -> outcome(before, status(response)) != ExitCode.UNKNOWN));
+        WebhookStatus after = status(session.waits()
+                .pollUntil(
+                        WAIT,
+                        stub -> stub.listWebhooks(list),
+                        response -> outcome(before, status(response)) != ExitCode.UNKNOWN));
         ExitCode outcome = outcome(before, after);
         String summary = switch (outcome) {
             case SUCCESS -> "test event delivered to " + after.getUrl();

@@ -1,0 +1,142 @@
+package io.quorumlb.lbctl.session;
+
+import com.google.protobuf.Message;
+import io.quorumlb.lbctl.option.MemberPath;
+import io.quorumlb.lbctl.option.WaitLevel;
+import io.quorumlb.lbctl.output.View;
+import io.quorumlb.lbctl.run.Console;
+import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.run.TimeBudget;
+import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
+import io.quorumlb.proto.v1.ObjectChange;
+import io.quorumlb.proto.v1.ObjectKind;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.function.Function;
+
+/** Writes that go on to check their effect: they report blocking guards, and can wait for the nodes' verification. */
+public final class CheckedWrites {
+    private final GlobalOptions options;
+    private final Console console;
+    private final ClientFactory clients;
+    private final GuardReport guards;
+    private final Waits waits;
+
+    CheckedWrites(GlobalOptions options, Console console, ClientFactory clients, GuardReport guards, Waits waits) {
+        this.options = options;
+        this.console = console;
+        this.clients = clients;
+        this.guards = guards;
+        this.waits = waits;
+    }
+
+    /**
+     * Sends a write request, prints the response and reports the guards that block changes in the affected pools.
+     *
+     * @param pools returns the names of the affected pools
+     * @return true if a guard prevents the configuration of one of those pools from taking effect
+     */
+    public <R extends Message> boolean writeAndCheckGuards(
+            Function<ControlServiceBlockingStub, R> call,
+            Function<R, ? extends Collection<String>> pools,
+            Function<R, Long> revision,
+            View<? super R> view) {
+        try (ClusterClient client = clients.connect()) {
+            R response = client.write(call);
+            options.printer(console).print(response, view);
+            return guards.check(client, pools.apply(response), revision.apply(response));
+        }
+    }
+
+    /**
+     * Writes like {@link #writeAndWait(WaitLevel, Function, String, Function, String, View)} and prints a summary
+     * line.
+     */
+    public <R extends Message> ExitCode writeAndWait(
+            WaitLevel level,
+            Function<ControlServiceBlockingStub, R> call,
+            String pool,
+            Function<R, Long> revision,
+            String done) {
+        return writeAndWait(
+                level,
+                call,
+                pool,
+                revision,
+                done,
+                (response, page) -> page.line("%s, revision %d".formatted(done, revision.apply(response))));
+    }
+
+    /** Sends a write request and waits for the given level. Prints the response if the level needs no verification. */
+    public <R extends Message> ExitCode writeAndWait(
+            WaitLevel level,
+            Function<ControlServiceBlockingStub, R> call,
+            String pool,
+            Function<R, Long> revision,
+            String done,
+            View<? super R> view) {
+        return switch (level) {
+            case INSTALLED, SERVING, GONE -> writeAndVerify(call, pool, revision, done);
+            case NONE, COMMITTED -> {
+                writeAndCheckGuards(call, _ -> List.of(pool), revision, view);
+                yield ExitCode.SUCCESS;
+            }
+        };
+    }
+
+    /**
+     * Sends a write request, waits until the nodes have verified it and prints the state of each node.
+     *
+     * @param pool the pool whose generation must reflect the write
+     * @param revision returns the revision of the write
+     * @param done a summary of the write, for the user
+     */
+    private <R extends Message> ExitCode writeAndVerify(
+            Function<ControlServiceBlockingStub, R> call, String pool, Function<R, Long> revision, String done) {
+        TimeBudget budget = waits.budget();
+        // The write keeps the short timeout, so that an unresponsive node is skipped quickly.
+        try (ClusterClient client = clients.connect()) {
+            long written = revision.apply(client.write(call));
+            console.printMessage("%s, committed as revision %d".formatted(done, written));
+            return waits.awaitInstalled(client, budget, InstallTarget.ofRevision(pool, written));
+        }
+    }
+
+    /**
+     * Sends a write request, prints the response, waits until the nodes have verified each affected pool and prints the
+     * state of each node.
+     *
+     * @param pools returns the pools whose generations must reflect the write
+     * @param changes returns the changed objects; unless all are members, the whole revision is awaited too
+     * @param members returns the members that must also be serving
+     * @param revision returns the revision of the write
+     */
+    public <R extends Message> ExitCode writeAndVerifyAll(
+            Function<ControlServiceBlockingStub, R> call,
+            Function<R, SortedSet<String>> pools,
+            Function<R, List<ObjectChange>> changes,
+            Function<R, List<MemberPath>> members,
+            Function<R, Long> revision,
+            View<? super R> view) {
+        TimeBudget budget = waits.budget();
+        try (ClusterClient client = clients.connect()) {
+            R response = client.write(call);
+            options.printer(console).print(response, view);
+            guards.check(client, pools.apply(response), revision.apply(response));
+            ExitCode worst = ExitCode.SUCCESS;
+            for (String pool : pools.apply(response)) {
+                ExitCode ended =
+                        waits.awaitInstalled(client, budget, InstallTarget.ofRevision(pool, revision.apply(response)));
+                worst = ended.status() > worst.status() ? ended : worst;
+            }
+            boolean covered = !pools.apply(response).isEmpty()
+                    && changes.apply(response).stream()
+                            .allMatch(change -> change.getKind() == ObjectKind.OBJECT_KIND_MEMBER);
+            if (worst == ExitCode.SUCCESS && !covered && revision.apply(response) > 0) {
+                worst = waits.awaitRevision(client, budget, revision.apply(response));
+            }
+            return worst == ExitCode.SUCCESS ? waits.servingWait(client, budget).await(members.apply(response)) : worst;
+        }
+    }
+}

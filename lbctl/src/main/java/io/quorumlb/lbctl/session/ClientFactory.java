@@ -1,0 +1,79 @@
+package io.quorumlb.lbctl.session;
+
+import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.lbctl.run.Console;
+import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.run.TimeBudget;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Opens the clients of one command, with its timeout, its interceptors and the endpoints that have failed so far. */
+final class ClientFactory {
+    private final GlobalOptions options;
+    private final Console console;
+    private final Set<String> failedEndpoints = ConcurrentHashMap.newKeySet();
+    private Duration extraTime = Duration.ZERO;
+    private List<String> takeOver = List.of();
+    private boolean dryRun;
+
+    ClientFactory(GlobalOptions options, Console console) {
+        this.options = options;
+        this.console = console;
+    }
+
+    void allowLongerRequests(Duration extra) {
+        extraTime = extra;
+    }
+
+    /** Returns the time that the command has added to the default request timeout. */
+    Duration extraTime() {
+        return extraTime;
+    }
+
+    void takeOver(List<String> addresses) {
+        takeOver = List.copyOf(addresses);
+    }
+
+    void startDryRun() {
+        dryRun = true;
+    }
+
+    boolean isDryRun() {
+        return dryRun;
+    }
+
+    /** Starts the time limit of one request. */
+    TimeBudget requestBudget() {
+        return new TimeBudget(options.timeout(options.timeout().plus(extraTime)));
+    }
+
+    /** Opens a client with the request timeout. */
+    ClusterClient connect() {
+        return connect(requestBudget());
+    }
+
+    ClusterClient connect(TimeBudget budget) {
+        if (options.interval().isPresent()) {
+            throw new CommandFailure(ExitCode.USAGE, "--watch applies only to read-only commands: remove it");
+        }
+        var addresses = new TakeOverInterceptor(takeOver);
+        return new ClusterClient(
+                options,
+                budget,
+                console,
+                dryRun ? List.of(new DryRunInterceptor(), addresses) : List.of(addresses),
+                failedEndpoints);
+    }
+
+    /** Opens a client for reads that prints no messages, which would garble a full-screen view. */
+    ClusterClient connectSilently() {
+        var discarded = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+        var quiet = new Console(console.out(), discarded, console.colour(), console.environment());
+        return new ClusterClient(options, requestBudget(), quiet, List.of(), failedEndpoints);
+    }
+}

@@ -1,0 +1,174 @@
+package io.quorumlb.lbctl.session;
+
+import com.google.protobuf.Message;
+import io.grpc.Status;
+import io.quorumlb.lbctl.option.MemberPath;
+import io.quorumlb.lbctl.output.Cell;
+import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.lbctl.run.Console;
+import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.run.TimeBudget;
+import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** The waits of a command for a state of the cluster. Each lasts for {@code --timeout}, or else for a default. */
+public final class Waits {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Default time for commands that wait for the nodes to install a table or to probe a member. */
+    private static final Duration WAIT_DEFAULT = Duration.ofSeconds(60);
+
+    private final GlobalOptions options;
+    private final Console console;
+    private final ClientFactory clients;
+    private final GuardReport guards;
+    private Duration extraTime = Duration.ZERO;
+
+    Waits(GlobalOptions options, Console console, ClientFactory clients, GuardReport guards) {
+        this.options = options;
+        this.console = console;
+        this.clients = clients;
+        this.guards = guards;
+    }
+
+    /** Extends the default wait timeout, for a slow operation. {@code --timeout} takes precedence. */
+    public void allowLonger(Duration extra) {
+        extraTime = extra;
+    }
+
+    /** Starts the time limit of one wait. */
+    TimeBudget budget() {
+        return new TimeBudget(
+                options.timeout(WAIT_DEFAULT.plus(clients.extraTime()).plus(extraTime)));
+    }
+
+    /** Waits until the nodes have verified everything that a revision changed, and prints their state if they have not. */
+    ExitCode awaitRevision(ClusterClient client, TimeBudget budget, long revision) {
+        InstallTarget target = InstallTarget.ofRevision("", revision);
+        try {
+            var response = new InstallWait(client, budget, console).await(target);
+            if (response.getProven()) {
+                console.printMessage("revision %d is verified on %s"
+                        .formatted(revision, String.join(", ", response.getProvenByList())));
+            } else {
+                options.printer(console).print(response, new VerificationView(target));
+            }
+            return VerificationView.exitCode(response);
+        } catch (CommandFailure e) {
+            // Earlier releases require a pool.
+            if (e.rejection()
+                    .filter(details -> details.code() == Status.Code.INVALID_ARGUMENT)
+                    .isEmpty()) {
+                throw e;
+            }
+            console.printMessage("warning: the node's release verifies only member changes, not all of revision %d"
+                    .formatted(revision));
+            return ExitCode.SUCCESS;
+        }
+    }
+
+    /** Waits until the nodes have verified a pool's table and prints the state of each node. */
+    public ExitCode awaitInstalled(InstallTarget target) {
+        TimeBudget budget = budget();
+        try (ClusterClient client = clients.connect(budget)) {
+            return awaitInstalled(client, budget, target);
+        }
+    }
+
+    ExitCode awaitInstalled(ClusterClient client, TimeBudget budget, InstallTarget target) {
+        var wait = new InstallWait(client, budget, console);
+        BooleanSupplier held =
+                () -> target.generation() == 0 && guards.check(client, List.of(target.pool()), target.revision());
+        // Only an operator ends a hold, so waiting for that takes an explicit --timeout.
+        boolean heldAtStart = held.getAsBoolean();
+        if (heldAtStart && options.hasTimeout()) {
+            console.printMessage("waiting for an override until --timeout");
+        }
+        var verification = heldAtStart && !options.hasTimeout() ? wait.peek(target) : wait.await(target, held);
+        if (!verification.getProven() && held.getAsBoolean()) {
+            options.printer(console)
+                    .print(
+                            verification,
+                            (_, page) -> page.line(
+                                    new Cell("NOT VERIFIED", Cell.Tone.BAD),
+                                    Cell.of(": pool %s, a guard blocks the change".formatted(target.pool()))));
+        } else {
+            options.printer(console).print(verification, new VerificationView(target));
+        }
+        return VerificationView.exitCode(verification);
+    }
+
+    ServingWait servingWait(ClusterClient client, TimeBudget budget) {
+        return new ServingWait(client, budget, console, probing -> options.hasTimeout() ? Duration.ZERO : probing);
+    }
+
+    /** Checks that the timeout is long enough for {@link #awaitDrained}. */
+    public void requireTimeForDrain() {
+        DrainWait.requireTimeout(options.timeout());
+    }
+
+    /** Waits until the members have no connections left, and reports the result. */
+    public ExitCode awaitDrained(List<MemberPath> members) {
+        TimeBudget budget = budget();
+        try (ClusterClient client = clients.connect(budget)) {
+            return new DrainWait(client, console, members).await(budget);
+        }
+    }
+
+    /** Prints the connections that drained members still have. The drain is committed, so this never fails the command. */
+    public void reportConnections(List<MemberPath> members) {
+        try (ClusterClient client = clients.connect()) {
+            new DrainWait(client, console, members).report();
+        } catch (CommandFailure _) {
+            console.printMessage("could not read the remaining connections: see 'lbctl member stats'");
+        }
+    }
+
+    /** Waits until the members receive traffic on every node, and reports the result. */
+    public ExitCode awaitServing(List<MemberPath> members) {
+        TimeBudget budget = budget();
+        try (ClusterClient client = clients.connect(budget)) {
+            return servingWait(client, budget).await(members);
+        }
+    }
+
+    /**
+     * Polls until a condition holds or the time is up, tolerating unreachable nodes, and returns the last response.
+     *
+     * @param limit the total time, unless {@code --timeout} is set
+     * @param ended returns true for the response that ends the polling
+     * @throws CommandFailure if a node rejects the request, or no node responds until the time is up
+     */
+    public <R extends Message> R pollUntil(
+            Duration limit, Function<ControlServiceBlockingStub, R> call, Predicate<R> ended) {
+        TimeBudget budget = new TimeBudget(options.timeout(limit));
+        Optional<R> last = Optional.empty();
+        try (ClusterClient client = clients.connect(budget)) {
+            while (true) {
+                try {
+                    R response = client.readWithin(POLL_TIMEOUT, call);
+                    last = Optional.of(response);
+                    if (ended.test(response)) {
+                        return response;
+                    }
+                } catch (CommandFailure failure) {
+                    if (failure.code() != ExitCode.UNKNOWN || budget.remaining().compareTo(POLL_INTERVAL) < 0) {
+                        throw failure;
+                    }
+                    console.printMessage("no node is responding; retrying");
+                }
+                if (last.isPresent() && budget.remaining().compareTo(POLL_INTERVAL) < 0) {
+                    return last.get();
+                }
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            }
+        }
+    }
+}
