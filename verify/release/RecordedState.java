@@ -2,6 +2,7 @@ import com.google.protobuf.TextFormat;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.wire.EntryCodec;
+import io.quorumlb.consensus.wire.GroupCodec;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,9 +35,10 @@ final class RecordedState {
         ClusterState state = ClusterState.empty();
         for (LogEntryProto entry : entries.values()) {
             if (entry.hasStateMachineLogEntry()) {
-                var command = EntryCodec.parse(
-                        entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
-                state = StateMachine.apply(state, command).state();
+                for (var command : GroupCodec.parse(
+                        entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer())) {
+                    state = StateMachine.apply(state, command).state();
+                }
             }
         }
         System.err.println("last entry " + entries.lastKey());

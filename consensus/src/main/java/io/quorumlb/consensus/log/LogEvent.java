@@ -5,10 +5,10 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 /** An event that the Raft log delivers to the node, in order. */
 public sealed interface LogEvent {
     /**
-     * Entries were applied, or a snapshot was loaded.
+     * A command or one of Raft's own entries was applied, or a snapshot was loaded.
      *
-     * @param index the index of the last entry in the state
-     * @param state the state after that entry
+     * @param index the index of the last command in the state; commands that share an entry have consecutive indexes
+     * @param state the state after that command
      */
     record Advanced(long index, ClusterState state) implements LogEvent {}
 

@@ -20,6 +20,14 @@ public interface ReplicatedLog extends AutoCloseable {
     CompletableFuture<ProposeOutcome> propose(Command command);
 
     /**
+     * Returns the number of writes, and of generations that they caused, that wait for their commit on this node. It is 0
+     * on a follower.
+     */
+    default int pendingWrites() {
+        return 0;
+    }
+
+    /**
      * Completes with true once this node has applied everything that any leader had committed at the time of the
      * call, or with false if no leader and majority of the voters responded in time.
      */

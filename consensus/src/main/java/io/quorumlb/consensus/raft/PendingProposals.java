@@ -2,7 +2,9 @@ package io.quorumlb.consensus.raft;
 
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.consensus.wire.OutcomeCodec;
+import io.quorumlb.consensus.wire.GroupCodec;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -52,14 +54,19 @@ final class PendingProposals {
         Optional.ofNullable(appended.get(request.getCallId())).ifPresent(flag -> flag.set(true));
     }
 
-    /** Unregisters a proposal and returns its outcome. */
-    ProposeOutcome end(long call, @Nullable RaftClientReply reply, @Nullable Throwable failure) {
+    /** Unregisters a proposal and returns the outcome of each of its commands. */
+    List<ProposeOutcome> end(long call, int commands, @Nullable RaftClientReply reply, @Nullable Throwable failure) {
         AtomicBoolean flag = appended.remove(call);
-        boolean reached = flag != null && flag.get();
         if (reply != null && reply.isSuccess()) {
-            return new ProposeOutcome.Committed(
-                    OutcomeCodec.parse(reply.getMessage().getContent().asReadOnlyByteBuffer()));
+            return GroupCodec.parseOutcomes(reply.getMessage().getContent().asReadOnlyByteBuffer()).stream()
+                    .<ProposeOutcome>map(ProposeOutcome.Committed::new)
+                    .toList();
         }
+        return Collections.nCopies(commands, failed(flag != null && flag.get(), reply, failure));
+    }
+
+    private static ProposeOutcome failed(
+            boolean reached, @Nullable RaftClientReply reply, @Nullable Throwable failure) {
         Throwable cause = reply == null ? unwrap(failure) : reply.getException();
         if (cause instanceof TimeoutException) {
             return TIMED_OUT;

@@ -3,7 +3,7 @@ package io.quorumlb.consensus.raft;
 /**
  * Snapshot and segment settings of the Raft log.
  *
- * @param snapshotEntries the minimum number of entries between snapshots, at least 1
+ * @param snapshotEntries the minimum number of commands between snapshots, at least 1
  * @param segmentBytes the size of a log segment; whole segments are purged once a snapshot covers them
  */
 record RaftTuning(long snapshotEntries, long segmentBytes) {

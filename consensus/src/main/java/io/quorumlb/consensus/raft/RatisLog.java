@@ -1,8 +1,10 @@
 package io.quorumlb.consensus.raft;
 
+import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.LogFault;
 import io.quorumlb.consensus.log.LogStats;
+import io.quorumlb.consensus.log.ProposalQueue;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.log.RaftMembers;
 import io.quorumlb.consensus.log.ReplicatedLog;
@@ -11,9 +13,12 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.consensus.wire.FeatureLevels;
+import io.quorumlb.consensus.wire.GroupCodec;
+import io.quorumlb.proto.v1.LogEntry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
@@ -23,6 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -42,6 +48,9 @@ import org.slf4j.LoggerFactory;
  * new leader that has not yet committed an entry in its term, on a leader that is stepping down, and on a leader with
  * 1024 pending proposals. The outcome names the leader if another node is known to lead. It returns {@code Unknown} if
  * the proposal reached the local log and then timed out after 3 s or lost its leader.
+ *
+ * <p>Commands that queue up share an entry ({@link ProposalQueue}). Each has its own index in {@link LogEvent.Advanced},
+ * so that index runs ahead of Ratis' own.
  *
  * <p>{@link #readBarrier} applies the leader's commit index and confirms the leader with a majority of the voters, all
  * within 2 s; see {@link ReadBarrier}.
@@ -67,7 +76,7 @@ public final class RatisLog implements ReplicatedLog {
     private final EventStream events;
     private final LeadershipTracker leadership;
     private final PendingProposals submissions;
-    private final PendingWrites writes = new PendingWrites(this::append);
+    private final PendingWrites writes = new PendingWrites(this::enqueue);
     private final RaftMembership membership;
     private final RatisStateMachine stateMachine;
     private final RaftPortAuthenticator authenticator;
@@ -86,6 +95,10 @@ public final class RatisLog implements ReplicatedLog {
     private final Executor threads =
             task -> Thread.ofVirtual().name("raft-request").start(task);
 
+    private final ProposalQueue<LogEntry> queue = new ProposalQueue<>(this::append, threads);
+    private final LongAdder commits = new LongAdder();
+    private final LongAdder commitNanos = new LongAdder();
+
     private RatisLog(
             RaftSettings settings,
             RaftTuning tuning,
@@ -95,13 +108,19 @@ public final class RatisLog implements ReplicatedLog {
             throws RaftStartException {
         this.settings = settings;
         authenticator = new RaftPortAuthenticator(settings, tls, rejectionListener);
-        events = new EventStream(consumer);
+        events = new EventStream(event -> {
+            if (event instanceof LogEvent.LeadershipChanged(var now) && !(now instanceof Leadership.Leading)) {
+                queue.onLeadershipLost();
+            }
+            consumer.accept(event);
+        });
         leadership = new LeadershipTracker(
                 settings.self(), events, settings.electionMax().multipliedBy(2));
         submissions = new PendingProposals();
         membership = new RaftMembership(settings, submissions, threads);
         stateMachine = new RatisStateMachine(
                 new SnapshotStore(settings.directory(), settings.identity()),
+                tuning,
                 events,
                 leadership,
                 submissions,
@@ -241,15 +260,32 @@ public final class RatisLog implements ReplicatedLog {
                 .thenApplyAsync(outcome -> outcome, threads);
     }
 
-    private CompletableFuture<ProposeOutcome> append(Command command) {
-        long call = submissions.begin();
+    private CompletableFuture<ProposeOutcome> enqueue(Command command) {
+        long start = System.nanoTime();
+        int level = stateMachine.featureLevel();
         // The planner has no clock, so the leader sets the time that all nodes record.
-        Command timed = stateMachine.featureLevel() > 0 ? command.proposedAt(System.currentTimeMillis()) : command;
+        LogEntry wire = EntryCodec.toWire(level > 0 ? command.proposedAt(System.currentTimeMillis()) : command);
+        return queue.propose(command, wire, wire.getSerializedSize(), level).thenApply(outcome -> {
+            if (outcome instanceof ProposeOutcome.Committed) {
+                commits.increment();
+                commitNanos.add(System.nanoTime() - start);
+            }
+            return outcome;
+        });
+    }
+
+    private CompletableFuture<List<ProposeOutcome>> append(List<LogEntry> commands) {
+        long call = submissions.begin();
         Message entry =
-                Message.valueOf(ByteString.copyFrom(EntryCodec.toWire(timed).toByteArray()));
+                Message.valueOf(ByteString.copyFrom(GroupCodec.toWire(commands).toByteArray()));
         return submit(call, entry, RaftClientRequest.writeRequestType())
                 .orTimeout(PENDING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .handle((reply, failure) -> submissions.end(call, reply, failure));
+                .handle((reply, failure) -> submissions.end(call, commands.size(), reply, failure));
+    }
+
+    @Override
+    public int pendingWrites() {
+        return queue.pendingWrites();
     }
 
     @Override
@@ -304,10 +340,10 @@ public final class RatisLog implements ReplicatedLog {
         return new LogStats(
                 count(values, "log_worker.syncTime.count"),
                 seconds(values, "log_worker.syncTime.seconds"),
-                count(values, "server.clientWriteRequest.count"),
-                seconds(values, "server.clientWriteRequest.seconds"),
+                commits.sum(),
+                Duration.ofNanos(commitNanos.sum()),
                 count(values, "leader_election.electionCount"),
-                count(values, "server.numResourceLimitHits"),
+                queue.rejected() + count(values, "server.numResourceLimitHits"),
                 authenticator.rejectedCount());
     }
 

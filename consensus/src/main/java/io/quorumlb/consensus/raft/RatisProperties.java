@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.raft;
 
+import io.quorumlb.consensus.log.ProposalQueue;
 import io.quorumlb.consensus.wire.EntryCodec;
 import java.time.Duration;
 import java.util.List;
@@ -92,7 +93,10 @@ final class RatisProperties {
 
     private static void snapshots(RaftProperties properties, RaftTuning tuning) {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
-        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, tuning.snapshotEntries());
+        // Ratis counts entries, so it must offer a snapshot early enough for full ones. The state machine counts
+        // commands.
+        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(
+                properties, Math.max(1, tuning.snapshotEntries() / ProposalQueue.GROUP_COMMANDS_MAX));
         RaftServerConfigKeys.Snapshot.setCreationGap(properties, tuning.snapshotEntries());
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, SNAPSHOTS_KEPT);
         // Shutdown must be fast; log replay recovers the rest.

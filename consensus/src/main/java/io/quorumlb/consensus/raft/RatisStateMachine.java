@@ -3,15 +3,17 @@ package io.quorumlb.consensus.raft;
 import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.LogFault;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.machine.state.ClusterState;
-import io.quorumlb.consensus.wire.EntryCodec;
-import io.quorumlb.consensus.wire.OutcomeCodec;
+import io.quorumlb.consensus.wire.GroupCodec;
 import io.quorumlb.consensus.wire.UnreadableEntryException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.ClosedByInterruptException;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -52,20 +54,27 @@ final class RatisStateMachine extends BaseStateMachine {
     private final PendingProposals submissions;
     private final RaftMembership membership;
     private final SnapshotStore snapshots;
+    private final RaftTuning tuning;
     /** Set by {@link #initialize}, before Ratis starts its threads. */
     private volatile @Nullable StorageSync sync;
     /** The time of the last failed snapshot; used only by the apply thread. */
     private OptionalLong snapshotFailedAt = OptionalLong.empty();
     /** Written only by the apply thread. */
     private volatile ClusterState state = ClusterState.empty();
+    /** See {@link SnapshotStore.Snapshot#indexOffset}; used only by the apply thread. */
+    private long indexOffset;
+    /** The index of the last command in the newest snapshot; used only by the apply thread. */
+    private long snapshotIndex;
 
     RatisStateMachine(
             SnapshotStore snapshots,
+            RaftTuning tuning,
             EventStream events,
             LeadershipTracker leadership,
             PendingProposals submissions,
             RaftMembership membership) {
         this.snapshots = snapshots;
+        this.tuning = tuning;
         this.events = events;
         this.leadership = leadership;
         this.submissions = submissions;
@@ -152,7 +161,9 @@ final class RatisStateMachine extends BaseStateMachine {
         Optional<SnapshotStore.Snapshot> snapshot = snapshots.load();
         if (snapshot.isPresent()) {
             state = snapshot.get().state();
-            events.publish(new LogEvent.Advanced(snapshot.get().at().getIndex(), state));
+            indexOffset = snapshot.get().indexOffset();
+            snapshotIndex = snapshot.get().index();
+            events.publish(new LogEvent.Advanced(snapshotIndex, state));
             setLastAppliedTermIndex(snapshot.get().at());
             membership.applied(snapshot.get().at().getIndex(), state.nodes());
         }
@@ -166,14 +177,17 @@ final class RatisStateMachine extends BaseStateMachine {
             return RaftLog.INVALID_LOG_INDEX;
         }
         TermIndex at = getLastAppliedTermIndex();
-        if (!snapshots.isWorthSaving(new SnapshotStore.Snapshot(at, state))) {
+        var snapshot = new SnapshotStore.Snapshot(at, indexOffset, state);
+        long commands = snapshot.index() - snapshotIndex;
+        if (commands < tuning.snapshotEntries() || !SnapshotStore.isWorthSaving(state, commands)) {
             return RaftLog.INVALID_LOG_INDEX;
         }
         try {
-            snapshots.save(new SnapshotStore.Snapshot(at, state));
+            snapshots.save(snapshot);
             // The purge that follows may delete the entry with the voters.
             sync().forceMetadata();
             snapshotFailedAt = OptionalLong.empty();
+            snapshotIndex = snapshot.index();
             return at.getIndex();
         } catch (IOException e) {
             if (snapshotFailedAt.isEmpty()) {
@@ -200,12 +214,10 @@ final class RatisStateMachine extends BaseStateMachine {
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = Objects.requireNonNull(transaction.getLogEntry());
-        ApplyResult applied;
+        List<Command> commands;
         try {
-            applied = StateMachine.applyCommitted(
-                    state,
-                    EntryCodec.parse(
-                            entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));
+            commands = GroupCodec.parse(
+                    entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
         } catch (UnreadableEntryException e) {
             events.fail(
                     LogFault.OTHER,
@@ -213,10 +225,20 @@ final class RatisStateMachine extends BaseStateMachine {
                             .formatted(entry.getIndex(), e.getMessage()));
             throw e;
         }
-        state = applied.state();
+        List<ApplyResult> results = new ArrayList<>();
+        for (Command command : commands) {
+            results.add(StateMachine.applyCommitted(state, command));
+            state = results.getLast().state();
+        }
+        // Published together, so that the node handles the entry in one step.
+        for (ApplyResult earlier : results.subList(0, results.size() - 1)) {
+            events.publish(new LogEvent.Advanced(entry.getIndex() + indexOffset, earlier.state()));
+            indexOffset++;
+        }
         recordApplied(entry.getTerm(), entry.getIndex());
-        byte[] outcome = OutcomeCodec.toWire(applied.outcome()).toByteArray();
-        return CompletableFuture.completedFuture(Message.valueOf(ByteString.copyFrom(outcome)));
+        byte[] outcomes =
+                GroupCodec.toBytes(results.stream().map(ApplyResult::outcome).toList());
+        return CompletableFuture.completedFuture(Message.valueOf(ByteString.copyFrom(outcomes)));
     }
 
     /** Called for Ratis' internal entries. */
@@ -227,7 +249,7 @@ final class RatisStateMachine extends BaseStateMachine {
 
     private void recordApplied(long term, long index) {
         // A read barrier passes once the index is updated, so the node must have the state by then.
-        events.publish(new LogEvent.Advanced(index, state));
+        events.publish(new LogEvent.Advanced(index + indexOffset, state));
         updateLastAppliedTermIndex(term, index);
         membership.applied(index, state.nodes());
     }

@@ -60,9 +60,15 @@ final class SnapshotStore {
      * A snapshot.
      *
      * @param at the last entry that the state includes
+     * @param indexOffset the number of commands so far that followed another one in their entry
      * @param state the state after that entry
      */
-    record Snapshot(TermIndex at, ClusterState state) {}
+    record Snapshot(TermIndex at, long indexOffset, ClusterState state) {
+        /** Returns the index of the last command, as the node publishes it. */
+        long index() {
+            return at.getIndex() + indexOffset;
+        }
+    }
 
     SimpleStateMachineStorage storage() {
         return storage;
@@ -107,9 +113,10 @@ final class SnapshotStore {
     Snapshot initialSnapshot() throws IOException {
         Optional<BackupFile> backup = ClusterBootstrap.initialState(directory, identity);
         return backup.isEmpty()
-                ? new Snapshot(INITIAL_ENTRY, ClusterState.empty())
+                ? new Snapshot(INITIAL_ENTRY, 0, ClusterState.empty())
                 : new Snapshot(
                         TermIndex.valueOf(TERM_OF_BACKUP, backup.get().header().entry()),
+                        0,
                         ClusterBootstrap.state(backup.get()));
     }
 
@@ -130,8 +137,9 @@ final class SnapshotStore {
             throw new DamagedLogException("snapshot %s is damaged: checksum mismatch".formatted(file));
         }
         try {
-            ClusterState state = SnapshotCodec.fromWire(ClusterSnapshot.parseFrom(bytes));
-            return Optional.of(new Snapshot(info.getTermIndex(), state));
+            var message = ClusterSnapshot.parseFrom(bytes);
+            return Optional.of(
+                    new Snapshot(info.getTermIndex(), message.getIndexOffset(), SnapshotCodec.fromWire(message)));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             throw new IOException(
                     "snapshot %s cannot be read: %s; start a version that supports it".formatted(file, e.getMessage()),
@@ -140,19 +148,20 @@ final class SnapshotStore {
     }
 
     /**
-     * Returns true if enough entries have passed for a state of this size. No entry is applied while a snapshot is
+     * Returns true if enough commands have passed for a state of this size. No entry is applied while a snapshot is
      * written, so a fixed interval would make the cost per write grow with the number of members.
      */
-    boolean isWorthSaving(Snapshot snapshot) {
-        SingleFileSnapshotInfo newest = storage.getLatestSnapshot();
-        return newest == null
-                || (snapshot.at().getIndex() - newest.getIndex()) * MEMBERS_PER_ENTRY
-                        >= snapshot.state().model().members().size();
+    static boolean isWorthSaving(ClusterState state, long commandsSinceSnapshot) {
+        return commandsSinceSnapshot * MEMBERS_PER_ENTRY
+                >= state.model().members().size();
     }
 
     /** Writes a snapshot atomically; after a crash the previous one remains in effect. */
     void save(Snapshot snapshot) throws IOException {
-        byte[] bytes = SnapshotCodec.toWire(snapshot.state()).toByteArray();
+        byte[] bytes = SnapshotCodec.toWire(snapshot.state()).toBuilder()
+                .setIndexOffset(snapshot.indexOffset())
+                .build()
+                .toByteArray();
         File file =
                 storage.getSnapshotFile(snapshot.at().getTerm(), snapshot.at().getIndex());
         Path temporary = file.toPath().resolveSibling(file.getName() + ".tmp");

@@ -1,8 +1,10 @@
 package io.quorumlb.consensus.raft;
 
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.wire.EntryCodec;
+import io.quorumlb.consensus.wire.GroupCodec;
 import io.quorumlb.disk.DurableFiles;
 import java.io.File;
 import java.io.IOException;
@@ -41,11 +43,11 @@ public final class StoppedLog {
      *
      * @param term the term of the last entry; the node with the higher term, then the higher index, has the more recent
      *     log
-     * @param index the index of the last entry
+     * @param index the index of the last command
      * @param committed the state that the node knows to be committed and uses for forwarding
      * @param last the state after the last entry; a quorum may have stored the additional entries without this node
      *     learning of it
-     * @param unconfirmed the number of those additional entries that change the state
+     * @param unconfirmed the number of commands in those additional entries
      */
     public record Contents(long term, long index, ClusterState committed, ClusterState last, int unconfirmed) {}
 
@@ -137,15 +139,16 @@ public final class StoppedLog {
         ClusterState committed = start.state();
         ClusterState last = committed;
         int unconfirmed = 0;
+        long indexOffset = start.indexOffset();
         for (LogEntryProto entry : entries) {
             if (entry.hasStateMachineLogEntry()) {
-                last = StateMachine.applyCommitted(
-                                last,
-                                EntryCodec.parse(entry.getStateMachineLogEntry()
-                                        .getLogData()
-                                        .asReadOnlyByteBuffer()))
-                        .state();
-                unconfirmed += entry.getIndex() > known ? 1 : 0;
+                List<Command> commands = GroupCodec.parse(
+                        entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
+                for (Command command : commands) {
+                    last = StateMachine.applyCommitted(last, command).state();
+                }
+                indexOffset += commands.size() - 1;
+                unconfirmed += entry.getIndex() > known ? commands.size() : 0;
             }
             if (entry.getIndex() <= known) {
                 committed = last;
@@ -155,7 +158,7 @@ public final class StoppedLog {
                 ? start.at()
                 : TermIndex.valueOf(
                         entries.getLast().getTerm(), entries.getLast().getIndex());
-        return new Contents(end.getTerm(), end.getIndex(), committed, last, unconfirmed);
+        return new Contents(end.getTerm(), end.getIndex() + indexOffset, committed, last, unconfirmed);
     }
 
     /**

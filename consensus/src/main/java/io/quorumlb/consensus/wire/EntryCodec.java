@@ -146,8 +146,12 @@ public final class EntryCodec {
      * @throws UnreadableEntryException if the bytes are not a log entry, and as {@link #fromWire(LogEntry)} does
      */
     public static Command parse(ByteBuffer bytes) {
+        return fromWire(message(bytes));
+    }
+
+    static LogEntry message(ByteBuffer bytes) {
         try {
-            return fromWire(LogEntry.parseFrom(bytes));
+            return LogEntry.parseFrom(bytes);
         } catch (InvalidProtocolBufferException e) {
             throw new UnreadableEntryException("log entry is not a LogEntry message: " + e.getMessage(), e);
         }
@@ -155,6 +159,7 @@ public final class EntryCodec {
 
     private static Command command(LogEntry entry) {
         return switch (entry.getCommandCase()) {
+            case GROUP -> throw new UnreadableEntryException("log entry GROUP is not allowed in place of one command");
             case CREATE_SEGMENT -> new Command.CreateSegment(ModelCodec.fromWire(entry.getCreateSegment()));
             case SET_SEGMENT_GATEWAYS ->
                 new Command.SetSegmentGateways(ModelCodec.fromWire(entry.getSetSegmentGateways()));

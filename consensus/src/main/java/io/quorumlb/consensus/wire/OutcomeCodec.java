@@ -1,12 +1,10 @@
 package io.quorumlb.consensus.wire;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.legacy.LegacyTexts;
 import io.quorumlb.proto.v1.Done;
 import io.quorumlb.proto.v1.EntryOutcome;
 import io.quorumlb.proto.v1.Refused;
-import java.nio.ByteBuffer;
 import java.util.Map;
 
 /** Converts the outcomes of log entries. Decoding throws IllegalArgumentException. */
@@ -30,15 +28,6 @@ public final class OutcomeCodec {
             case REFUSED -> fromWire(message.getRefused());
             case OUTCOME_NOT_SET -> throw WireField.missing("entry_outcome.outcome");
         };
-    }
-
-    /** Returns the outcome of a serialized message. */
-    public static Outcome parse(ByteBuffer bytes) {
-        try {
-            return fromWire(EntryOutcome.parseFrom(bytes));
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("not an EntryOutcome message: " + e.getMessage(), e);
-        }
     }
 
     /** Returns the success as a message. */

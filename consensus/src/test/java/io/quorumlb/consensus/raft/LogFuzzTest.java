@@ -9,6 +9,7 @@ import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.wire.EntryCodec;
+import io.quorumlb.consensus.wire.GroupCodec;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.consensus.wire.UnreadableEntryException;
 import io.quorumlb.proto.v1.ClusterSnapshot;
@@ -29,6 +30,16 @@ class LogFuzzTest extends FuzzTarget {
     @Override
     public List<FuzzCase<?>> cases() {
         return List.of(
+                FuzzCase.of(
+                                "group",
+                                () -> history(
+                                        60,
+                                        (command, _) -> GroupCodec.toWire(
+                                                        List.of(EntryCodec.toWire(command), EntryCodec.toWire(command)))
+                                                .toByteArray()),
+                                bytes -> GroupCodec.parse(ByteBuffer.wrap(bytes)))
+                        .rejecting(UnreadableEntryException.class)
+                        .allocating(LogFuzzTest::protobufAllocation),
                 FuzzCase.of(
                                 "entry",
                                 () -> history(

@@ -9,6 +9,7 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.wire.EntryCodec;
+import io.quorumlb.consensus.wire.GroupCodec;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.proto.v1.ClusterSnapshot;
 import io.quorumlb.proto.v1.GenerationFooting;
@@ -81,12 +82,16 @@ class ReleasedStateTest {
         for (LogEntryProto entry : entries.values()) {
             if (entry.hasStateMachineLogEntry()) {
                 ByteBuffer bytes = entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
-                Command command = EntryCodec.parse(bytes.duplicate());
+                List<Command> commands = GroupCodec.parse(bytes.duplicate());
+                LogEntry written = GroupCodec.toWire(
+                        commands.stream().map(EntryCodec::toWire).toList());
                 assertEquals(
                         List.of(),
-                        ReleasedState.missing(LogEntry.parseFrom(bytes), EntryCodec.toWire(command)),
+                        ReleasedState.missing(LogEntry.parseFrom(bytes), written),
                         () -> "entry " + entry.getIndex());
-                state = StateMachine.apply(state, command).state();
+                for (Command command : commands) {
+                    state = StateMachine.apply(state, command).state();
+                }
             }
             if (entry.getIndex() == at) {
                 assertEquals(state, snapshot.state());

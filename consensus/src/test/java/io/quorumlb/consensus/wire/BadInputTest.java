@@ -247,7 +247,7 @@ class BadInputTest {
         refused(
                 "refused.cause is REFUSAL_CAUSE_UNSPECIFIED",
                 () -> OutcomeCodec.fromWire(Refused.getDefaultInstance()));
-        refused("not an EntryOutcome", () -> OutcomeCodec.parse(ByteBuffer.wrap(new byte[] {1, 2, 3})));
+        refused("not an EntryOutcome", () -> GroupCodec.parseOutcomes(ByteBuffer.wrap(new byte[] {1, 2, 3})));
     }
 
     @Test

@@ -23,6 +23,7 @@ import io.quorumlb.proto.v1.ClusterSnapshot;
 import io.quorumlb.testing.SeededTest;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -43,9 +44,7 @@ class RoundTripTest {
             var applied = StateMachine.apply(state, command);
             Outcome outcome = applied.outcome();
             assertEquals(
-                    outcome,
-                    OutcomeCodec.parse(
-                            ByteBuffer.wrap(OutcomeCodec.toWire(outcome).toByteArray())));
+                    List.of(outcome), GroupCodec.parseOutcomes(ByteBuffer.wrap(GroupCodec.toBytes(List.of(outcome)))));
             state = applied.state();
         }
     }

@@ -38,6 +38,8 @@ enum Invariant {
     ACKNOWLEDGED_WRITE_SURVIVES,
     /** A retried write returns its first result and is not applied again. */
     WRITE_APPLIED_ONCE,
+    /** Writes that share Raft log entries are applied in the order in which the leader received them. */
+    WRITES_KEEP_THEIR_ORDER,
     /** A packet whose slot keeps its owner goes to the same member before and after a change. */
     UNMOVED_SLOTS_KEEP_THEIR_MEMBER,
     /** An established connection keeps its member and stays reachable, except for a reason in {@link Exclusions}. */

@@ -1,5 +1,6 @@
 package io.quorumlb.simulation;
 
+import io.quorumlb.consensus.log.ProposalQueue;
 import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.EntryCodec;
@@ -7,6 +8,7 @@ import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.simulated.log.LogSettings;
 import io.quorumlb.simulated.log.SimulatedLog;
 import java.time.Duration;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -106,13 +108,20 @@ final class SimLog {
 
     /** Returns the feature level that the entry at an index needs, whoever proposed it; 0 for those of the log's own. */
     int needed(long index) {
-        return index < 1 || index > model.chosen().size()
-                ? 0
-                : model.chosen()
-                        .get((int) index - 1)
-                        .command()
+        if (index < 1 || index > model.chosen().size()) {
+            return 0;
+        }
+        SimulatedLog.Chosen chosen = model.chosen().get((int) index - 1);
+        return Math.max(
+                chosen.grouped() ? ProposalQueue.GROUPS_SINCE : 0,
+                chosen.command()
                         .map(command -> FeatureLevels.required(EntryCodec.toWire(command)))
-                        .orElse(0);
+                        .orElse(0));
+    }
+
+    /** Returns the committed commands in their order. */
+    List<SimulatedLog.Chosen> chosen() {
+        return model.chosen();
     }
 
     private void changed() {

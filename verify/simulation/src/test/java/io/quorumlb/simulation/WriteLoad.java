@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Steady writes over a log that commits more slowly than they arrive, while a member dies and recovers. */
+/** Steady writes over a log that commits more slowly than they arrive, while a member dies and recovers. Then the leader is lost. */
 final class WriteLoad {
     /** The longest one-way delay of a log message. */
     static final Duration LOG_DELAY_MAX = Duration.ofMillis(80);
@@ -92,6 +92,7 @@ final class WriteLoad {
                 "recovered and has no slots",
                 node -> node.ovs.owners().getOrDefault(web.id(), List.of()).contains(victim));
         running = false;
+        new LeaderLossUnderLoad(world, operators, OTHER_POOL).run();
         slow.forEach(world.logLinks::remove);
     }
 

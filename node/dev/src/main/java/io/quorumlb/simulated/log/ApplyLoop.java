@@ -1,6 +1,7 @@
 package io.quorumlb.simulated.log;
 
 import io.quorumlb.consensus.log.LogEvent;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.machine.state.ClusterState;
@@ -9,7 +10,6 @@ import io.quorumlb.simulated.log.LogMessage.Snapshot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 
@@ -18,8 +18,8 @@ final class ApplyLoop {
     /** Receives each applied entry. */
     @FunctionalInterface
     interface Listener {
-        /** Receives the entry's index and, if it had a command, the outcome. */
-        void applied(long index, Optional<Outcome> outcome);
+        /** Receives the entry's index and the outcomes of its commands. */
+        void applied(long index, List<Outcome> outcomes);
     }
 
     private record Waiter(long index, Runnable action) {}
@@ -34,6 +34,7 @@ final class ApplyLoop {
     private ClusterState state;
     private long committed;
     private long applied;
+    private long indexOffset;
     private boolean scheduled;
 
     ApplyLoop(
@@ -52,14 +53,16 @@ final class ApplyLoop {
         state = disk.snapshot().state();
         committed = disk.snapshot().index();
         applied = committed;
+        indexOffset = disk.snapshot().indexOffset();
     }
 
     long committed() {
         return committed;
     }
 
+    /** Returns the index of the last applied command, as the node publishes it. */
     long applied() {
-        return applied;
+        return applied + indexOffset;
     }
 
     ClusterState state() {
@@ -69,7 +72,7 @@ final class ApplyLoop {
     /** Publishes the state of the stored snapshot. */
     void start() {
         if (applied > 0) {
-            consumer.accept(new LogEvent.Advanced(applied, state));
+            consumer.accept(new LogEvent.Advanced(applied(), state));
         }
     }
 
@@ -91,16 +94,21 @@ final class ApplyLoop {
     private void applyNext() {
         applied++;
         Entry entry = disk.entry(applied);
-        Optional<Outcome> outcome = entry.command().map(command -> {
+        List<Outcome> outcomes = new ArrayList<>();
+        for (Command command : entry.commands()) {
+            if (!outcomes.isEmpty()) {
+                consumer.accept(new LogEvent.Advanced(applied(), state));
+                indexOffset++;
+            }
             ApplyResult result = settings.applier().apply(state, command);
             state = result.state();
-            return result.outcome();
-        });
-        consumer.accept(new LogEvent.Advanced(applied, state));
-        listener.applied(applied, outcome);
+            outcomes.add(result.outcome());
+        }
+        consumer.accept(new LogEvent.Advanced(applied(), state));
+        listener.applied(applied, outcomes);
         runDueWaiters();
         if (applied - disk.snapshot().index() >= settings.snapshotEntries()) {
-            disk.snapshotTaken(new Snapshot(applied, entry.term(), state), settings.keptEntries());
+            disk.snapshotTaken(new Snapshot(applied, entry.term(), indexOffset, state), settings.keptEntries());
         }
     }
 
@@ -110,8 +118,9 @@ final class ApplyLoop {
             disk.snapshotInstalled(snapshot);
             committed = snapshot.index();
             applied = snapshot.index();
+            indexOffset = snapshot.indexOffset();
             state = snapshot.state();
-            consumer.accept(new LogEvent.Advanced(applied, state));
+            consumer.accept(new LogEvent.Advanced(applied(), state));
             runDueWaiters();
         }
     }

@@ -6,6 +6,7 @@ import io.quorumlb.simulated.log.LogMessage.FollowerStatus;
 import io.quorumlb.simulated.log.LogMessage.Round;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -59,12 +60,14 @@ final class LeaderProgress {
         }
     }
 
+    private record PendingEntry(int commands, CompletableFuture<List<ProposeOutcome>> outcomes) {}
+
     private record PendingRead(long round, long index, Consumer<OptionalLong> callback) {}
 
     private final Collection<NodeId> voters;
     private final long firstIndex;
     private final SortedMap<NodeId, Progress> followers = new TreeMap<>();
-    private final SortedMap<Long, CompletableFuture<ProposeOutcome>> proposals = new TreeMap<>();
+    private final SortedMap<Long, PendingEntry> proposals = new TreeMap<>();
     private final List<PendingRead> barriers = new ArrayList<>();
     private long rounds;
     private boolean ready;
@@ -178,16 +181,15 @@ final class LeaderProgress {
         return again ? OptionalLong.of(returned.incarnation) : OptionalLong.empty();
     }
 
-    void proposed(long index, CompletableFuture<ProposeOutcome> outcome) {
-        proposals.put(index, outcome);
+    /** Registers an appended entry and returns the future outcomes of its commands. */
+    CompletableFuture<List<ProposeOutcome>> proposed(long index, int commands) {
+        var entry = new PendingEntry(commands, new CompletableFuture<>());
+        proposals.put(index, entry);
+        return entry.outcomes();
     }
 
-    int pendingCount() {
-        return proposals.size();
-    }
-
-    Optional<CompletableFuture<ProposeOutcome>> finished(long index) {
-        return Optional.ofNullable(proposals.remove(index));
+    Optional<CompletableFuture<List<ProposeOutcome>>> finished(long index) {
+        return Optional.ofNullable(proposals.remove(index)).map(PendingEntry::outcomes);
     }
 
     /** Registers a read-index request that a quorum must confirm in the given round. */
@@ -221,10 +223,8 @@ final class LeaderProgress {
 
     /** Ends the leadership. Pending proposals get an unknown outcome, because another leader may commit them. */
     void stepDown() {
-        proposals
-                .values()
-                .forEach(outcome -> outcome.complete(
-                        new ProposeOutcome.Unknown("the leader lost leadership before the entry was committed")));
+        var unknown = new ProposeOutcome.Unknown("the leader lost leadership before the entry was committed");
+        proposals.values().forEach(entry -> entry.outcomes().complete(Collections.nCopies(entry.commands(), unknown)));
         proposals.clear();
         barriers.forEach(read -> read.callback().accept(OptionalLong.empty()));
         barriers.clear();

@@ -3,7 +3,6 @@ package io.quorumlb.simulated.log;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 
 /** The messages between simulated replicas: Raft with pre-vote, read index and leadership transfer. */
@@ -15,13 +14,17 @@ sealed interface LogMessage {
      * A log entry.
      *
      * @param term the term in which it was appended
-     * @param command empty for the no-op entry that starts a leader's term
+     * @param commands empty for the no-op entry that starts a leader's term
      */
-    record Entry(long term, Optional<Command> command) {}
+    record Entry(long term, List<Command> commands) {}
 
-    /** The state after the entry at an index. */
-    record Snapshot(long index, long term, ClusterState state) {
-        static final Snapshot NONE = new Snapshot(0, 0, ClusterState.empty());
+    /**
+     * The state after the entry at an index.
+     *
+     * @param indexOffset the number of commands so far that followed another one in their entry
+     */
+    record Snapshot(long index, long term, long indexOffset, ClusterState state) {
+        static final Snapshot NONE = new Snapshot(0, 0, 0, ClusterState.empty());
     }
 
     /** Numbers a leader's messages, so that a response shows how recent it is. */

@@ -2,17 +2,20 @@ package io.quorumlb.simulated.log;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.LogEvent;
+import io.quorumlb.consensus.log.ProposalQueue;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.simulated.log.LogMessage.Append;
 import io.quorumlb.simulated.log.LogMessage.Entry;
 import io.quorumlb.simulated.log.LogMessage.FollowerStatus;
 import io.quorumlb.simulated.log.LogMessage.Round;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -31,7 +34,6 @@ import java.util.function.Consumer;
  */
 final class Replica implements Election.Host {
     private static final int BATCH_MAX = 64;
-    private static final int PENDING_MAX = 1024;
 
     /** A leadership transfer in progress. */
     private record Transfer(NodeId to, CompletableFuture<Boolean> done) {}
@@ -47,6 +49,7 @@ final class Replica implements Election.Host {
     private final Election election;
     private final Consumer<LogEvent> consumer;
     private final ApplyLoop applyLoop;
+    private final ProposalQueue<Command> queue;
     private final SortedMap<Long, Consumer<OptionalLong>> pendingReads = new TreeMap<>();
     private Optional<NodeId> leader = Optional.empty();
     private Optional<LeaderProgress> leaderState = Optional.empty();
@@ -73,6 +76,7 @@ final class Replica implements Election.Host {
         others.remove(self);
         sync = new ReplicaSync(disk, settings, process, random);
         applyLoop = new ApplyLoop(disk, settings, process, random, consumer, this::applied);
+        queue = new ProposalQueue<>(this::appendEntry, task -> process.after(Duration.ZERO, task));
         election = new Election(self, disk, settings, process, random, this);
     }
 
@@ -149,7 +153,7 @@ final class Replica implements Election.Host {
 
     @Override
     public void onElected() {
-        disk.append(new Entry(disk.term(), Optional.empty()));
+        disk.append(new Entry(disk.term(), List.of()));
         leaderState = Optional.of(new LeaderProgress(others, cluster.voters(), disk.lastIndex(), now()));
         heartbeat(disk.term());
         sync.whenDurable(this::commit);
@@ -183,7 +187,7 @@ final class Replica implements Election.Host {
         }
         publish(leader.<Leadership>map(node -> new Leadership.Following(disk.term(), node))
                 .orElseGet(() -> new Leadership.Searching(disk.term())));
-        previous.ifPresent(LeaderProgress::stepDown);
+        previous.ifPresent(this::endLeadership);
         of.ifPresent(node -> transfer.ifPresent(it -> transferred(it, node.equals(it.to()))));
     }
 
@@ -331,14 +335,16 @@ final class Replica implements Election.Host {
         });
     }
 
-    private void applied(long index, Optional<Outcome> outcome) {
+    private void applied(long index, List<Outcome> outcomes) {
         leaderState.ifPresent(leading -> {
             if (index == leading.firstIndex()) {
                 leading.markReady();
                 publish(new Leadership.Leading(disk.term()));
             }
-            outcome.ifPresent(it ->
-                    leading.finished(index).ifPresent(proposal -> proposal.complete(new ProposeOutcome.Committed(it))));
+            leading.finished(index)
+                    .ifPresent(entry -> entry.complete(outcomes.stream()
+                            .<ProposeOutcome>map(ProposeOutcome.Committed::new)
+                            .toList()));
         });
     }
 
@@ -351,16 +357,34 @@ final class Replica implements Election.Host {
             outcome.complete(new ProposeOutcome.TooNew(missing.getAsInt(), level));
             return;
         }
-        Optional<LeaderProgress> leading =
-                leaderState.filter(it -> it.ready() && transfer.isEmpty() && it.pendingCount() < PENDING_MAX);
-        if (leading.isEmpty()) {
+        if (accepting().isEmpty()) {
             outcome.complete(new ProposeOutcome.NotLeader(leader));
             return;
         }
-        disk.append(new Entry(disk.term(), Optional.of(settings.withTimestamp(command, level))));
-        leading.get().proposed(disk.lastIndex(), outcome);
+        Command timed = settings.withTimestamp(command, level);
+        var _ = queue.propose(timed, timed, EntryCodec.toWire(timed).getSerializedSize(), level)
+                .thenAccept(outcome::complete);
+    }
+
+    int pendingWrites() {
+        return queue.pendingWrites();
+    }
+
+    private Optional<LeaderProgress> accepting() {
+        return leaderState.filter(it -> it.ready() && transfer.isEmpty());
+    }
+
+    private CompletableFuture<List<ProposeOutcome>> appendEntry(List<Command> commands) {
+        Optional<LeaderProgress> leading = accepting();
+        if (leading.isEmpty()) {
+            return CompletableFuture.completedFuture(
+                    Collections.nCopies(commands.size(), new ProposeOutcome.NotLeader(leader)));
+        }
+        disk.append(new Entry(disk.term(), commands));
+        CompletableFuture<List<ProposeOutcome>> outcomes = leading.get().proposed(disk.lastIndex(), commands.size());
         sendNew(leading.get(), leading.get().nextRound(now()));
         sync.whenDurable(this::commit);
+        return outcomes;
     }
 
     /** Requests the leader's commit index. The callback gets empty if there is no leader, and may never be called. */
@@ -393,7 +417,7 @@ final class Replica implements Election.Host {
     }
 
     void transferLeadership(Optional<NodeId> to, CompletableFuture<Boolean> done) {
-        Optional<LeaderProgress> leading = leaderState.filter(it -> it.ready() && transfer.isEmpty());
+        Optional<LeaderProgress> leading = accepting();
         Optional<NodeId> target = leading.flatMap(it -> to.or(it::bestSuccessor))
                 .filter(others::contains)
                 .filter(cluster.voters()::contains);
@@ -419,6 +443,11 @@ final class Replica implements Election.Host {
     void stepDown() {
         Optional<LeaderProgress> previous = leaderState;
         leaderState = Optional.empty();
-        previous.ifPresent(LeaderProgress::stepDown);
+        previous.ifPresent(this::endLeadership);
+    }
+
+    private void endLeadership(LeaderProgress previous) {
+        queue.onLeadershipLost();
+        previous.stepDown();
     }
 }

@@ -58,6 +58,11 @@ final class ReplicaLog implements ReplicatedLog {
     }
 
     @Override
+    public int pendingWrites() {
+        return replica.pendingWrites();
+    }
+
+    @Override
     public CompletableFuture<Boolean> readBarrier() {
         var done = new CompletableFuture<Boolean>();
         return call(

@@ -36,8 +36,14 @@ import java.util.function.Consumer;
  * never torn.
  */
 public final class SimulatedLog {
-    /** An entry that a leader has declared committed; it must never change. */
-    public record Chosen(long index, long term, Optional<Command> command) {}
+    /**
+     * A command that a leader has declared committed; it must never change.
+     *
+     * @param index the index that the nodes publish for it
+     * @param command empty for the entry that starts a term
+     * @param grouped true if its entry has other commands too
+     */
+    public record Chosen(long index, long term, Optional<Command> command, boolean grouped) {}
 
     private record Running(ReplicaProcess process, Replica replica) {}
 
@@ -57,6 +63,7 @@ public final class SimulatedLog {
     private final ReplicaNetwork links;
     private final LogSettings settings;
     private final SortedMap<NodeId, Host> hosts = new TreeMap<>();
+    private final List<Entry> chosenEntries = new ArrayList<>();
     private final List<Chosen> chosen = new ArrayList<>();
     private Optional<String> violation = Optional.empty();
     private long incarnations;
@@ -172,7 +179,7 @@ public final class SimulatedLog {
         return running(host(node)).map(Running::replica).map(Replica::applied);
     }
 
-    /** Returns the committed entries, starting at index 1. The list only grows. */
+    /** Returns the committed commands, starting at index 1. The list only grows. */
     public List<Chosen> chosen() {
         return Collections.unmodifiableList(chosen);
     }
@@ -210,16 +217,25 @@ public final class SimulatedLog {
     }
 
     void chosen(long index, Entry entry) {
-        var now = new Chosen(index, entry.term(), entry.command());
-        if (index <= chosen.size()) {
-            Chosen before = chosen.get((int) index - 1);
-            if (!before.equals(now)) {
-                reportViolation("two entries committed at one index: %s and %s".formatted(before, now));
+        if (index <= chosenEntries.size()) {
+            Entry before = chosenEntries.get((int) index - 1);
+            if (!before.equals(entry)) {
+                reportViolation("two entries committed at one index: %s and %s".formatted(before, entry));
             }
-        } else if (index == chosen.size() + 1L) {
-            chosen.add(now);
+        } else if (index == chosenEntries.size() + 1L) {
+            chosenEntries.add(entry);
+            if (entry.commands().isEmpty()) {
+                chosen.add(new Chosen(chosen.size() + 1L, entry.term(), Optional.empty(), false));
+            }
+            for (Command command : entry.commands()) {
+                chosen.add(new Chosen(
+                        chosen.size() + 1L,
+                        entry.term(),
+                        Optional.of(command),
+                        entry.commands().size() > 1));
+            }
         } else {
-            reportViolation("index %d is committed before index %d".formatted(index, chosen.size() + 1));
+            reportViolation("index %d is committed before index %d".formatted(index, chosenEntries.size() + 1));
         }
     }
 

@@ -16,6 +16,11 @@ import java.util.function.Supplier;
  */
 public record FencedLog(ReplicatedLog log, Supplier<NodeState> state) implements ReplicatedLog {
     @Override
+    public int pendingWrites() {
+        return log.pendingWrites();
+    }
+
+    @Override
     public CompletableFuture<ProposeOutcome> propose(Command command) {
         NodeState current = state.get();
         return current.committed().diverged() && current.leadership() instanceof Leadership.Leading

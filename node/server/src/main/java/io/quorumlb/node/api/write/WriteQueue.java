@@ -12,28 +12,16 @@ import java.util.concurrent.TimeUnit;
  */
 final class WriteQueue {
 
-    /** Enough for concurrent writes to share an fsync. */
+    /** Enough for concurrent writes to share a Raft log entry. */
     static final int IN_FLIGHT_MAX = 64;
 
     private static final Duration WAIT_MAX = Duration.ofSeconds(5);
 
-    private static final Duration BATCH_WAIT_MAX = Duration.ofMillis(400);
-
-    private final WriteBatcher batcher = new WriteBatcher();
     private final Semaphore permits = new Semaphore(IN_FLIGHT_MAX, true);
 
     /** Waits for the current call's turn, and leaves it time for the write. Returns false on timeout. */
     boolean enter() throws InterruptedException {
-        if (!permits.tryAcquire(withinHalfOfDeadline(WAIT_MAX).toNanos(), TimeUnit.NANOSECONDS)) {
-            return false;
-        }
-        try {
-            batcher.begin(withinHalfOfDeadline(BATCH_WAIT_MAX));
-            return true;
-        } catch (InterruptedException e) {
-            permits.release();
-            throw e;
-        }
+        return permits.tryAcquire(withinHalfOfDeadline(WAIT_MAX).toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private static Duration withinHalfOfDeadline(Duration limit) {
@@ -46,6 +34,5 @@ final class WriteQueue {
     /** Ends a turn. */
     void leave() {
         permits.release();
-        batcher.end();
     }
 }
