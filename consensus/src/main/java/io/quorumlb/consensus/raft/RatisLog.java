@@ -136,6 +136,15 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     /**
+     * Checks quickly that the directory is writable, and that no other server uses it or the port.
+     *
+     * @throws RaftStartException as {@link #open} would
+     */
+    public static void requireAvailable(RaftSettings settings) throws RaftStartException {
+        RatisServers.requireAvailable(settings);
+    }
+
+    /**
      * Opens the Raft log and joins the group. The state of an on-disk snapshot is published before this method returns;
      * later entries follow in the background.
      *

@@ -50,8 +50,7 @@ final class RatisServers {
             RaftPortAuthenticator authenticator)
             throws RaftStartException {
         // Ratis does not clean up properly after these two failures, so check for them first.
-        requireDirectory(settings);
-        requirePort(settings);
+        requireAvailable(settings);
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
@@ -138,6 +137,12 @@ final class RatisServers {
         } catch (IOException e) {
             LOG.warn("the Raft server did not close cleanly", e);
         }
+    }
+
+    /** Checks that the directory is writable, and that no other server uses it or the port. */
+    static void requireAvailable(RaftSettings settings) throws RaftStartException {
+        requireDirectory(settings);
+        requirePort(settings);
     }
 
     private static void requireDirectory(RaftSettings settings) throws RaftStartException {

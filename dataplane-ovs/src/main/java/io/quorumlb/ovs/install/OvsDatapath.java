@@ -59,6 +59,7 @@ public final class OvsDatapath implements Datapath {
     private final ConnectionTable connections;
     private final OvsClientTable clients = new OvsClientTable(this::changeClients, this::dump);
     private final OvsNatSwitch sourceNat;
+    private final PrefetchedFingerprint prefetched = new PrefetchedFingerprint();
     private final ReentrantLock callLock = new ReentrantLock(true);
     private volatile @Nullable OpenFlowConnection connection;
     private volatile @Nullable UnixControl control;
@@ -411,7 +412,8 @@ public final class OvsDatapath implements Datapath {
 
     @Override
     public Fingerprint fingerprint(MacAddress source, MacAddress destination) throws DatapathException {
-        return fingerprint(source, destination, Corpus.FINGERPRINT_TUPLES);
+        Optional<Fingerprint> early = prefetched.take(source, destination);
+        return early.isPresent() ? early.get() : fingerprint(source, destination, Corpus.FINGERPRINT_TUPLES);
     }
 
     /**
@@ -427,6 +429,20 @@ public final class OvsDatapath implements Datapath {
         return found.mark().isPresent() && !BridgeTypes.read(bridge).datapath().equals(DatapathType.SYSTEM.ovsName())
                 ? found.withMarkError("bridge %s does not use the kernel datapath".formatted(bridge.name()))
                 : found;
+    }
+
+    /**
+     * Measures the fingerprint for the first call of {@link #fingerprint(MacAddress, MacAddress)}. Does nothing without
+     * a connection.
+     *
+     * @throws DatapathException if the switch could not be queried
+     */
+    public void prefetchFingerprint(MacAddress source, MacAddress destination) throws DatapathException {
+        OpenFlowConnection open = connection;
+        if (open != null) {
+            prefetched.measure(
+                    open, source, destination, () -> fingerprint(source, destination, Corpus.FINGERPRINT_TUPLES));
+        }
     }
 
     /** Marks the ports that the dumped flows require, and returns the dump. */

@@ -92,6 +92,40 @@ class FingerprintTest {
         }
     }
 
+    /** A measurement without the group is incomplete, which shows whether a call has measured. */
+    @Test
+    void prefetchedFingerprintServesOnlyTheFirstRequest() throws DatapathException {
+        try (var datapath = prefetched()) {
+            assertEquals(Fingerprint.predicted(), datapath.fingerprint(ROUTER, OWN));
+            assertEquals(Optional.empty(), datapath.fingerprint(ROUTER, OWN).datapath());
+        }
+    }
+
+    @Test
+    void prefetchedFingerprintIsNotUsedForOtherAddresses() throws DatapathException {
+        try (var datapath = prefetched()) {
+            assertEquals(Optional.empty(), datapath.fingerprint(ROUTER, OTHER).datapath());
+        }
+    }
+
+    @Test
+    void prefetchedFingerprintIsNotUsedAfterASwitchRestart() throws DatapathException {
+        try (var datapath = prefetched()) {
+            ovs.kill();
+            ovs.restart();
+            var _ = datapath.readBack();
+            assertEquals(Optional.empty(), datapath.fingerprint(ROUTER, OWN).datapath());
+        }
+    }
+
+    private static OvsDatapath prefetched() throws DatapathException {
+        var datapath = open();
+        datapath.install(delta(datapath));
+        datapath.prefetchFingerprint(ROUTER, OWN);
+        ovs.ofctl("del-groups");
+        return datapath;
+    }
+
     @Test
     void withoutTheGroupThereIsNoSlotByTheDatapathsHash() throws DatapathException {
         try (var datapath = open()) {

@@ -10,6 +10,7 @@ import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
+import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -113,11 +114,18 @@ public final class HashFingerprint {
                     && step.now.reached(step.fingerprint().tryAt())
                     && isPrepared(snapshot)) {
                 step.setFingerprint(step.fingerprint().requested(step.now.plus(REQUEST_TIMEOUT)));
-                step.emit(new NodeEffect.TakeFingerprint(
-                        step.fingerprint().number(), router(snapshot), own(step, snapshot)));
+                request(step.fingerprint().number(), step.settings(), snapshot).ifPresent(step::emit);
             }
         });
         compareWithPeers(step);
+    }
+
+    /** Returns the request to measure a switch; empty if the switch lacks the flows or the group for that. */
+    public static Optional<NodeEffect.TakeFingerprint> request(
+            long number, NodeSettings settings, SwitchSnapshot snapshot) {
+        return isPrepared(snapshot)
+                ? Optional.of(new NodeEffect.TakeFingerprint(number, router(snapshot), own(settings, snapshot)))
+                : Optional.empty();
     }
 
     private static void compareWithPeers(StepContext step) {
@@ -293,8 +301,8 @@ public final class HashFingerprint {
                                 .isPresent());
     }
 
-    private static MacAddress own(StepContext step, SwitchSnapshot snapshot) {
-        return Optional.ofNullable(snapshot.ports().get(step.settings().uplink().interfaceName()))
+    private static MacAddress own(NodeSettings settings, SwitchSnapshot snapshot) {
+        return Optional.ofNullable(snapshot.ports().get(settings.uplink().interfaceName()))
                 .map(SwitchPort::mac)
                 .orElse(PLACEHOLDER_MAC);
     }

@@ -1,0 +1,100 @@
+package io.quorumlb.node.runtime;
+
+import io.quorumlb.consensus.log.LogStats;
+import io.quorumlb.consensus.raft.RaftStartException;
+import io.quorumlb.consensus.raft.RatisLog;
+import io.quorumlb.linux.system.BootTime;
+import io.quorumlb.node.core.state.ClusterMembership;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.peer.PeerAccess;
+import io.quorumlb.node.peer.PeerLinks;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+
+/**
+ * A node's Raft log and its links to the other nodes. The log opens on a thread of its own, because that is the longest
+ * part of a start.
+ */
+final class ClusterConnection implements AutoCloseable {
+    final PeerLinks links;
+
+    private final NodeContext node;
+    private final PeerAccess peers;
+    private final CompletableFuture<RatisLog> log = new CompletableFuture<>();
+    private final RemovalDetector removal;
+
+    /** Starts to open the log and the links. */
+    ClusterConnection(NodeContext node, PeerAccess peers) {
+        this.node = node;
+        this.peers = peers;
+        Thread.ofPlatform().daemon().name("raft-open").start(this::openLog);
+        links = new PeerLinks(
+                        node.settings,
+                        node.configuration.peerAddresses(node.settings.membership()),
+                        peers::channelCredentials,
+                        node.controller.peerStatistics(),
+                        BootTime::nanos)
+                .installingWhile(() -> isInstalling(node.controller.state()));
+        removal = new RemovalDetector(node.configuration, node.controller.watch(), peers, node::stopAsRemoved);
+    }
+
+    private void openLog() {
+        try {
+            log.complete(RatisLog.open(
+                    node.raft,
+                    peers.raftTls(node.raft.peers()),
+                    node.controller.peerStatistics()::recordRejection,
+                    node::onLogEvent));
+        } catch (RaftStartException | RuntimeException | Error e) {
+            log.completeExceptionally(e);
+        }
+    }
+
+    /** The leader commits the membership when all nodes have started. */
+    private static boolean isInstalling(NodeState state) {
+        return state.cluster().nodes().members().isEmpty();
+    }
+
+    /** Returns the log once it is open and has published its stored entries. */
+    RatisLog awaitLog() throws InterruptedException, RaftStartException {
+        RatisLog open;
+        try {
+            open = log.get();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof RaftStartException cause) {
+                throw cause;
+            }
+            throw new IllegalStateException("cannot open the Raft log", e);
+        }
+        open.awaitReplay();
+        peers.rejectReplacedHosts(() -> {
+            NodeState state = node.controller.state();
+            return state.log().caughtUp() && !state.log().isLeaderless()
+                    ? state.cluster().nodes().members()
+                    : Map.of();
+        });
+        return open;
+    }
+
+    /** Returns the metrics of the log; waits until it is open. */
+    LogStats figures() {
+        return log.join().figures();
+    }
+
+    /** Connects to the membership in the current state, which may be newer than that of the effect. */
+    void connect() {
+        ClusterMembership members = node.controller.state().settings().membership();
+        peers.setNodes(node.configuration.raftAddresses(members));
+        links.updatePeers(node.configuration.peerAddresses(members));
+    }
+
+    /** Also waits for a log that is still opening, and closes it. */
+    @Override
+    public void close() {
+        removal.close();
+        links.close();
+        log.handle((open, _) -> Optional.ofNullable(open)).join().ifPresent(RatisLog::close);
+    }
+}

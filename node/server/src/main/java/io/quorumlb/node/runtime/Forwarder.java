@@ -1,0 +1,265 @@
+package io.quorumlb.node.runtime;
+
+import io.quorumlb.consensus.log.ReplicatedLog;
+import io.quorumlb.consensus.raft.RaftStartException;
+import io.quorumlb.consensus.raft.RatisLog;
+import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.system.BootTime;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.ProbeNetwork;
+import io.quorumlb.node.announce.Announcer;
+import io.quorumlb.node.announce.BirdAnnouncer;
+import io.quorumlb.node.announce.BirdExports;
+import io.quorumlb.node.announce.NoAnnouncer;
+import io.quorumlb.node.api.write.FencedLog;
+import io.quorumlb.node.config.NodeConfiguration;
+import io.quorumlb.node.core.forwarding.TunnelIntents;
+import io.quorumlb.node.core.health.state.ProbeAttempt;
+import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.query.RequiredTimeouts;
+import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.node.core.state.NodeSettings;
+import io.quorumlb.node.doctor.ConnectionTableFindings;
+import io.quorumlb.node.doctor.Doctor;
+import io.quorumlb.node.doctor.KernelLimitFindings;
+import io.quorumlb.node.doctor.MembershipFindings;
+import io.quorumlb.node.doctor.SavedRulesetFindings;
+import io.quorumlb.node.limits.KernelLimits;
+import io.quorumlb.node.peer.SourceNatTable;
+import io.quorumlb.node.peer.TableReceiver;
+import io.quorumlb.node.probe.DatapathProbe;
+import io.quorumlb.node.probe.NeighbourOverflow;
+import io.quorumlb.node.probe.Prober;
+import io.quorumlb.node.setup.NetworkReconciler;
+import io.quorumlb.node.setup.SavedRuleset;
+import io.quorumlb.node.shell.EffectPerformer;
+import io.quorumlb.node.telemetry.NodeMeters;
+import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.install.BridgeTypes;
+import io.quorumlb.ovs.install.CookieOwner;
+import io.quorumlb.ovs.install.Datapath;
+import io.quorumlb.ovs.install.KernelSlotMarks;
+import io.quorumlb.ovs.install.OvsBridge;
+import io.quorumlb.ovs.install.OvsDatapath;
+import io.quorumlb.ovs.install.PacketTracer;
+import io.quorumlb.ovs.install.SlotMarks;
+import io.quorumlb.ovs.neighbour.NeighbourResolver;
+import io.quorumlb.ovs.neighbour.Neighbours;
+import io.quorumlb.ovs.openflow.SwitchWatcher;
+import io.quorumlb.ovs.ovsdb.DatabaseClient;
+import io.quorumlb.ovs.ovsdb.DatabaseWatcher;
+import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.proto.v1.Examination;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Connects a {@link Controller} to this host's switch, network and BIRD. The switch is read and the Raft log is opened
+ * on other threads meanwhile, so everything that needs neither comes first.
+ */
+final class Forwarder {
+    private static final Duration DATABASE_SILENCE_MAX = Duration.ofSeconds(10);
+
+    private final NodeContext node;
+    private final NodeConfiguration configuration;
+    private final NodeSettings settings;
+    private final Controller controller;
+
+    Forwarder(NodeContext node) {
+        this.node = node;
+        this.configuration = node.configuration;
+        this.settings = node.settings;
+        this.controller = node.controller;
+    }
+
+    /** Runs the node on the calling thread until that is interrupted. */
+    void run() throws IOException, InterruptedException, RaftStartException {
+        var bridge =
+                new OvsBridge(configuration.ovs().rundir(), configuration.ovs().bridge());
+        try (var limits = KernelLimits.start(
+                        configuration.dataplane().datapathType(), () -> LimitDemands.of(controller.state()));
+                var reconciler = NetworkReconciler.start(
+                        configuration.network(),
+                        configuration.dataplane().conntrackZones(),
+                        () -> RequiredTimeouts.of(controller.state().cluster()),
+                        () -> TunnelIntents.missingPorts(controller.state()));
+                var marks = slotMarks();
+                var datapath = new OvsDatapath(
+                                bridge,
+                                new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK),
+                                configuration.dataplane().conntrackZones(),
+                                new SwitchWatcher(() -> controller.deliver(new NodeEvent.FlowsModified()), reason -> {
+                                    reconciler.pollFaster();
+                                    controller.deliver(new NodeEvent.SwitchLost(reason));
+                                }),
+                                () -> controller.state().intent())
+                        .beforeInstall(reconciler::beforeInstall)
+                        .markedBy(marks);
+                var _ = new SwitchPrefetch(datapath, settings);
+                var credentials = new NodeCredentials(node);
+                var cluster = new ClusterConnection(node, credentials.peers);
+                var _ = DatabaseClient.open(
+                        configuration.ovs().rundir().resolve("db.sock"),
+                        configuration.ovs().bridge(),
+                        DATABASE_SILENCE_MAX,
+                        new DatabaseWatcher(
+                                database -> controller.deliver(new NodeEvent.DatabaseRead(database)),
+                                reason -> controller.deliver(new NodeEvent.DatabaseFailed(reason))));
+                var sweep = SweepThread.start(datapath.connections(), controller::state);
+                var _ = LeaseGuard.start(configuration.dataplane().datapathType(), controller::state);
+                var sourceNat = new SourceNatController(controller, datapath.sourceNat(), cluster.links);
+                var doctor = Doctor.start(
+                        controller::state,
+                        DoctorInputs.of(node, credentials, reconciler),
+                        InstantSource.system(),
+                        BootTime::nanos);
+                var _ = DataplaneCheck.start(configuration, bridge);
+                var _ = new PortOffloads(configuration.networkPorts(), () -> BridgeTypes.read(bridge)).start()) {
+            serve(
+                    credentials,
+                    cluster,
+                    datapath,
+                    sourceNat,
+                    new PacketTracer(bridge),
+                    doctor,
+                    limits,
+                    () -> sweep.extend(datapath.trackedConnections()));
+        }
+    }
+
+    private void serve(
+            NodeCredentials credentials,
+            ClusterConnection cluster,
+            OvsDatapath datapath,
+            SourceNatController sourceNat,
+            PacketTracer tracer,
+            Doctor doctor,
+            KernelLimits limits,
+            Supplier<TrackedConnections> tracked)
+            throws IOException, InterruptedException, RaftStartException {
+        List<String> interfaces =
+                settings.attachments().stream().map(Attachment::interfaceName).toList();
+        var kernel = new KernelNetwork(interfaces, configuration.sharedLinks(), limits::onGroupRejected);
+        try (var meters = controller
+                        .meters(
+                                configuration.data(),
+                                new Controller.AdapterCounters(
+                                        datapath::rejections, datapath::errorsForwarded, tracked, cluster::figures))
+                        .withKernelLimits(limits::statuses);
+                var neighbours = NeighbourResolver.start(
+                        interfaces,
+                        updates -> controller.deliver(new NodeEvent.NeighbourUpdates(updates)),
+                        sourceNat::onNeighbourMoved,
+                        kernel::logWatchState)) {
+            RatisLog log = cluster.awaitLog();
+            Supplier<Examination> examiner = () -> ConnectionTableFindings.extend(
+                    MembershipFindings.extend(
+                            examineHost(doctor, limits), controller.state(), log.members(), controller.now()),
+                    tracked.get().fullest());
+            var fenced = new FencedLog(log, controller::state);
+            Controller.Endpoints endpoints = controller.endpoints(
+                    fenced,
+                    cluster.links,
+                    credentials.clients,
+                    datapath.connections(),
+                    sourceNat.table(),
+                    tracer::trace,
+                    examiner,
+                    _ -> true,
+                    new KernelLinkProbe());
+
+            try (var performer = controller.performer(
+                    ports(fenced, cluster, datapath, sourceNat.table(), meters, kernel, limits, neighbours))) {
+                new NodeServer(node, credentials).serve(endpoints, fenced, meters, performer, sourceNat::onStep);
+            }
+        }
+    }
+
+    private static Examination examineHost(Doctor doctor, KernelLimits limits) {
+        return SavedRulesetFindings.extend(
+                KernelLimitFindings.extend(doctor.examine(), limits.statuses()), SavedRuleset.copiesAtBoot());
+    }
+
+    private SlotMarks slotMarks() {
+        if (configuration.dataplane().datapathType() != DatapathType.SYSTEM) {
+            return SlotMarks.NONE;
+        }
+        return new KernelSlotMarks(
+                Stream.concat(
+                                settings.attachments().stream().map(Attachment::interfaceName),
+                                Stream.of(ProbeNetwork.INTERFACE))
+                        .toList(),
+                new KernelSlotMarks.Observer(
+                        difference -> controller.deliver(new NodeEvent.SlotRuleRepaired(difference)),
+                        reason -> controller.deliver(new NodeEvent.SlotRuleFailed(reason))));
+    }
+
+    private EffectPerformer.Ports ports(
+            ReplicatedLog log,
+            ClusterConnection cluster,
+            Datapath datapath,
+            SourceNatTable sourceNat,
+            NodeMeters meters,
+            KernelNetwork kernel,
+            KernelLimits limits,
+            NeighbourResolver neighbours) {
+        Optional<BirdExports> exports =
+                configuration.announce().map(bird -> new BirdExports(bird.birdSocket(), bird.vips()));
+        var prober = new Prober(configuration.probeCertificates());
+        var peerProber = new DatapathProbe(Forwarder::hasNeighbour);
+        var overflow = new NeighbourOverflow(KernelLimits::neighbourTable);
+        return new EffectPerformer.Ports(
+                meters.instrument(target -> {
+                    limits.awaitRoomFor(controller.state().neighbours().byKey().size());
+                    return overflow.probeMember(target, prober::probe);
+                }),
+                request -> overflow.probePeer(request, peerProber::probe),
+                gossip -> cluster.links.send(gossip.to(), gossip.message()),
+                log,
+                datapath,
+                () -> {
+                    // BIRD first: it may be slow, and the kernel's neighbour entries must be fresh.
+                    var routes = exports.map(BirdExports::read);
+                    return kernel.get().map(view -> routes.map(view::withRoutes).orElse(view));
+                },
+                neighbours::sendRequests,
+                kernel::updateNeighbour,
+                groups -> {
+                    limits.reconcile();
+                    kernel.join(groups);
+                },
+                addresses -> {
+                    limits.reconcile();
+                    kernel.redirect(addresses);
+                },
+                configuration
+                        .announce()
+                        .<Announcer>map(bird ->
+                                new BirdAnnouncer(bird.birdSocket(), bird.vips(), bird.lease(), switchPidFile()))
+                        .orElseGet(NoAnnouncer::new),
+                _ -> cluster.connect(),
+                new TableReceiver(cluster.links, datapath.connections(), sourceNat)::pull);
+    }
+
+    /** On a shared uplink BGP and BFD do not notice the end of the switch, so the watchdog needs its process ID. */
+    private Optional<Path> switchPidFile() {
+        return configuration.uplink().attachment().shared()
+                ? Optional.of(configuration.ovs().rundir().resolve("ovs-vswitchd.pid"))
+                : Optional.empty();
+    }
+
+    private static ProbeAttempt<Boolean> hasNeighbour(IpAddress address) {
+        try {
+            return new ProbeAttempt.Sent<>(Neighbours.has(address));
+        } catch (LinuxException e) {
+            return new ProbeAttempt.NotSent<>("cannot read the kernel's neighbour table: " + e.getMessage());
+        }
+    }
+}
