@@ -5,6 +5,7 @@ import io.quorumlb.node.config.ConfigurationException;
 import io.quorumlb.node.config.ConfigurationFile;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.config.PathCheck;
+import io.quorumlb.node.runtime.Preload;
 import io.quorumlb.node.runtime.RaftLogFailedException;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -77,6 +78,9 @@ final class RunCommand implements NodeCommand {
     @Override
     public ExitCode run(Environment environment) throws ConfigurationException, InterruptedException {
         Path path = file.orElseThrow(() -> new IllegalArgumentException("expected a configuration file or a command"));
+        if (!check) {
+            Preload.start();
+        }
         NodeConfiguration configuration = ConfigurationFile.load(path);
         return check ? check(path, configuration, environment) : start(configuration, environment);
     }

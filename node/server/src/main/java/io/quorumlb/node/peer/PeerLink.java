@@ -1,5 +1,7 @@
 package io.quorumlb.node.peer;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.Semaphore;
 import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
 import io.grpc.ConnectivityState;
@@ -51,6 +53,8 @@ final class PeerLink implements Runnable {
     private final Caller caller;
     private final Executor executor;
     private final LinkTimeouts timeouts;
+    private final Semaphore returned = new Semaphore(0);
+    private final AtomicBoolean awaitsReturn = new AtomicBoolean();
     private final Outbox outbox;
     private final CopyChannel copies;
     private final PeerLinkLog log;
@@ -84,6 +88,16 @@ final class PeerLink implements Runnable {
     /** Queues a message without blocking; see {@link Outbox}. */
     void send(GossipMessage message) {
         outbox.put(message);
+    }
+
+    /**
+     * Ends the back-off, because the peer has sent a message. This happens once per outage, since a peer that reaches
+     * this node may still be unreachable.
+     */
+    void onMessageFromPeer() {
+        if (state instanceof LinkState.Lost && awaitsReturn.compareAndSet(true, false)) {
+            returned.release();
+        }
     }
 
     CopyChannel copies() {
@@ -148,7 +162,7 @@ final class PeerLink implements Runnable {
         try {
             while (true) {
                 transitionTo(runSession());
-                TimeUnit.MILLISECONDS.sleep(timeouts.backoff().toMillis());
+                boolean _ = returned.tryAcquire(timeouts.backoff().toMillis(), TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -254,6 +268,10 @@ final class PeerLink implements Runnable {
     }
 
     private void transitionTo(LinkState next) {
+        if (next instanceof LinkState.Lost && !(state instanceof LinkState.Lost)) {
+            returned.drainPermits();
+            awaitsReturn.set(true);
+        }
         state = next;
         log.record(next);
     }

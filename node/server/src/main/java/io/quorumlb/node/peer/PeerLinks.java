@@ -138,6 +138,14 @@ public final class PeerLinks implements AutoCloseable {
         }
     }
 
+    /** Reconnects a lost link at once, because its peer has sent a message. Never blocks. */
+    public void onMessageFrom(NodeId peer) {
+        PeerLink link = link(peer);
+        if (link != null) {
+            link.onMessageFromPeer();
+        }
+    }
+
     /** Returns the calls that this node relays to the leader for its peers. */
     public LeaderCalls relayCalls() {
         return new LeaderCalls(

@@ -182,6 +182,7 @@ public final class Controller {
                         (from, message) -> {
                             if (acceptsGossip.test(from)) {
                                 deliver(new NodeEvent.GossipReceived(from, message));
+                                links.onMessageFrom(from);
                             }
                         },
                         log,
