@@ -2,6 +2,7 @@ package io.quorumlb.node.runtime;
 
 import io.quorumlb.node.core.install.HashFingerprint;
 import io.quorumlb.node.core.state.NodeSettings;
+import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.OvsDatapath;
 import org.slf4j.Logger;
@@ -22,13 +23,22 @@ final class SwitchPrefetch implements AutoCloseable {
 
     private static void prefetch(OvsDatapath datapath, NodeSettings settings) {
         try {
-            var request = HashFingerprint.request(0, settings, datapath.readBack());
+            var request = HashFingerprint.request(0, settings, dump(datapath));
             if (request.isPresent()) {
                 datapath.prefetchFingerprint(
                         request.get().source(), request.get().destination());
             }
         } catch (DatapathException | RuntimeException e) {
             LOG.debug("cannot read the switch yet; the loop repeats the call and reports its failure", e);
+        }
+    }
+
+    /** The switch drops a connection whose handshake takes a second, as the first one can on a busy host. */
+    private static SwitchSnapshot dump(OvsDatapath datapath) throws DatapathException {
+        try {
+            return datapath.readBack();
+        } catch (DatapathException _) {
+            return datapath.readBack();
         }
     }
 

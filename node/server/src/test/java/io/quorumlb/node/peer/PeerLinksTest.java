@@ -98,6 +98,25 @@ class PeerLinksTest {
     }
 
     @Test
+    void messageFromALostPeerEndsTheBackoff() throws Exception {
+        var never = new LinkTimeouts(
+                Await.HANG, TIMES.pingInterval(), Await.HANG, Duration.ofDays(1), TIMES.propose(), TIMES.relay());
+        LoopbackPeer first = LoopbackPeer.n2(0);
+        try (PeerLinks links = links(never, first.address())) {
+            await("connected", () -> links.connected().contains(N2));
+            first.close();
+            await("lost", () -> links.connected().isEmpty());
+            try (LoopbackPeer second = LoopbackPeer.n2(first.port())) {
+                links.send(N2, GossipMessages.of(GossipMessages.beat(N1, 7, 3)));
+                links.onMessageFrom(N2);
+                assertEquals(3, second.awaitHeartbeat().sequence());
+            }
+        } finally {
+            first.close();
+        }
+    }
+
+    @Test
     void aSlowPeerGetsTheLatestAndTheRestIsDropped() throws Exception {
         CountDownLatch busy = new CountDownLatch(1);
         int messages = 2000;
