@@ -87,6 +87,7 @@ public final class RatisLog implements ReplicatedLog {
     private final ReadBarrier barrier;
     private final DiskMonitor disk;
     private final StalledConnections connections;
+    private final IdleSnapshots idleSnapshots;
     private final ScheduledExecutorService monitor = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("raft-watch").factory());
     /**
@@ -130,6 +131,7 @@ public final class RatisLog implements ReplicatedLog {
         leadershipTransfer = new RaftLeadershipTransfer(settings, server, stateMachine, submissions, threads);
         elections = new ElectionGate(settings, submissions);
         connections = new StalledConnections(threads);
+        idleSnapshots = new IdleSnapshots(stateMachine, submissions, tuning.idleAfter());
         barrier = new ReadBarrier(this::applyReadIndex, threads);
         Path log = settings.directory().resolve(settings.groupId().toString()).resolve("current");
         disk = new DiskMonitor(settings.directory(), log, events);
@@ -222,6 +224,7 @@ public final class RatisLog implements ReplicatedLog {
                 membership.check(division, leadershipTransfer);
                 elections.check(division);
                 connections.check(division);
+                idleSnapshots.check(division, System.nanoTime());
             } catch (IOException e) {
                 LOG.debug("the membership check failed and will be repeated", e);
             }

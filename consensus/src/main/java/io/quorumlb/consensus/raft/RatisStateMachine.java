@@ -46,6 +46,9 @@ import org.slf4j.LoggerFactory;
  * from any thread.
  */
 final class RatisStateMachine extends BaseStateMachine {
+    /** A snapshot of an idle log delays no entry, so it needs this many times fewer commands. */
+    static final int IDLE_FACTOR = 20;
+
     private static final Logger LOG = LoggerFactory.getLogger(RatisStateMachine.class);
     private static final long SNAPSHOT_RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -65,6 +68,8 @@ final class RatisStateMachine extends BaseStateMachine {
     private long indexOffset;
     /** The index of the last command in the newest snapshot; used only by the apply thread. */
     private long snapshotIndex;
+
+    private volatile long idleAt = RaftLog.INVALID_LOG_INDEX;
 
     RatisStateMachine(
             SnapshotStore snapshots,
@@ -169,6 +174,11 @@ final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
+    /** Records that no entry has followed this one for a while. */
+    void markIdle(long index) {
+        idleAt = index;
+    }
+
     /** Takes a snapshot. If it is too early or there is no space, the log keeps its entries and Ratis calls again. */
     @Override
     public long takeSnapshot() {
@@ -178,7 +188,7 @@ final class RatisStateMachine extends BaseStateMachine {
         }
         TermIndex at = getLastAppliedTermIndex();
         var snapshot = new SnapshotStore.Snapshot(at, indexOffset, state);
-        long commands = snapshot.index() - snapshotIndex;
+        long commands = (snapshot.index() - snapshotIndex) * (at.getIndex() == idleAt ? IDLE_FACTOR : 1);
         if (commands < tuning.snapshotEntries() || !SnapshotStore.isWorthSaving(state, commands)) {
             return RaftLog.INVALID_LOG_INDEX;
         }
