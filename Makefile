@@ -113,7 +113,7 @@ bench-reconcile: ## measure the CPU time of the Kubernetes controller per change
 bench-api: ## measure the API of the running lab with 10,000 members
 	@$(BENCH)/bench-api
 
-bench-node: ## measure idle CPU, memory and controller restarts in the running lab (three minutes)
+bench-node: ## measure idle CPU beside etcd, memory and controller restarts in the running lab (three minutes)
 	@$(BENCH)/bench-node
 
 bench-balance: ## measure least connections and a connection limit in the flat lab, beside HAProxy (as root)
