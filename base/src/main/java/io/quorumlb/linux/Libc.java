@@ -22,6 +22,9 @@ public final class Libc {
     public static final int CLOCK_BOOTTIME = 7;
 
     private static final int MSG_DONTWAIT = 0x40;
+    /** Stands for EAGAIN, which ends every drain of a socket and is too frequent for an exception. */
+    private static final int NOTHING_QUEUED = Integer.MAX_VALUE;
+
     private static final int PRIO_PROCESS = 0;
     private static final Linker LINKER = Linker.nativeLinker();
     private static final MemoryLayout CALL_STATE = Linker.Option.captureStateLayout();
@@ -140,14 +143,8 @@ public final class Libc {
 
     /** Returns the number of bytes received, or empty if no data is available. */
     public static OptionalInt recvNonBlocking(int socket, MemorySegment buffer) throws LinuxException {
-        try {
-            return OptionalInt.of(recv(socket, buffer, MSG_DONTWAIT));
-        } catch (LinuxException failed) {
-            if (failed.errno() == Errno.EAGAIN) {
-                return OptionalInt.empty();
-            }
-            throw failed;
-        }
+        int length = recv(socket, buffer, MSG_DONTWAIT);
+        return length == NOTHING_QUEUED ? OptionalInt.empty() : OptionalInt.of(length);
     }
 
     /**
@@ -173,7 +170,8 @@ public final class Libc {
             do {
                 result = (long) RECV.invokeExact(state, socket, buffer, buffer.byteSize(), flags);
             } while (interrupted(result, state));
-            return result;
+            boolean empty = result < 0 && flags == MSG_DONTWAIT && (int) ERRNO.get(state, 0L) == Errno.EAGAIN;
+            return empty ? NOTHING_QUEUED : result;
         });
     }
 

@@ -133,20 +133,6 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
         }
     }
 
-    /**
-     * Returns a value that changes with the interfaces and with the number of their filters. It costs about a tenth of
-     * {@link #read}, but does not show a replaced filter or a multicast group.
-     */
-    public List<Object> summary() throws LinuxException {
-        List<Object> summary = new ArrayList<>();
-        for (String each : List.of(name, hostEnd, switchEnd)) {
-            Optional<NetworkDevice> device = NetworkDevice.find(each);
-            summary.add(device);
-            summary.add(device.isPresent() ? new TrafficControl(device.get()).count() : 0);
-        }
-        return summary;
-    }
-
     private Redirects read(NetworkDevice device, NetworkDevice end) throws LinuxException {
         if (!end.up()) {
             return Redirects.broken("%s is down".formatted(hostEnd));

@@ -106,11 +106,6 @@ record TrafficControl(NetworkDevice device) {
         return new Filters(own, guards, foreign);
     }
 
-    /** Returns the number of filters, tables and classifiers of both hooks, without parsing them. */
-    int count() throws LinuxException {
-        return dump(Hook.INGRESS).size() + dump(Hook.EGRESS).size();
-    }
-
     private List<MemorySegment> dump(Hook hook) throws LinuxException {
         return NetlinkDump.read(
                 "listing the tc filters of " + device.name(),

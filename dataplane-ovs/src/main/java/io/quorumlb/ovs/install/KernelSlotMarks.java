@@ -1,8 +1,8 @@
 package io.quorumlb.ovs.install;
 
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.Poller;
-import io.quorumlb.linux.network.ChangeSubscription;
+import io.quorumlb.linux.network.NetworkChanges;
+import io.quorumlb.linux.network.NetworkChanges.Part;
 import io.quorumlb.linux.nftables.SlotMarkProbe;
 import io.quorumlb.linux.nftables.SlotMarkRule;
 import io.quorumlb.net.MacAddress;
@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -26,21 +27,18 @@ import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the {@link SlotMarkRule} on the ports whose flows need it ({@link SlotMarkFlows}). It reads the rule back and
- * repairs it whenever the kernel reports a change of the ruleset or of an interface. The rule outlives the controller,
+ * repairs it whenever the kernel reports a change of an ingress chain or of one of its interfaces. The rule outlives the controller,
  * as the flows do. Thread-safe.
  */
 public final class KernelSlotMarks implements SlotMarks {
-    private static final Logger LOG = LoggerFactory.getLogger(KernelSlotMarks.class);
-    private static final Duration AUDIT_PERIOD = Duration.ofSeconds(10);
 
     /** Bounds the cost on a host whose ruleset changes all the time. */
     private static final Duration AUDIT_PAUSE = Duration.ofMillis(100);
 
+    private static final Duration IDLE_WAIT = Duration.ofSeconds(10);
     private static final Duration RETRY = Duration.ofMillis(400);
 
     /** A single attempt can fail because an interface has just disappeared. */
@@ -161,30 +159,30 @@ public final class KernelSlotMarks implements SlotMarks {
         }
     }
 
-    /** Returns the time until the next audit, unless a notification arrives. */
-    private synchronized Duration audit() {
+    /** Returns false if the rule could not be read or repaired. */
+    private synchronized boolean audit() {
         String repaired = closed ? "" : reconcile();
         if (!repaired.isEmpty()) {
             observer.onRepair().accept(repaired);
         }
-        return failures == 0 ? AUDIT_PERIOD : RETRY;
+        return failures == 0;
+    }
+
+    private synchronized List<String> interfaces() {
+        return Stream.concat(marked.values().stream(), hostInterfaces.stream()).toList();
     }
 
     private void watch() {
-        try (var ruleset = ChangeSubscription.toRuleset();
-                var interfaces = ChangeSubscription.toInterfaces()) {
+        try (var changes = new NetworkChanges(List.of(), Set.of(Part.INGRESS_RULES), System::nanoTime)) {
             while (!auditor.isInterrupted()) {
-                ruleset.clear();
-                interfaces.clear();
-                Duration next = audit();
+                changes.follow(interfaces());
+                boolean changed = !changes.take().isEmpty();
+                if (changed && !audit()) {
+                    changes.mark(Part.INGRESS_RULES);
+                }
                 LockSupport.parkNanos(AUDIT_PAUSE.toNanos());
-                Poller.await(List.of(ruleset, interfaces), next);
-            }
-        } catch (LinuxException failed) {
-            LOG.warn("cannot watch the nftables ruleset; polling it instead: {}", failed.getMessage());
-            while (!auditor.isInterrupted()) {
-                var _ = audit();
-                LockSupport.parkNanos(RETRY.toNanos());
+                // Without a subscription, every call reports a change.
+                changes.await(changed ? RETRY : IDLE_WAIT);
             }
         }
     }

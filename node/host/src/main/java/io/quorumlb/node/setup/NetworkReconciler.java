@@ -2,6 +2,8 @@ package io.quorumlb.node.setup;
 
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.datapath.ConntrackSysctl;
+import io.quorumlb.linux.network.NetworkChanges;
+import io.quorumlb.linux.network.NetworkChanges.Part;
 import io.quorumlb.linux.network.NetworkInterfaces;
 import io.quorumlb.net.TunnelType;
 import io.quorumlb.ovs.flow.ConntrackTimeouts;
@@ -11,8 +13,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Reconciles the host network with the result of setup while the node runs. Each restart of the switch resets part of
  * it, and a reload of the host firewall removes the ingress guard. A network manager can re-create a shared
  * interface or change its MAC address or MTU, which its veth pair must follow. If setup never ran, no interface is touched.
- * The conntrack sysctls or, on the userspace datapath, the zones' timeouts are reconciled with or without setup.
+ * Interfaces are read only after the kernel has reported a change. The conntrack sysctls or, on the userspace datapath, the zones' timeouts are reconciled with or without setup.
  */
 public final class NetworkReconciler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkReconciler.class);
@@ -59,6 +63,8 @@ public final class NetworkReconciler implements AutoCloseable {
     private final Map<SharedLink, Integer> attachedIndexes = new HashMap<>();
     /** The PID of the switch whose version is known to be in its database. */
     private String recordedPid = "";
+    /** True if one of the internal ports existed at the last check. */
+    private boolean portsSetUp;
 
     private NetworkReconciler(
             NetworkSettings settings,
@@ -116,43 +122,68 @@ public final class NetworkReconciler implements AutoCloseable {
     }
 
     private void run() {
-        while (!Thread.currentThread().isInterrupted()) {
-            reconcile();
-            boolean fast = fastUntil.get() - System.nanoTime() > 0;
-            LockSupport.parkNanos((fast ? FAST_PERIOD : PERIOD).toNanos());
+        Set<Part> parts = guard.isNeeded() ? Set.of(Part.INGRESS_RULES) : Set.of();
+        try (var changes = new NetworkChanges(interfaces(), parts, System::nanoTime)) {
+            while (!Thread.currentThread().isInterrupted()) {
+                reconcile(changes);
+                boolean fast = fastUntil.get() - System.nanoTime() > 0;
+                LockSupport.parkNanos((fast ? FAST_PERIOD : PERIOD).toNanos());
+            }
         }
     }
 
-    private void reconcile() {
+    private List<String> interfaces() {
+        List<String> names = new ArrayList<>(settings.physical());
+        names.add(ProbePort.NAME);
+        settings.links().forEach(link -> names.add(link.interfaceName()));
+        settings.shared()
+                .forEach(link -> names.addAll(List.of(link.interfaceName(), link.hostEnd(), link.switchEnd())));
+        return names;
+    }
+
+    private void reconcile(NetworkChanges changes) {
         if (settings.datapathType() == DatapathType.SYSTEM) {
             reconcileSysctls();
         }
-        boolean setUp = false;
-        for (NetworkLink link : settings.links()) {
-            var port = new InternalPort(link);
-            if (port.exists()) {
-                setUp = true;
-                ensure(link.interfaceName(), port::drift, port::repair);
-            }
-        }
-        if (ProbePort.exists()) {
-            // Also without setup: an operator who manages the bridge only has to add the port.
-            ensure(ProbePort.NAME, ProbePort::drift, ProbePort::repair);
+        Set<Part> changed = changes.take();
+        if (changed.contains(Part.INTERFACES) && !reconcileInterfaces()) {
+            changes.mark(Part.INTERFACES);
         }
         tunnelPorts.repair();
-        for (SharedLink link : settings.shared()) {
-            ensure(link.interfaceName(), () -> drift(link), () -> repair(link));
-            if (sharedSetUp.contains(link)) {
-                ensure(link.switchEnd(), () -> portDrift(link), () -> repairPort(link));
+        if (portsSetUp || !sharedSetUp.isEmpty()) {
+            if (changed.contains(Part.INGRESS_RULES)
+                    && !ensure("ingress guard", () -> guard.loaded() ? "" : "was missing", guard::load)) {
+                changes.mark(Part.INGRESS_RULES);
             }
-        }
-        if (setUp || !sharedSetUp.isEmpty()) {
-            ensure("ingress guard", () -> guard.loaded() ? "" : "was missing", guard::load);
             ensure("switch version", this::unknownVersion, this::recordVersion);
         }
         if (settings.datapathType() == DatapathType.NETDEV) {
             zoneTimeouts.audit();
         }
+    }
+
+    /** Returns true if all interfaces were already correct. */
+    private boolean reconcileInterfaces() {
+        boolean correct = true;
+        portsSetUp = false;
+        for (NetworkLink link : settings.links()) {
+            var port = new InternalPort(link);
+            if (port.exists()) {
+                portsSetUp = true;
+                correct &= ensure(link.interfaceName(), port::drift, port::repair);
+            }
+        }
+        if (ProbePort.exists()) {
+            // Also without setup: an operator who manages the bridge only has to add the port.
+            correct &= ensure(ProbePort.NAME, ProbePort::drift, ProbePort::repair);
+        }
+        for (SharedLink link : settings.shared()) {
+            correct &= ensure(link.interfaceName(), () -> drift(link), () -> repair(link));
+            if (sharedSetUp.contains(link)) {
+                correct &= ensure(link.switchEnd(), () -> portDrift(link), () -> repairPort(link));
+            }
+        }
+        return correct;
     }
 
     /** The core maintains the tc filters, because only it knows their addresses. */
@@ -229,11 +260,14 @@ public final class NetworkReconciler implements AutoCloseable {
         String now() throws IOException, LinuxException;
     }
 
-    private void ensure(String subject, DriftCheck drift, SetupTask.Action repair) {
+    /** Returns true if the subject needed no repair. */
+    private boolean ensure(String subject, DriftCheck drift, SetupTask.Action repair) {
+        boolean correct = false;
         String failure = "";
         try {
             String found = drift.now();
-            if (!found.isEmpty()) {
+            correct = found.isEmpty();
+            if (!correct) {
                 repair.run();
                 LOG.info("event=network-corrected {}: {}; repaired", subject, found);
             }
@@ -245,6 +279,7 @@ public final class NetworkReconciler implements AutoCloseable {
                 && !failure.isEmpty()) {
             LOG.warn("event=network-not-corrected {}: {}", subject, failure);
         }
+        return correct;
     }
 
     private String switchPid() throws IOException {

@@ -11,10 +11,12 @@ import io.quorumlb.linux.nftables.IngressGuard;
  * @param settings names the interfaces
  */
 record UserspaceIngressGuard(NetworkSettings settings) {
+    boolean isNeeded() {
+        return settings.hostSeesFrames() && !settings.links().isEmpty();
+    }
+
     boolean loaded() throws LinuxException {
-        return !settings.hostSeesFrames()
-                || settings.links().isEmpty()
-                || GuardedInterfaces.read().containsAll(settings.physical());
+        return !isNeeded() || GuardedInterfaces.read().containsAll(settings.physical());
     }
 
     void load() throws LinuxException {

@@ -16,12 +16,12 @@ final class ConntrackHeadroom {
 
     private boolean crowded;
 
-    /** Reads the kernel's counts. A kernel without conntrack is never crowded. */
-    boolean read() {
+    /** Reads the kernel's counts. If they cannot be read, as on a kernel without conntrack, the state stays. */
+    synchronized boolean read() {
         try {
             return update(KernelConntrack.entries(), KernelConntrack.entriesMax());
         } catch (IOException _) {
-            return update(0, 0);
+            return crowded;
         }
     }
 

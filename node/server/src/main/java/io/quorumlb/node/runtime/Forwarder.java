@@ -147,7 +147,8 @@ final class Forwarder {
         List<String> interfaces =
                 settings.attachments().stream().map(Attachment::interfaceName).toList();
         var kernel = new KernelNetwork(interfaces, configuration.sharedLinks(), limits::onGroupRejected);
-        try (var meters = controller
+        try (kernel;
+                var meters = controller
                         .meters(
                                 configuration.data(),
                                 new Controller.AdapterCounters(

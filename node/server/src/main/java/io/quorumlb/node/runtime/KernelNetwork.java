@@ -1,6 +1,8 @@
 package io.quorumlb.node.runtime;
 
 import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.network.NetworkChanges;
+import io.quorumlb.linux.network.NetworkChanges.Part;
 import io.quorumlb.linux.redirect.MulticastGroups;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
@@ -9,6 +11,7 @@ import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.network.state.NeighbourKey;
 import io.quorumlb.node.core.network.state.NetworkView;
+import io.quorumlb.node.core.network.state.SharedLinkView;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.setup.SharedLink;
 import io.quorumlb.ovs.neighbour.Neighbours;
@@ -24,6 +27,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -43,10 +47,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads and updates the kernel's state for the node's interfaces: addresses, neighbours, multicast groups and the tc
- * filters of shared links.
- * Thread-safe.
+ * filters of shared links. It reads only the parts for which the kernel has reported a change. Thread-safe.
  */
-final class KernelNetwork implements Supplier<Optional<NetworkView>> {
+final class KernelNetwork implements Supplier<Optional<NetworkView>>, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KernelNetwork.class);
     private static final int MAC_BYTES = 6;
     /** One line per address, ending with the interface name. Absent if the kernel has no IPv6. */
@@ -54,6 +57,7 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
 
     private final SortedSet<String> interfaces;
     private final SharedLinkFilters filters;
+    private final NetworkChanges changes;
     private final Runnable onGroupRejected;
     private final ConntrackHeadroom headroom = new ConntrackHeadroom();
     /** The permanent neighbour entries that this process wrote on shared interfaces. */
@@ -65,6 +69,7 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
     private final AtomicReference<String> lastWriteError = new AtomicReference<>("");
     private final AtomicReference<String> lastWatchError = new AtomicReference<>("");
     private final AtomicReference<String> lastJoinError = new AtomicReference<>("");
+    private NetworkView last = new NetworkView(new TreeMap<>(), new TreeMap<>());
 
     /**
      * Creates a reader.
@@ -77,6 +82,12 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
         this.onGroupRejected = onGroupRejected;
         this.filters = new SharedLinkFilters(shared, this::onJoinError);
         this.interfaces = Collections.unmodifiableSortedSet(new TreeSet<>(interfaces));
+        List<String> followed = new ArrayList<>(interfaces);
+        shared.forEach(link -> followed.addAll(List.of(link.hostEnd(), link.switchEnd())));
+        Set<Part> parts = shared.isEmpty()
+                ? Set.of(Part.ROUTES, Part.NEIGHBOURS)
+                : Set.of(Part.ROUTES, Part.NEIGHBOURS, Part.FILTERS, Part.HOST_ADDRESSES);
+        this.changes = new NetworkChanges(followed, parts, System::nanoTime);
     }
 
     /** Creates a reader for internal ports only. */
@@ -86,14 +97,20 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
 
     /** Returns the kernel's current state; empty if it cannot be read. Each distinct error is logged once. */
     @Override
-    public Optional<NetworkView> get() {
+    public synchronized Optional<NetworkView> get() {
+        boolean complete = false;
         try {
-            NetworkView view = read();
+            last = read(changes.take());
+            complete = true;
             logReadState("");
-            return Optional.of(view);
+            return Optional.of(last);
         } catch (IOException | LinuxException e) {
             logReadState(String.valueOf(e.getMessage()));
             return Optional.empty();
+        } finally {
+            if (!complete) {
+                changes.mark(Part.INTERFACES);
+            }
         }
     }
 
@@ -105,21 +122,53 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
                 problem);
     }
 
-    private NetworkView read() throws IOException, LinuxException {
-        var found = new TreeMap<String, InterfaceAddress>();
-        var neighbours = new TreeMap<String, SortedMap<IpAddress, MacAddress>>();
-        for (String name : interfaces) {
-            Optional<NetworkInterface> link = link(name);
-            if (link.isEmpty()) {
-                continue;
+    /** Returns the same object as before if nothing has changed. */
+    private NetworkView read(Set<Part> changed) throws IOException, LinuxException {
+        boolean crowded = headroom.read();
+        if (changed.isEmpty() && crowded == last.conntrackCrowded()) {
+            return last;
+        }
+        SortedMap<String, InterfaceAddress> found = last.interfaces();
+        Set<String> existing = last.neighbours().keySet();
+        if (changed.contains(Part.INTERFACES)) {
+            found = new TreeMap<>();
+            existing = new TreeSet<>();
+            for (String name : interfaces) {
+                Optional<NetworkInterface> link = link(name);
+                if (link.isPresent()) {
+                    existing.add(name);
+                    Optional<InterfaceAddress> address = address(link.get());
+                    if (address.isPresent()) {
+                        found.put(name, address.get());
+                    }
+                }
             }
-            address(link.get()).ifPresent(address -> found.put(name, address));
+        }
+        return new NetworkView(
+                found,
+                changed.contains(Part.NEIGHBOURS) ? neighbours(existing) : last.neighbours(),
+                Optional.empty(),
+                sharedLinks(changed),
+                crowded,
+                changed.contains(Part.ROUTES) ? HostRouteReader.read(interfaces) : last.hostRoutes());
+    }
+
+    private static SortedMap<String, SortedMap<IpAddress, MacAddress>> neighbours(Set<String> names)
+            throws LinuxException {
+        SortedMap<String, SortedMap<IpAddress, MacAddress>> neighbours = new TreeMap<>();
+        for (String name : names) {
             neighbours.put(name, Neighbours.read(name));
         }
-        return new NetworkView(found, neighbours)
-                .withSharedLinks(filters.read())
-                .withHostRoutes(HostRouteReader.read(interfaces))
-                .withConntrackCrowded(headroom.read());
+        return neighbours;
+    }
+
+    private SortedMap<String, SharedLinkView> sharedLinks(Set<Part> changed) throws LinuxException {
+        if (changed.contains(Part.FILTERS)) {
+            return filters.read();
+        }
+        return changed.contains(Part.HOST_ADDRESSES)
+                ? SharedLinkFilters.withHostAddresses(last.sharedLinks())
+                : last.sharedLinks();
     }
 
     /**
@@ -181,7 +230,12 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
 
     /** Sets the tc filters of a shared link. The next view reports an error. */
     void redirect(NodeEffect.RedirectAddresses desired) {
-        filters.redirect(desired);
+        try {
+            filters.redirect(desired);
+        } finally {
+            // A failed change causes no notification.
+            changes.mark(Part.FILTERS);
+        }
     }
 
     private Optional<InterfaceAddress> address(NetworkInterface link) throws SocketException, LinuxException {
@@ -247,6 +301,8 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
             problem = name + ": " + e.getMessage();
             onJoinError(e);
         }
+        // The notification of a new IPv6 address may follow its acknowledgement.
+        changes.mark(Part.INTERFACES);
         logIfChanged(lastJoinError, "joining multicast groups works again", "cannot join multicast groups", problem);
     }
 
@@ -266,6 +322,11 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>> {
     /** Logs a change in the error that prevents ARP/ND requests; empty means no error. */
     void logWatchState(String problem) {
         logIfChanged(lastWatchError, "sending ARP/ND requests works again", "cannot send ARP/ND requests", problem);
+    }
+
+    @Override
+    public void close() {
+        changes.close();
     }
 
     private static void logIfChanged(AtomicReference<String> last, String recovered, String failed, String problem) {

@@ -1,6 +1,8 @@
 package io.quorumlb.node.runtime;
 
 import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.network.NetworkChanges;
+import io.quorumlb.linux.network.NetworkChanges.Part;
 import io.quorumlb.linux.network.Offload;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.BridgeTypes;
@@ -20,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps receive offloads (GRO, LRO) off on ports that the switch reads through packet sockets, where they stall bulk
- * TCP. Drivers and network daemons re-enable them whenever they configure an interface, so the ports are polled.
+ * TCP. Drivers and network daemons re-enable them whenever they configure an interface, so the ports are checked
+ * after each change that the kernel reports.
  */
 final class PortOffloads implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PortOffloads.class);
@@ -45,16 +48,25 @@ final class PortOffloads implements AutoCloseable {
         this.thread = Thread.ofVirtual().name("port-offloads").unstarted(this::run);
     }
 
-    /** Starts polling every two seconds. */
+    /** Starts checking for changes every two seconds, if there are any ports. */
     PortOffloads start() {
-        thread.start();
+        if (!ports.isEmpty()) {
+            thread.start();
+        }
         return this;
     }
 
     private void run() {
-        while (!Thread.currentThread().isInterrupted()) {
-            poll();
-            LockSupport.parkNanos(PERIOD.toNanos());
+        try (var changes = new NetworkChanges(ports, Set.of(), System::nanoTime)) {
+            while (!Thread.currentThread().isInterrupted()) {
+                if (!changes.take().isEmpty()) {
+                    poll();
+                    if (ports.stream().anyMatch(this::needsAttempt)) {
+                        changes.mark(Part.INTERFACES);
+                    }
+                }
+                LockSupport.parkNanos(PERIOD.toNanos());
+            }
         }
     }
 

@@ -18,16 +18,8 @@ import java.util.function.Consumer;
 
 /** Reads and changes the tc filters of the node's shared links. Thread-safe. */
 final class SharedLinkFilters {
-    /** With more addresses, most reads only check that no filter was added or deleted. */
-    private static final int FEW_ADDRESSES = 50;
-
-    private static final int REUSES_MAX = 9;
-
-    private record LastRead(SharedInterface.Redirects found, List<Object> summary, int reuses) {}
-
     private final List<SharedInterface> devices;
     private final Consumer<LinuxException> onError;
-    private final Map<String, LastRead> lastReads = new HashMap<>();
     /** The error of the last change, by interface name. */
     private final Map<String, String> errors = new HashMap<>();
 
@@ -50,9 +42,7 @@ final class SharedLinkFilters {
     synchronized SortedMap<String, SharedLinkView> read() throws LinuxException {
         SortedMap<String, SharedLinkView> views = new TreeMap<>();
         for (SharedInterface device : devices) {
-            SharedInterface.Redirects found = read(device);
-            SortedSet<IpAddress> host = new TreeSet<>(InterfaceAddresses.readAll());
-            host.removeIf(address -> !address.routable());
+            SharedInterface.Redirects found = device.read();
             views.put(
                     device.name(),
                     new SharedLinkView(
@@ -60,31 +50,31 @@ final class SharedLinkFilters {
                             found.exact(),
                             found.problem(),
                             errors.getOrDefault(device.name(), ""),
-                            host));
+                            hostAddresses()));
         }
         return views;
     }
 
-    private SharedInterface.Redirects read(SharedInterface device) throws LinuxException {
-        LastRead last = lastReads.remove(device.name());
-        List<Object> summary =
-                last != null && last.found().addresses().size() > FEW_ADDRESSES ? device.summary() : List.of();
-        LastRead next = last != null
-                        && !summary.isEmpty()
-                        && summary.equals(last.summary())
-                        && last.found().exact()
-                        && last.reuses() < REUSES_MAX
-                ? new LastRead(last.found(), summary, last.reuses() + 1)
-                : new LastRead(device.read(), summary, 0);
-        lastReads.put(device.name(), next);
-        return next.found();
+    /** Returns earlier views with the host's current addresses, without reading the filters again. */
+    static SortedMap<String, SharedLinkView> withHostAddresses(SortedMap<String, SharedLinkView> earlier)
+            throws LinuxException {
+        SortedSet<IpAddress> host = hostAddresses();
+        SortedMap<String, SharedLinkView> views = new TreeMap<>(earlier);
+        views.replaceAll(
+                (_, link) -> new SharedLinkView(link.redirected(), link.exact(), link.problem(), link.error(), host));
+        return views;
+    }
+
+    private static SortedSet<IpAddress> hostAddresses() throws LinuxException {
+        SortedSet<IpAddress> host = new TreeSet<>(InterfaceAddresses.readAll());
+        host.removeIf(address -> !address.routable());
+        return host;
     }
 
     /** Changes the filters. The next {@link #read} reports an error. */
     synchronized void redirect(NodeEffect.RedirectAddresses desired) {
         for (SharedInterface device : devices) {
             if (device.name().equals(desired.interfaceName())) {
-                lastReads.computeIfPresent(device.name(), (_, last) -> new LastRead(last.found(), List.of(), 0));
                 try {
                     device.redirect(desired.addresses());
                     errors.remove(device.name());

@@ -149,8 +149,7 @@ class KernelNetworkTest {
         private AtTheFileLimit() {}
 
         public static void main(String[] arguments) throws IOException {
-            var kernel = new KernelNetwork(List.of(LINK));
-            var lines = new ArrayList<>(List.of(seen(kernel)));
+            var lines = new ArrayList<>(List.of(seen()));
             lines.clear();
             var files = new ArrayList<FileInputStream>();
             try {
@@ -161,13 +160,20 @@ class KernelNetworkTest {
                 // No more: that was wanted.
             }
             for (int free = 0; free < FREE_MAX; free++) {
-                lines.add(seen(kernel));
+                lines.add(seen());
                 files.removeLast().close();
             }
             for (FileInputStream file : files) {
                 file.close();
             }
             lines.forEach(System.out::println);
+        }
+
+        /** Uses a new reader, because one that knows of no change reads nothing. */
+        private static String seen() {
+            try (var kernel = new KernelNetwork(List.of(LINK))) {
+                return seen(kernel);
+            }
         }
 
         private static String seen(KernelNetwork kernel) {

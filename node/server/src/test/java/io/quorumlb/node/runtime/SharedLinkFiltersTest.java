@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.network.state.SharedLinkView;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.setup.SharedLink;
@@ -21,12 +22,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Reads real tc filters for so many addresses that most reads only count them. */
+/** Reads real tc filters through {@link KernelNetwork}, which reads them only after a notification. */
 @Tag("slow")
 @Execution(ExecutionMode.SAME_THREAD)
 class SharedLinkFiltersTest {
     private final SharedLink link = new SharedLink("lan", "eth0");
-    private final SharedLinkFilters filters = new SharedLinkFilters(List.of(link), _ -> {});
+
+    @AutoClose
+    private final KernelNetwork kernel = new KernelNetwork(List.of("eth0"), List.of(link), () -> {});
 
     @AutoClose
     private final Namespace host = new Namespace("filters");
@@ -34,7 +37,10 @@ class SharedLinkFiltersTest {
     @BeforeEach
     void redirectManyAddresses() {
         host.ip("link", "add", "eth0", "up", "type", "veth", "peer", "name", "wire");
-        assertEquals(redirect(1), read(3).redirected());
+        assertEquals(redirect(1), read().redirected());
+        // A change of an interface causes two reads.
+        var _ = view();
+        var _ = view();
     }
 
     private SortedSet<IpAddress> redirect(int first) {
@@ -43,33 +49,51 @@ class SharedLinkFiltersTest {
                 .collect(Collectors.toCollection(TreeSet::new));
         return host.call(() -> {
             link.device().repairVeth();
-            filters.redirect(new NodeEffect.RedirectAddresses("eth0", addresses));
+            kernel.redirect(new NodeEffect.RedirectAddresses("eth0", addresses));
             return addresses;
         });
     }
 
-    private SharedLinkView read(int times) {
-        for (int i = 1; i < times; i++) {
-            var _ = host.call(filters::read);
-        }
-        return host.call(filters::read).firstEntry().getValue();
+    private NetworkView view() {
+        return host.call(kernel::get).orElseThrow();
+    }
+
+    private SharedLinkView read() {
+        return view().sharedLinks().firstEntry().getValue();
+    }
+
+    @Test
+    void unchangedKernelIsNotReadAgain() {
+        // The safety read may fall between two calls, but not between each of several pairs.
+        assertTrue(IntStream.range(0, 10).anyMatch(_ -> isSame(view(), view())));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Each read creates a new object.
+    private static boolean isSame(NetworkView first, NetworkView second) {
+        return first == second;
+    }
+
+    @Test
+    void addressOfAnotherInterfaceIsNoticedAtOnce() {
+        host.ip("address", "add", "192.0.2.7/32", "dev", "lo");
+        assertTrue(read().hostAddresses().contains(IpAddress.parse("192.0.2.7")));
     }
 
     @Test
     void ownChangeIsReadAtOnceAlthoughTheCountIsTheSame() {
-        assertEquals(redirect(2), read(1).redirected());
+        assertEquals(redirect(2), read().redirected());
     }
 
     @Test
     void deletedFiltersAreNoticedAtOnce() {
         host.run("tc", "filter", "delete", "dev", "eth0", "ingress");
-        assertTrue(read(1).problem().contains("missing or altered"));
+        assertTrue(read().problem().contains("missing or altered"));
     }
 
     @Test
-    void changeThatKeepsTheCountIsNoticedWithinTenReads() {
-        assertTrue(read(1).exact());
+    void changeThatKeepsTheCountIsNoticedAtOnce() {
+        assertTrue(read().exact());
         host.ip("address", "delete", "ff02::1:ff00:1/128", "dev", "eth0");
-        assertFalse(read(10).exact());
+        assertFalse(read().exact());
     }
 }
