@@ -1,7 +1,5 @@
 package io.quorumlb.linux.network;
 
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.linux.network.NetworkChanges.Part;
@@ -10,6 +8,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -106,7 +106,8 @@ class NetworkChangesTest {
             assertReported(
                     Part.ROUTES,
                     IntStream.range(0, routes)
-                            .mapToObj(i -> "route add 10.%d.%d.%d dev other\n".formatted(routes % 256, i / 256, i % 256))
+                            .mapToObj(
+                                    i -> "route add 10.%d.%d.%d dev other\n".formatted(routes % 256, i / 256, i % 256))
                             .collect(Collectors.joining("", "ip -batch - <<END\n", "END")));
             assertReported(Part.ROUTES, "ip route add 172.16.0.0/12 dev eth0 metric " + routes);
         }

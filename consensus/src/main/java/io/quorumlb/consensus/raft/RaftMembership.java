@@ -59,6 +59,7 @@ final class RaftMembership {
     private final RaftSettings settings;
     private final PendingProposals submissions;
     private final Executor threads;
+    private boolean agrees;
     private volatile Committed committed = new Committed(ClusterNodes.none(), new TreeMap<>(), System.nanoTime());
     private volatile RaftMembers members = RaftMembers.AS_COMMITTED;
 
@@ -124,6 +125,14 @@ final class RaftMembership {
         return members;
     }
 
+    /** Returns true if the last check found no difference, and no step is in progress. */
+    boolean isSettled() {
+        return agrees
+                && term.flatMap(led -> led.attempt)
+                        .filter(step -> !step.error().isDone())
+                        .isEmpty();
+    }
+
     /** Compares Ratis' configuration with the committed nodes and, on the leader, starts the next step. */
     void check(RaftServer.Division division, RaftLeadershipTransfer leadershipTransfer) {
         Committed known = committed;
@@ -133,6 +142,7 @@ final class RaftMembership {
                 ids(configuration.getCurrentPeers(RaftPeerRole.LISTENER)));
         PeerRoles desired = roles(known.nodes());
         compare(actual, desired);
+        agrees = actual.equals(desired);
         DivisionInfo info = division.getInfo();
         long number = info.getCurrentTerm();
         if (!info.isLeader() || !info.isLeaderReady()) {

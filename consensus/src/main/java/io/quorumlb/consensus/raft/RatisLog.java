@@ -88,6 +88,7 @@ public final class RatisLog implements ReplicatedLog {
     private final DiskMonitor disk;
     private final StalledConnections connections;
     private final IdleSnapshots idleSnapshots;
+    private final QuietSchedule configurationChecks = new QuietSchedule();
     private final ScheduledExecutorService monitor = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("raft-watch").factory());
     /**
@@ -221,8 +222,10 @@ public final class RatisLog implements ReplicatedLog {
             try {
                 RaftServer.Division division = division();
                 checkDisk(division.getRaftLog());
-                membership.check(division, leadershipTransfer);
-                elections.check(division);
+                if (configurationChecks.isDue(position(division), membership.isSettled(), System.nanoTime())) {
+                    membership.check(division, leadershipTransfer);
+                    elections.check(division);
+                }
                 connections.check(division);
                 idleSnapshots.check(division, System.nanoTime());
             } catch (IOException e) {
@@ -238,6 +241,16 @@ public final class RatisLog implements ReplicatedLog {
                     settings.directory(),
                     "the Raft server stopped unexpectedly: find its last error in the node's log output, then restart the node");
         }
+    }
+
+    /** Returns a value that changes with each entry, term and role, and so with anything that needs a membership step. */
+    private static List<Object> position(RaftServer.Division division) {
+        DivisionInfo info = division.getInfo();
+        return List.of(
+                info.getCurrentTerm(),
+                info.getCurrentRole(),
+                info.getLastAppliedIndex(),
+                division.getRaftLog().getNextIndex());
     }
 
     RaftServer.Division division() throws IOException {

@@ -8,6 +8,7 @@ import io.quorumlb.ovs.pipeline.SourceNatRules;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -66,8 +67,7 @@ public final class SourceNatThread implements AutoCloseable {
                 try {
                     Duration delay = current.isPresent() ? replicator.step(current.get()) : RULES_POLL;
                     failures = 0;
-                    Thread.sleep(PAUSE_MIN);
-                    LockSupport.parkNanos(delay.minus(PAUSE_MIN).toNanos());
+                    pause(delay);
                 } catch (DatapathException | RuntimeException failed) {
                     logFailure(failed, ++failures);
                     pauseAfterFailure(current);
@@ -75,6 +75,16 @@ public final class SourceNatThread implements AutoCloseable {
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Waits for the delay or a wake-up, and at least for the shortest pause. An undisturbed wait wakes the thread once. */
+    private static void pause(Duration delay) throws InterruptedException {
+        long earliest = System.nanoTime() + PAUSE_MIN.toNanos();
+        LockSupport.parkNanos(delay.toNanos());
+        TimeUnit.NANOSECONDS.sleep(earliest - System.nanoTime());
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
         }
     }
 

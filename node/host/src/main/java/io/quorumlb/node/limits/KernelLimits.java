@@ -28,7 +28,8 @@ public final class KernelLimits implements AutoCloseable {
 
     private final LimitReader reader;
     private final Supplier<LimitDemand> demand;
-    private final Thread thread = Thread.ofVirtual().name("kernel-limits").unstarted(this::run);
+    private final Thread thread =
+            Thread.ofPlatform().daemon().name("kernel-limits").unstarted(this::run);
     private final ReentrantLock lock = new ReentrantLock();
     private final Set<KernelLimit> reported = EnumSet.noneOf(KernelLimit.class);
 

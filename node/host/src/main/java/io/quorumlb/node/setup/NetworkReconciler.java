@@ -50,7 +50,8 @@ public final class NetworkReconciler implements AutoCloseable {
     private final TunnelPorts tunnelPorts;
     private final UserspaceIngressGuard guard;
     private final AtomicLong fastUntil = new AtomicLong(System.nanoTime());
-    private final Thread thread = Thread.ofVirtual().name("network-care").unstarted(this::run);
+    private final Thread thread =
+            Thread.ofPlatform().daemon().name("network-care").unstarted(this::run);
     /** The last logged error for each item that could not be repaired. */
     private final Map<String, String> lastErrors = new ConcurrentHashMap<>();
     /** Keeps a pass with older requirements from overwriting the values of a newer one. */

@@ -37,9 +37,6 @@ public final class ApiServer implements AutoCloseable {
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
     private static final int CALLS_PER_CONNECTION_MAX = 128;
     private static final Duration STOP_MAX = Duration.ofSeconds(1);
-    /** Fallback interval for the readiness check, in case no new state is published. */
-    private static final Duration READY_CHECK = Duration.ofMinutes(1);
-
     private static final ConnectionLimits CLIENTS = new ConnectionLimits(512, 128);
     private static final ConnectionLimits PEERS = new ConnectionLimits(256, 32);
 
@@ -59,7 +56,8 @@ public final class ApiServer implements AutoCloseable {
     private final HealthStatusManager health = new HealthStatusManager();
     private final HealthStatusManager liveness = new HealthStatusManager();
     private final List<Server> servers = new ArrayList<>();
-    private final Thread readiness;
+    private Runnable stopReadiness = () -> {};
+    private ServingStatus status = ServingStatus.UNKNOWN;
 
     /**
      * The listen addresses.
@@ -96,28 +94,26 @@ public final class ApiServer implements AutoCloseable {
      */
     public record PeerConfig(PeerEndpoint service, ServerCredentials credentials) {}
 
-    private ApiServer(StateWatch watch, Predicate<NodeState> ready) {
-        readiness = Thread.ofVirtual().name("api-readiness").unstarted(() -> trackReadiness(watch, ready));
-    }
+    private ApiServer() {}
 
     /**
      * Starts the servers.
      *
      * @param watch the node's state
-     * @param ready evaluated for each new state; the health service reports SERVING while it holds
+     * @param ready evaluated on the loop's thread for each new state; the health service reports SERVING while it holds
      * @throws IOException naming the address and port that could not be bound; all servers are closed in that case
      */
     public static ApiServer start(
             Addresses addresses, ClientConfig clients, PeerConfig peers, StateWatch watch, Predicate<NodeState> ready)
             throws IOException {
-        ApiServer server = new ApiServer(watch, ready);
+        ApiServer server = new ApiServer();
         try {
             server.listen(addresses, clients, peers);
         } catch (IOException e) {
             server.close();
             throw e;
         }
-        server.readiness.start();
+        server.stopReadiness = watch.listen(state -> server.setServing(ready.test(state)));
         return server;
     }
 
@@ -203,24 +199,19 @@ public final class ApiServer implements AutoCloseable {
         return reason;
     }
 
-    private void trackReadiness(StateWatch watch, Predicate<NodeState> ready) {
-        try {
-            while (true) {
-                boolean serving = ready.test(watch.current());
-                ServingStatus status = serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
-                health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, status);
-                health.setStatus(ControlServiceGrpc.SERVICE_NAME, status);
-                boolean _ = watch.await(state -> ready.test(state) != serving, READY_CHECK);
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+    private void setServing(boolean serving) {
+        ServingStatus now = serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+        if (now != status) {
+            status = now;
+            health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, now);
+            health.setStatus(ControlServiceGrpc.SERVICE_NAME, now);
         }
     }
 
     /** Stops listening, and cancels the calls that are still running after 1 s. */
     @Override
     public void close() {
-        readiness.interrupt();
+        stopReadiness.run();
         servers.forEach(Server::shutdown);
         long end = System.nanoTime() + STOP_MAX.toNanos();
         try {

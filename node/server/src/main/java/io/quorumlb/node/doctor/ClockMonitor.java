@@ -15,7 +15,8 @@ final class ClockMonitor implements AutoCloseable {
 
     private final InstantSource wall;
     private final LongSupplier nanoTime;
-    private final Thread thread = Thread.ofVirtual().name("clock-watch").unstarted(this::run);
+    private final Thread thread =
+            Thread.ofPlatform().daemon().name("clock-watch").unstarted(this::run);
     private ClockStepDetector detector = ClockStepDetector.START;
 
     private ClockMonitor(InstantSource wall, LongSupplier nanoTime) {

@@ -2,11 +2,13 @@ package io.quorumlb.node.probe;
 
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.core.time.TokenBucket;
+import io.quorumlb.node.worker.Workers;
 import java.io.IOException;
 import java.net.StandardSocketOptions;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 
@@ -25,6 +27,8 @@ final class GracefulCloser {
     private static final Duration SHUTDOWN_WAIT = Duration.ofMillis(200);
     private static final Duration FIN_WAIT = Duration.ofSeconds(1);
     private static final int CLOSING_MAX = 2000;
+
+    private static final Executor THREADS = new Workers("probe-close-");
 
     private final Semaphore closing = new Semaphore(CLOSING_MAX);
     private final LongSupplier nanoTime;
@@ -45,7 +49,7 @@ final class GracefulCloser {
             channel.close();
             return;
         }
-        Thread.startVirtualThread(() -> {
+        THREADS.execute(() -> {
             try (channel) {
                 shutdowns.forEach(shutdown -> attempt(wire, shutdown));
                 finish(channel, wire);

@@ -2,6 +2,7 @@ package io.quorumlb.node.probe;
 
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.worker.Timeouts;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -9,7 +10,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.StandardSocketOptions;
 import java.net.UnknownHostException;
-import java.nio.channels.AsynchronousCloseException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 
@@ -84,25 +85,22 @@ final class TcpConnector {
             return;
         }
         Duration left = Duration.ofMillis(deadline.remainingMillis());
-        Thread timer = Thread.startVirtualThread(() -> closeAfter(left, channel));
+        Timeouts.Timeout timer = Timeouts.SHARED.start(left, () -> close(channel));
         try {
             var _ = channel.finishConnect();
-        } catch (AsynchronousCloseException e) {
+        } catch (ClosedChannelException e) {
             var timeout = new SocketTimeoutException(
                     "no connection within %d ms".formatted(deadline.limit().toMillis()));
             timeout.initCause(e);
             throw timeout;
         } finally {
-            timer.interrupt();
+            var _ = timer.cancel();
         }
     }
 
-    private static void closeAfter(Duration time, SocketChannel channel) {
+    private static void close(SocketChannel channel) {
         try {
-            Thread.sleep(time);
             channel.close();
-        } catch (InterruptedException _) {
-            // The connection was established or refused in time.
         } catch (IOException _) {
             // The channel is closed anyway, which wakes the connecting thread.
         }

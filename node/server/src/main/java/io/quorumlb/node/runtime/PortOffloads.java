@@ -45,7 +45,7 @@ final class PortOffloads implements AutoCloseable {
     PortOffloads(Collection<String> ports, Callable<BridgeTypes> form) {
         this.ports = List.copyOf(ports);
         this.form = form;
-        this.thread = Thread.ofVirtual().name("port-offloads").unstarted(this::run);
+        this.thread = Thread.ofPlatform().daemon().name("port-offloads").unstarted(this::run);
     }
 
     /** Starts checking for changes every two seconds, if there are any ports. */

@@ -37,7 +37,7 @@ final class RemovalDetector implements AutoCloseable {
         this.watch = watch;
         this.peers = peers;
         this.onRemoved = onRemoved;
-        this.thread = Thread.ofVirtual().name("removal-watch").start(this::run);
+        this.thread = Thread.ofPlatform().daemon().name("removal-watch").start(this::run);
     }
 
     private void run() {

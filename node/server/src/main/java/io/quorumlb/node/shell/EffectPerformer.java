@@ -17,6 +17,8 @@ import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.webhook.StatusEvents;
 import io.quorumlb.node.dns.SourceResolver;
 import io.quorumlb.node.webhook.WebhookSender;
+import io.quorumlb.node.worker.Timeouts;
+import io.quorumlb.node.worker.Workers;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.ovs.install.Datapath;
@@ -36,8 +38,8 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -63,8 +65,7 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
 
     private static final int CORRECTIONS_IN_FLIGHT_MAX = 64;
 
-    private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
-            Thread.ofVirtual().name("effect-", 0).factory());
+    private final ExecutorService threads = new Workers("effect-");
     private final ExecutorService platformThreads = Executors.newCachedThreadPool(
             Thread.ofPlatform().daemon().name("webhook-", 0).factory());
     private final Semaphore probes = new Semaphore(PROBES_IN_FLIGHT_MAX);
@@ -311,20 +312,18 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
                             .formatted(PROBES_IN_FLIGHT_MAX)));
             return;
         }
-        var ended = new CompletableFuture<Boolean>();
-        Future<?> task = threads.submit(() -> {
-            guarded(probe, () -> results.accept(runProbe(target)));
-            ended.complete(true);
-        });
+        var task = new FutureTask<>(() -> guarded(probe, () -> results.accept(runProbe(target))), true);
         // A probe that hangs must not keep its permit from the other members.
-        long limitMillis = target.timeout().plus(PROBE_OVERDUE).toMillis();
-        var _ = ended.completeOnTimeout(false, limitMillis, TimeUnit.MILLISECONDS)
-                .thenAccept(inTime -> {
-                    probes.release();
-                    if (!inTime) {
-                        task.cancel(true);
-                    }
-                });
+        Timeouts.Timeout overdue = Timeouts.SHARED.start(target.timeout().plus(PROBE_OVERDUE), () -> {
+            probes.release();
+            task.cancel(true);
+        });
+        threads.execute(() -> {
+            task.run();
+            if (overdue.cancel()) {
+                probes.release();
+            }
+        });
     }
 
     private NodeEvent runProbe(ProbeTarget target) {

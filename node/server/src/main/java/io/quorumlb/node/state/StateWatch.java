@@ -2,8 +2,11 @@ package io.quorumlb.node.state;
 
 import io.quorumlb.node.core.state.NodeState;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -13,6 +16,7 @@ import java.util.function.Predicate;
 public final class StateWatch {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition published = lock.newCondition();
+    private final List<Consumer<NodeState>> listeners = new CopyOnWriteArrayList<>();
     private volatile NodeState current;
 
     /** Creates a holder with an initial state. */
@@ -31,6 +35,25 @@ public final class StateWatch {
         try {
             current = next;
             published.signalAll();
+            listeners.forEach(listener -> listener.accept(next));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Passes the current state and each later one to a listener, one at a time. Unlike a permanent waiter, it costs no
+     * wake-up per state.
+     *
+     * @param listener runs on the publishing thread; must be fast and must not throw
+     * @return the action that removes the listener
+     */
+    public Runnable listen(Consumer<NodeState> listener) {
+        lock.lock();
+        try {
+            listeners.add(listener);
+            listener.accept(current);
+            return () -> listeners.remove(listener);
         } finally {
             lock.unlock();
         }

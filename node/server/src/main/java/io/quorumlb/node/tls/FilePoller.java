@@ -14,7 +14,7 @@ public final class FilePoller implements AutoCloseable {
 
     /** Creates a poller that is idle until {@link #start}. */
     public static FilePoller of(String name, Runnable poll) {
-        return new FilePoller(Thread.ofVirtual().name(name).unstarted(() -> pollForever(poll)));
+        return new FilePoller(Thread.ofPlatform().daemon().name(name).unstarted(() -> pollForever(poll)));
     }
 
     public void start() {

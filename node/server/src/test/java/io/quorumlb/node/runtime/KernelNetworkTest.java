@@ -171,7 +171,8 @@ class KernelNetworkTest {
 
         /** Uses a new reader, because one that knows of no change reads nothing. */
         private static String seen() {
-            try (var kernel = new KernelNetwork(List.of(LINK))) {
+            // The absent interface loads the classes for errors while their files can still be opened.
+            try (var kernel = new KernelNetwork(List.of(LINK, "qlb-absent0"))) {
                 return seen(kernel);
             }
         }

@@ -337,6 +337,7 @@ final class PackageTable {
                 .with(PROTOBUF);
         shell(
                         "node.probe",
+                        "node.worker",
                         "http",
                         "linux",
                         "node.tls",
@@ -458,8 +459,10 @@ final class PackageTable {
                 .with("io.micrometer");
         shell("node.webhook", "node.core", "node.dns", "consensus.monitor", "consensus.webhook", "http", "text")
                 .with(JACKSON, "com.github.benmanes.caffeine.cache");
+        shell("node.worker").with(SLF4J);
         shell(
                         "node.shell",
+                        "node.worker",
                         "node.webhook",
                         "consensus.webhook",
                         "node.core",

@@ -9,7 +9,10 @@ import io.quorumlb.node.core.state.StepContext;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Polls the kernel's interfaces and neighbours once a second, and tracks local failures to send probes. */
+/**
+ * Requests the kernel's interfaces and neighbours once a second, and tracks local failures to send probes. The shell reads
+ * only the parts that have changed.
+ */
 public final class NetworkPolling {
     private static final Duration PERIOD = Duration.ofSeconds(1);
 
