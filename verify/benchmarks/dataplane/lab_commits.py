@@ -5,7 +5,7 @@ import subprocess
 from pathlib import Path
 
 from lab import BenchError
-from report import Row
+from report import COMMIT_MEDIAN, Row
 
 MEASURE = Path(__file__).resolve().parents[3] / "verify/benchmarks/bench-failover"
 VERIFIED = "weight set through the leader -> verified by all three"
@@ -34,5 +34,5 @@ def commits(count: int) -> list[Row]:
         raise BenchError(f"verify/benchmarks/bench-failover: {' '.join(done.stderr.split())[-400:]}")
     figures = next(sample for sample in json.loads(done.stdout.splitlines()[-1]) if sample["name"] == VERIFIED)
     note = f"{figures['count']} changes, from the API call to the third node's verification"
-    return [Row("commit to installed p50", "ours-site", LABEL, "ms", [figures["p50Millis"]], note),
+    return [Row(COMMIT_MEDIAN, "ours-site", LABEL, "ms", [figures["p50Millis"]], note),
             Row("commit to installed p99", "ours-site", LABEL, "ms", [figures["p99Millis"]])]

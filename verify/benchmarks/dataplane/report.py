@@ -10,6 +10,7 @@ from forwarders import Forwarder
 
 REFERENCE = "ours-dp-hash"  # the baseline of all ratios
 SLOTS, MEGAFLOWS_OVER = 1024, 64
+COMMIT_MEDIAN, COMMIT_RATIO_MAX = "commit to installed p50", 4.5
 
 
 @dataclass
@@ -57,7 +58,7 @@ def rows_of(forwarder: Forwarder, what: str, result: Any) -> list[Row]:
     if what == "commits":
         ordered = sorted(result)
         note = "from the start of ovn-nbctl --wait=hv to its end, one chassis"
-        return [row("commit to installed p50", "ms", [statistics.median(ordered)], f"{len(ordered)} changes, {note}"),
+        return [row(COMMIT_MEDIAN, "ms", [statistics.median(ordered)], f"{len(ordered)} changes, {note}"),
                 row("commit to installed p99", "ms", [ordered[(len(ordered) - 1) * 99 // 100]])]
     if what == "changes":
         rows = []
@@ -102,6 +103,11 @@ def targets(rows: list[Row]) -> list[tuple[str, str]]:
         left, right = found.get((what, ours)), found.get((what, other))
         if left is not None and right is not None:
             results.append((f"{what}: {ours} > {other}: {left:.0f} > {right:.0f}", left > right))
+    ours_ms, ovn_ms = found.get((COMMIT_MEDIAN, "ours-site")), found.get((COMMIT_MEDIAN, "ovn"))
+    if ours_ms is not None and ovn_ms:
+        ratio = ours_ms / ovn_ms
+        results.append((f"{COMMIT_MEDIAN}: three switches <= {COMMIT_RATIO_MAX} x ovn: {ours_ms:.1f} / {ovn_ms:.1f} ms = {ratio:.1f}",
+                        ratio <= COMMIT_RATIO_MAX))
     return [(text, "MET" if met else "MISSED") for text, met in results]
 
 
