@@ -1,6 +1,9 @@
 package io.quorumlb.node.api;
 
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.ServerCredentials;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -23,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -30,7 +34,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * A node's gRPC servers. The control service, with health and reflection, listens on the control address and on
- * loopback; the peer service listens on the control address only. Each call runs on its own thread, and peers and
+ * loopback; the peer service listens on the control address only. Each call but gossip runs on its own thread, and peers and
  * clients share no threads.
  */
 public final class ApiServer implements AutoCloseable {
@@ -135,7 +139,8 @@ public final class ApiServer implements AutoCloseable {
                 peers.credentials(),
                 builder -> peerLoops
                         .bootstrap(builder, PEERS, STREAM_BYTES_MAX)
-                        .executor(peerCalls)
+                        .directExecutor()
+                        .callExecutor(new PeerCallExecutors())
                         // A fixed window spares each message the HTTP/2 ping that estimates the bandwidth.
                         .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
                         .maxInboundMessageSize(PeerEndpoint.MESSAGE_BYTES_MAX)
@@ -169,6 +174,14 @@ public final class ApiServer implements AutoCloseable {
                                     .toList())
                             .addService(
                                     clientRequests.of(health.getHealthService().bindService())));
+        }
+    }
+
+    /** Delivers gossip on the I/O thread, and gives every other peer call its own thread. */
+    private final class PeerCallExecutors implements ServerCallExecutorSupplier {
+        @Override
+        public <Q, R> Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
+            return PeerEndpoint.neverBlocks(call.getMethodDescriptor()) ? Runnable::run : peerCalls;
         }
     }
 

@@ -6,7 +6,7 @@ import java.time.Duration;
  * The timeouts of a peer link.
  *
  * @param connect the connect timeout; shorter than the 1 s SYN retransmission, because a new attempt is faster
- * @param pingInterval the interval between pings
+ * @param pingInterval the time without a response after which the peer is pinged
  * @param response the time without a response after which the peer counts as lost
  * @param backoff the delay before reconnecting
  * @param propose the time after which a forwarded proposal has an unknown outcome
@@ -27,6 +27,14 @@ record LinkTimeouts(
             Duration.ofMillis(200),
             Duration.ofSeconds(4),
             Duration.ofSeconds(2));
+
+    /**
+     * Returns the time by which a confirmation in the peer's gossip may be late before the link pings. It is taken from
+     * the ping's timeout, so that a dead peer is detected as early.
+     */
+    Duration confirmationGrace() {
+        return response.dividedBy(5);
+    }
 
     /**
      * Returns the time that a lost peer has for the TLS handshake and the first response, once TCP has connected. A busy

@@ -22,6 +22,7 @@ final class Outbox {
 
     private final Caller caller;
     private final PeerStatistics statistics;
+    private final GossipReceipts receipts;
     private final LongSupplier nanoTime;
     private final ReentrantLock lock = new ReentrantLock();
     private final Deque<GossipParts.Part> parts = new ArrayDeque<>();
@@ -34,9 +35,10 @@ final class Outbox {
      *
      * @param nanoTime the clock for message ages, in nanoseconds
      */
-    Outbox(Caller caller, PeerStatistics statistics, LongSupplier nanoTime) {
+    Outbox(Caller caller, PeerStatistics statistics, GossipReceipts receipts, LongSupplier nanoTime) {
         this.caller = caller;
         this.statistics = statistics;
+        this.receipts = receipts;
         this.nanoTime = nanoTime;
     }
 
@@ -103,7 +105,9 @@ final class Outbox {
                 next = Optional.empty();
             }
             Duration waited = Duration.ofNanos(nanoTime.getAsLong() - partsSinceNanos);
-            GossipRequest request = parts.remove().toWire(caller, waited);
+            GossipRequest request = parts.remove().toWire(caller, waited).toBuilder()
+                    .setReceived(receipts.received())
+                    .build();
             statistics.recordSent(request.getSerializedSize());
             stream.get().onNext(request);
         }

@@ -1,6 +1,7 @@
 package io.quorumlb.node.peer;
 
 import io.grpc.Context;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -141,6 +142,12 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
         this.connections = connections;
         this.sourceNat = sourceNat;
         this.addresses = addresses;
+    }
+
+    /** Returns true for the method whose handler never blocks, so that its calls need no thread of their own. */
+    public static boolean neverBlocks(MethodDescriptor<?, ?> method) {
+        return method.getFullMethodName()
+                .equals(PeerServiceGrpc.getGossipMethod().getFullMethodName());
     }
 
     @Override
@@ -401,8 +408,9 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
             try {
                 GossipMessage read = read(message);
                 if (!read.isEmpty()) {
-                    statistics.recordReceived();
-                    messages.accept(new NodeId(message.getCaller().getNode()), read);
+                    var from = new NodeId(message.getCaller().getNode());
+                    statistics.recordReceived(from, message.getReceived());
+                    messages.accept(from, read);
                 }
             } catch (StatusRuntimeException e) {
                 rejected = true;

@@ -36,8 +36,9 @@ import org.slf4j.LoggerFactory;
  * The link to one peer: one connection with one outgoing gossip stream, re-established after every failure.
  *
  * <p>gRPC's keepalive pings at most every 10 s and its reconnect waits for the kernel's retransmissions; both are too
- * slow here. The link therefore pings the peer's health service itself and discards a silent connection. That also
- * prevents a peer that resumes from a pause from receiving the backlog as if it were fresh.
+ * slow here. The link therefore pings the peer's health service itself, unless the peer's gossip {@linkplain
+ * GossipReceipts confirms} this node's, and discards a silent connection. That also prevents a peer that resumes from a
+ * pause from receiving the backlog as if it were fresh.
  */
 final class PeerLink implements Runnable {
 
@@ -60,6 +61,7 @@ final class PeerLink implements Runnable {
     private final PeerLinkLog log;
     private final LongSupplier nanoTime;
     private volatile long lastResponseNanos;
+    private volatile boolean confirmedByGossip;
     private volatile Optional<ManagedChannel> open = Optional.empty();
     private volatile LinkState state = new LinkState.Unknown();
 
@@ -79,10 +81,15 @@ final class PeerLink implements Runnable {
         this.caller = caller;
         this.executor = executor;
         this.timeouts = timeouts;
-        this.outbox = new Outbox(caller, statistics, nanoTime);
+        GossipReceipts receipts = statistics.receipts(peer);
+        this.outbox = new Outbox(caller, statistics, receipts, nanoTime);
         this.copies = new CopyChannel(this::newChannel, caller, timeouts.propose());
         this.log = new PeerLinkLog(LoggerFactory.getLogger(PeerLink.class), peer, address, installing, nanoTime);
         this.nanoTime = nanoTime;
+        receipts.onConfirmation(() -> {
+            lastResponseNanos = nanoTime.getAsLong();
+            confirmedByGossip = true;
+        });
     }
 
     /** Queues a message without blocking; see {@link Outbox}. */
@@ -210,18 +217,25 @@ final class PeerLink implements Runnable {
         lastResponseNanos = nanoTime.getAsLong();
         open = Optional.of(channel);
         copies.onLinkUp();
+        Duration wait = timeouts.pingInterval();
         while (true) {
-            Optional<Status> end = call.awaitEnd(timeouts.pingInterval());
+            Optional<Status> end = call.awaitEnd(wait);
             if (end.isPresent()) {
                 return stateFor(end.get());
             }
             // A peer that rejects this node would have ended the stream by now.
             transitionTo(new LinkState.Connected());
-            Optional<LinkState> failure = ask(channel, timeouts.response());
-            if (failure.isPresent()) {
-                return failure.get();
+            Duration grace = confirmedByGossip ? timeouts.confirmationGrace() : Duration.ZERO;
+            wait = timeouts.pingInterval().plus(grace).minusNanos(nanoTime.getAsLong() - lastResponseNanos);
+            if (wait.toMillis() <= 0) {
+                confirmedByGossip = false;
+                Optional<LinkState> failure = ask(channel, timeouts.response().minus(grace));
+                if (failure.isPresent()) {
+                    return failure.get();
+                }
+                lastResponseNanos = nanoTime.getAsLong();
+                wait = timeouts.pingInterval();
             }
-            lastResponseNanos = nanoTime.getAsLong();
         }
     }
 

@@ -97,6 +97,7 @@ public final class PeerLinks implements AutoCloseable {
         });
         SortedMap<NodeId, OpenLink> before = links;
         links = Collections.unmodifiableSortedMap(next);
+        statistics.retainPeers(next.keySet());
         before.forEach((peer, link) -> {
             if (!link.equals(next.get(peer))) {
                 link.thread().interrupt();

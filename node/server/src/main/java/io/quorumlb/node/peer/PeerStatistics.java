@@ -1,11 +1,14 @@
 package io.quorumlb.node.peer;
 
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.PeerRejectionReason;
 import io.quorumlb.consensus.model.RejectedPeer;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
@@ -17,6 +20,7 @@ public final class PeerStatistics {
     private final LongAdder sentBytes = new LongAdder();
     private final LongAdder received = new LongAdder();
 
+    private final Map<NodeId, GossipReceipts> receipts = new ConcurrentHashMap<>();
     private final Consumer<RejectedPeer> rejectionListener;
 
     /**
@@ -57,7 +61,18 @@ public final class PeerStatistics {
         sentBytes.add(bytes);
     }
 
-    void recordReceived() {
+    /** Counts a gossip message from an authenticated peer; see {@link GossipReceipts#recordMessage}. */
+    void recordReceived(NodeId peer, long receivedByPeer) {
         received.increment();
+        receipts(peer).recordMessage(receivedByPeer);
+    }
+
+    GossipReceipts receipts(NodeId peer) {
+        return receipts.computeIfAbsent(peer, _ -> new GossipReceipts());
+    }
+
+    /** Drops the receipts of the nodes that have left the cluster. */
+    void retainPeers(Set<NodeId> peers) {
+        receipts.keySet().retainAll(peers);
     }
 }

@@ -1,8 +1,13 @@
 package io.quorumlb.node.peer;
 
 import io.grpc.InsecureServerCredentials;
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import io.grpc.ServerCredentials;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -38,6 +43,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -49,6 +55,7 @@ final class LoopbackPeer implements AutoCloseable {
     static final NodeId N2 = new NodeId("n2");
     static final NodeId N3 = new NodeId("n3");
 
+    final AtomicInteger pings = new AtomicInteger();
     final ScriptedLog log = new ScriptedLog();
     final List<RejectedPeer> refused = new CopyOnWriteArrayList<>();
     final PeerStatistics statistics = new PeerStatistics(refused::add);
@@ -105,8 +112,16 @@ final class LoopbackPeer implements AutoCloseable {
     }
 
     /** A server says that it has terminated shortly before its selector lets go of the port. */
-    private static Server start(int port, ServerCredentials credentials, PeerEndpoint endpoint) throws IOException {
+    private Server start(int port, ServerCredentials credentials, PeerEndpoint endpoint) throws IOException {
         long start = System.nanoTime();
+        var countPings = new ServerInterceptor() {
+            @Override
+            public <Q, R> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+                pings.incrementAndGet();
+                return next.startCall(call, headers);
+            }
+        };
         while (true) {
             try {
                 return NettyServerBuilder.forAddress(
@@ -114,7 +129,8 @@ final class LoopbackPeer implements AutoCloseable {
                         .executor(Executors.newVirtualThreadPerTaskExecutor())
                         .maxInboundMessageSize(PeerEndpoint.MESSAGE_BYTES_MAX)
                         .addService(PeerAccess.withCallerIdentity(endpoint))
-                        .addService(new HealthStatusManager().getHealthService())
+                        .addService(
+                                ServerInterceptors.intercept(new HealthStatusManager().getHealthService(), countPings))
                         .build()
                         .start();
             } catch (IOException e) {

@@ -39,6 +39,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
@@ -243,6 +244,56 @@ class PeerLinksTest {
             valve.open();
             links.send(N2, GossipMessages.of(GossipMessages.beat(N1, 7, 9)));
             assertEquals(9, peer.awaitHeartbeat().sequence());
+        }
+    }
+
+    @Test
+    void linkIsPingedOnlyWhileThePeersGossipConfirmsNothing() throws Exception {
+        var clock = new AtomicLong();
+        var clockReads = new AtomicLong();
+        try (LoopbackPeer peer = LoopbackPeer.n2(0);
+                PeerLinks links = new PeerLinks(
+                        LoopbackPeer.settings(N1),
+                        addresses(peer.address()),
+                        _ -> InsecureChannelCredentials.create(),
+                        statistics,
+                        () -> {
+                            clockReads.incrementAndGet();
+                            return clock.get();
+                        },
+                        TIMES)) {
+            await("connected", () -> links.connected().contains(N2));
+            int pings = peer.pings.get();
+            for (int confirmed = 1; confirmed <= 2; confirmed++) {
+                statistics.recordReceived(N2, confirmed);
+                clock.addAndGet(TIMES.pingInterval().toNanos());
+                long reads = clockReads.get();
+                await("checked", () -> clockReads.get() >= reads + 3);
+            }
+            assertEquals(pings, peer.pings.get());
+
+            // The peer's messages arrive, but this node's do not.
+            clock.addAndGet(TIMES.confirmationGrace().toNanos());
+            statistics.recordReceived(N2, 2);
+            await("pinged", () -> peer.pings.get() > pings);
+        }
+    }
+
+    @Test
+    void gossipConfirmsTheMessagesOfThePeer() throws Exception {
+        try (LoopbackPeer peer = LoopbackPeer.n2(0);
+                PeerLinks links = links(peer.address())) {
+            var confirmations = new AtomicLong();
+            peer.statistics.receipts(N1).onConfirmation(confirmations::incrementAndGet);
+            for (boolean received : List.of(false, true, false, true)) {
+                long before = confirmations.get();
+                if (received) {
+                    statistics.recordReceived(N2, 0);
+                }
+                links.send(N2, GossipMessages.of(GossipMessages.beat(N1, 7, 1)));
+                peer.awaitHeartbeat();
+                assertEquals(received ? 1 : 0, confirmations.get() - before);
+            }
         }
     }
 

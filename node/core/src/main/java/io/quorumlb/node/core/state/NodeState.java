@@ -142,13 +142,15 @@ public record NodeState(
         boolean nothingToAnnounce = datapath.verified()
                 .filter(intent -> intent.listeners().isEmpty())
                 .isPresent();
-        boolean withdrawn = datapath.verified().isPresent()
-                && cluster().inService(settings.self())
-                && RouteState.allWithdrawn(cluster());
         boolean announced = announcement.desired() == RouteState.Desired.ANNOUNCE && announcement.exportsRoutes();
         boolean forwardsOwned = !announcement.owned().isEmpty()
                 && cluster().nodes().maintenance(settings.self()).isEmpty();
-        return nothingToAnnounce || withdrawn || announced || forwardsOwned;
+        return nothingToAnnounce
+                || announced
+                || forwardsOwned
+                || (datapath.verified().isPresent()
+                        && cluster().inService(settings.self())
+                        && RouteState.allWithdrawn(cluster()));
     }
 
     /** Returns the reason why the node is not {@link #ready()}; empty if it is. */
