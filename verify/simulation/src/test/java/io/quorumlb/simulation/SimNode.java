@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -38,6 +39,7 @@ final class SimNode {
     private final NodeClock clock;
     private final SimEffectPerformer edge;
     private final List<NodeEvent> inbox = new ArrayList<>();
+    private final IdentityHashMap<NodeEvent, MonotonicTime> deferredAt = new IdentityHashMap<>();
     private NodeState state;
     private Optional<SimSourceNat> sourceNat = Optional.empty();
     private Optional<UnaryOperator<ClusterState>> injected = Optional.empty();
@@ -130,6 +132,7 @@ final class SimNode {
         if (stopped == 0) {
             life++;
             inbox.clear();
+            deferredAt.clear();
             gossipWaiting = 0;
             long incarnation = 100_000_000 + (world.scheduler.nowNanos() + wallClockOffset) / 1_000_000;
             state = initial(incarnation);
@@ -201,8 +204,13 @@ final class SimNode {
             gossipWaiting--;
             return;
         }
-        inbox.add(bird.withExports(event));
-        wake();
+        NodeEvent queued = bird.withExports(event);
+        inbox.add(queued);
+        if (!stepPlanned && acting() && NodeCore.canWait(state, queued)) {
+            deferredAt.put(queued, now());
+        } else {
+            wake();
+        }
     }
 
     private void wake() {
@@ -243,7 +251,10 @@ final class SimNode {
         if (!acting()) {
             return;
         }
-        List<NodeEvent> events = inbox.isEmpty() ? List.of(new NodeEvent.Tick()) : List.copyOf(inbox);
+        if (inbox.size() == deferredAt.size()) {
+            inbox.add(new NodeEvent.Tick());
+        }
+        List<NodeEvent> events = List.copyOf(inbox);
         inbox.clear();
         gossipWaiting = 0;
         Duration slept = now().since(state.steppedAt());
@@ -259,9 +270,15 @@ final class SimNode {
                 .toList();
         world.noteEvents(this, taken);
         world.checks.before(this, events);
+        List<NodeEvent> timed = taken.stream()
+                .map(event -> Optional.ofNullable(deferredAt.get(event))
+                        .<NodeEvent>map(at -> new NodeEvent.Deferred(at, event))
+                        .orElse(event))
+                .toList();
+        deferredAt.clear();
         Step step;
         try {
-            step = NodeCore.step(state, taken, now(), paused, slept);
+            step = NodeCore.step(state, timed, now(), paused, slept);
         } catch (RuntimeException e) {
             throw new InvariantViolation(
                     Invariant.CORE_NEVER_THROWS,

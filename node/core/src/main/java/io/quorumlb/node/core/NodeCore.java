@@ -77,8 +77,8 @@ public final class NodeCore {
         RaftLogFollower.detectPause(step, paused);
         GossipExchange.detectStall(step);
         events.forEach(event -> receiveContained(step, event));
-        StepScheduler.Urgency urgency = StepScheduler.urgency(state, events);
-        if (StepScheduler.tasksAreDue(step, urgency)) {
+        Urgency urgency = Urgency.of(state, events);
+        if (StepScheduler.tasksAreDue(state, step, urgency)) {
             for (StepPhase phase : StepPhase.values()) {
                 phase.run(step);
             }
@@ -87,6 +87,16 @@ public final class NodeCore {
             StepScheduler.onTasksSkipped(step);
         }
         return step.finish();
+    }
+
+    /**
+     * Returns true if the event needs no step of its own. The caller may then deliver it with the next step, as {@link
+     * NodeEvent.Deferred}.
+     */
+    public static boolean canWait(NodeState state, NodeEvent event) {
+        return state.schedule().idle()
+                && state.probeSchedule().backlog().isEmpty()
+                && Urgency.changesNothing(state, event);
     }
 
     private static void receiveContained(StepContext step, NodeEvent event) {
@@ -108,6 +118,9 @@ public final class NodeCore {
             }
             case NodeEvent.ProbeFinished(int memberId, long number, ProbeResult result) ->
                 ProbeScheduler.onProbeFinished(step, memberId, number, result);
+            case NodeEvent.Deferred(var at, NodeEvent.ProbeFinished(int memberId, long number, var result)) ->
+                ProbeScheduler.onProbeFinished(step, memberId, number, result, at);
+            case NodeEvent.Deferred(var _, NodeEvent waiting) -> receive(step, waiting);
             case NodeEvent.ProbeNotSent(int memberId, long number, String error) ->
                 ProbeScheduler.onProbeNotSent(step, memberId, number, error);
             case NodeEvent.EffectFailed(String effect, String error) -> Containment.effectFailed(step, effect, error);

@@ -1,172 +1,161 @@
 package io.quorumlb.node.core;
 
 import io.quorumlb.consensus.model.IdFilter;
+import io.quorumlb.consensus.model.IdSummary;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.node.core.gateway.PeerPathProbe;
-import io.quorumlb.node.core.gossip.state.EntryKey;
-import io.quorumlb.node.core.gossip.state.PeerRecord;
-import io.quorumlb.node.core.gossip.state.RecordDelta;
+import io.quorumlb.node.core.gossip.state.GossipState;
+import io.quorumlb.node.core.health.ProbePhases;
 import io.quorumlb.node.core.health.state.MemberProbe;
-import io.quorumlb.node.core.network.state.NeighbourKey;
-import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.node.core.leader.Successions;
+import io.quorumlb.node.core.proposal.Proposals;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.core.time.StepSchedule;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 
 /**
  * Decides whether a step runs the tasks, and when the next step is due.
  *
- * <p>After any change a node is <em>active</em> and checks its timers every 20 ms. An <em>idle</em> node sleeps until its
- * next heartbeat, a peer's timeout or the end of its timer slack, which coalesces probes and all slower timers. A task
- * therefore declares no deadline: its retries follow a change, and any other timer is late by the slack at most.
+ * <p>The tasks run on every change, at the {@link ExactTimers}, and on ticks that back off with the time since the last
+ * change: from 20 ms while the node is <em>active</em>, to the timer slack while it is <em>idle</em>, to the heartbeat once
+ * it is <em>quiet</em>. Most tasks therefore declare no deadline. Waiting for something that is late is not a change.
  */
 final class StepScheduler {
-    private static final Duration ACTIVE_PERIOD = Duration.ofMillis(20);
+    private static final Duration TICK_MIN = Duration.ofMillis(20);
+
+    /** The longest tick while the node waits for a leader, its switch or the retry of a failed task. */
+    private static final Duration WAITING_TICK = Duration.ofMillis(100);
 
     /** Longer than the retry delays of the tasks. */
     private static final Duration ACTIVE_FOR = Duration.ofMillis(1100);
 
+    /** Longer than the grace periods and the failback delay that a change may start. */
+    private static final Duration QUIET_AFTER = Duration.ofSeconds(12);
+
     private static final Duration SLACK_MAX = Duration.ofMillis(250);
     private static final int SLACKS_PER_PROBE_INTERVAL = 4;
 
-    /** The average number of probes that the slack may gather into one burst. */
-    private static final int PROBE_BURST = 50;
-
     private static final IdFilter<MemberProbe> FAILING = new IdFilter<>(MemberProbe::failing);
-
-    /** The work that a step's events require, in ascending order. */
-    enum Urgency {
-        /** They only confirm what the node knows. */
-        CONFIRMATION,
-        /** They are periodic, and the tasks must evaluate them. */
-        ROUTINE,
-        /** They make the node active. */
-        CHANGE
-    }
+    private static final IdSummary<Pool, Long> SHORTEST_INTERVAL_MILLIS =
+            new IdSummary<>(pool -> pool.monitor().interval().toMillis(), Math::min);
 
     private StepScheduler() {}
 
-    /** Classifies events against the state before them. Their handlers may still mark the step dirty. */
-    static Urgency urgency(NodeState state, List<NodeEvent> events) {
-        return events.stream()
-                .map(event -> urgency(state, event))
-                .max(Comparator.naturalOrder())
-                .orElse(Urgency.ROUTINE);
-    }
-
-    private static Urgency urgency(NodeState state, NodeEvent event) {
-        return switch (event) {
-            case NodeEvent.ProbeFinished _, NodeEvent.LeaseWritten _, NodeEvent.LeaseConfirmed _ ->
-                Urgency.CONFIRMATION;
-            case NodeEvent.GossipReceived(var _, var message) ->
-                message.deltas().stream().allMatch(StepScheduler::hasOnlyCounts)
-                        ? Urgency.CONFIRMATION
-                        : Urgency.CHANGE;
-            case NodeEvent.NeighbourUpdates updates ->
-                hasNewMac(state, updates) ? Urgency.CHANGE : Urgency.CONFIRMATION;
-            case NodeEvent.Tick _,
-                    NodeEvent.SwitchRead _,
-                    NodeEvent.PoolsRead _,
-                    NodeEvent.NetworkRead _,
-                    NodeEvent.NameResolved _,
-                    NodeEvent.StatusObserved _,
-                    NodeEvent.SourceNatObserved _,
-                    NodeEvent.ConnectionsCounted _,
-                    NodeEvent.AnnouncementRead _,
-                    NodeEvent.CertificatesChecked _ -> Urgency.ROUTINE;
-            // The safe choice for a new kind of event.
-            default -> Urgency.CHANGE;
-        };
-    }
-
-    /** Connection counts change every second under load, and a periodic task reads them. */
-    private static boolean hasOnlyCounts(RecordDelta delta) {
-        return !delta.entries().isEmpty()
-                && delta.entries().stream().allMatch(entry -> entry.key().kind() == EntryKey.COUNTS);
-    }
-
-    private static boolean hasNewMac(NodeState state, NodeEvent.NeighbourUpdates event) {
-        return event.updates().stream().anyMatch(update -> {
-            var known = state.neighbours().byKey().get(new NeighbourKey(update.interfaceName(), update.address()));
-            return known != null && !known.learned().equals(Optional.of(update.mac()));
-        });
-    }
-
     /** Returns true if the tasks must run, now that the events have been handled. */
-    static boolean tasksAreDue(StepContext step, Urgency urgency) {
-        return urgency != Urgency.CONFIRMATION
+    static boolean tasksAreDue(NodeState before, StepContext step, Urgency urgency) {
+        boolean confirmsOnly = urgency == Urgency.CONFIRMATION
+                || (urgency == Urgency.POLL && isQuiet(step, step.schedule().changedAt()) && isUnchanged(before, step));
+        return !confirmsOnly
                 || step.now.reached(step.schedule().wakeAt())
                 || step.dirty()
+                || step.reportChanged()
                 || !step.peerRequests().isEmpty()
                 || !step.missingRecords().isEmpty()
-                || !step.schedule().idle()
-                || isWaiting(step);
+                || !step.probeSchedule().backlog().isEmpty()
+                || step.neighbours().version() != before.neighbours().version()
+                || PeerPathProbe.hasRecovered(step)
+                || isUrgent(step);
+    }
+
+    /** Returns true if periodic reads found the switch and the network as before. */
+    private static boolean isUnchanged(NodeState before, StepContext step) {
+        return step.datapath().dump().version() == before.datapath().dump().version()
+                && step.datapath().verified().isPresent()
+                && step.network().view().equals(before.network().view())
+                && !step.now.reached(step.network().nextRead());
     }
 
     /** Schedules the next step after one that ran the tasks. */
     static void onTasksRan(StepContext step, Urgency urgency) {
         StepSchedule before = step.schedule();
-        boolean endsActivity = !before.idle() && step.now.reached(before.activeUntil());
-        if (urgency == Urgency.CHANGE || step.dirty() || isWaiting(step) || (endsActivity && suspectsMember(step))) {
-            schedule(step, step.now.plus(ACTIVE_FOR), Optional.empty(), step.now);
-        } else {
-            Optional<Duration> slack =
-                    endsActivity ? Optional.of(slack(step.log().cluster().model())) : before.timerSlack();
-            schedule(step, before.activeUntil(), slack, step.now);
-        }
+        MonotonicTime changedAt =
+                urgency == Urgency.CHANGE || step.dirty() || isUrgent(step) ? step.now : before.changedAt();
+        Optional<Duration> slack = step.now.reached(changedAt.plus(ACTIVE_FOR))
+                ? before.timerSlack()
+                        .or(() -> Optional.of(slack(step.log().cluster().model())))
+                : Optional.empty();
+        schedule(step, changedAt, slack, step.now);
     }
 
-    /** Schedules the next step after one that skipped the tasks. A heartbeat may have extended a peer's timeout. */
+    /** Schedules the next step after one that skipped the tasks. An event may have moved a timer. */
     static void onTasksSkipped(StepContext step) {
-        schedule(
-                step,
-                step.schedule().activeUntil(),
-                step.schedule().timerSlack(),
-                step.schedule().tasksRanAt());
+        StepSchedule before = step.schedule();
+        schedule(step, before.changedAt(), before.timerSlack(), before.tasksRanAt());
     }
 
     private static void schedule(
-            StepContext step, MonotonicTime activeUntil, Optional<Duration> slack, MonotonicTime tasksRanAt) {
-        MonotonicTime wakeAt = step.continues() ? step.now : tasksRanAt.plus(slack.orElse(ACTIVE_PERIOD));
-        if (slack.isPresent()) {
-            wakeAt = wakeAt.min(step.gossip().nextHeartbeat());
-            wakeAt = PeerPathProbe.nextTimeout(step).map(wakeAt::min).orElse(wakeAt);
+            StepContext step, MonotonicTime changedAt, Optional<Duration> slack, MonotonicTime tasksRanAt) {
+        Duration tick = slack.isEmpty()
+                ? activeTick(step, changedAt, tasksRanAt)
+                : isQuiet(step, changedAt) ? slack.get() : min(slack.get(), SLACK_MAX);
+        if (isWaiting(step)) {
+            tick = min(tick, WAITING_TICK);
         }
-        step.setSchedule(new StepSchedule(activeUntil, slack, tasksRanAt, wakeAt));
+        MonotonicTime wakeAt = step.continues()
+                ? step.now
+                : ExactTimers.next(step, tasksRanAt, tasksRanAt.plus(tick), slack.isEmpty());
+        step.setSchedule(new StepSchedule(changedAt, slack, tasksRanAt, wakeAt));
     }
 
-    /** Returns true if the node waits for a leader, a peer, its switch, room for probes or the retry of a failed task. */
+    /** Returns half the time since the change, unless probes or the leader's next scan need a shorter tick. */
+    private static Duration activeTick(StepContext step, MonotonicTime changedAt, MonotonicTime tasksRanAt) {
+        Model model = step.log().cluster().model();
+        Duration tick = min(SLACK_MAX, tasksRanAt.since(changedAt).dividedBy(2));
+        // A lower bound of the slack that visits no pool, because the configuration may have just changed.
+        Optional<Long> interval = SHORTEST_INTERVAL_MILLIS.of(model.pools());
+        if (interval.isPresent()) {
+            int ticks = Math.max(SLACKS_PER_PROBE_INTERVAL, model.members().size() / ProbePhases.BURST);
+            tick = min(tick, Duration.ofMillis(interval.get() / ticks));
+        }
+        Optional<MonotonicTime> scan = step.planning().due().earliest().filter(_ -> Proposals.leads(step));
+        if (scan.isPresent()) {
+            tick = min(tick, scan.get().since(tasksRanAt));
+        }
+        return tick.compareTo(TICK_MIN) > 0 ? tick : TICK_MIN;
+    }
+
+    private static Duration min(Duration one, Duration other) {
+        return one.compareTo(other) <= 0 ? one : other;
+    }
+
+    /** Returns true if no running timer needs a finer resolution than the heartbeat. */
+    private static boolean isQuiet(StepContext step, MonotonicTime changedAt) {
+        return step.now.reached(changedAt.plus(QUIET_AFTER))
+                && step.log().cluster().timers().members().isEmpty()
+                && step.balance().own().isEmpty()
+                && step.service().faultySince().isEmpty()
+                && step.service().wantsOut().isEmpty();
+    }
+
     private static boolean isWaiting(StepContext step) {
         return !step.log().caughtUp()
                 || step.log().isLeaderless()
-                || !step.gateways().paths().isEmpty()
-                || step.gossip().peers().values().stream().anyMatch(PeerRecord::isBehind)
                 || (step.datapath().verified().isEmpty() && !step.settings().isWitness())
-                || step.datapath().readAgainAt().isPresent()
                 || !step.probeSchedule().backlog().isEmpty()
                 || !step.defects().byTask().isEmpty();
     }
 
-    /** Returns true if a member may need fast probes. A suspicion begins with a change, so an idle node has none. */
-    private static boolean suspectsMember(StepContext step) {
-        return !step.suspicions().byMember().isEmpty() || FAILING.anyIn(step.probes());
+    /** Returns true while a member may need fast probes, or a pool waits for its next primary. Ticks do not back off then. */
+    private static boolean isUrgent(StepContext step) {
+        return !step.suspicions().isEmpty() || FAILING.anyIn(step.probes()) || Successions.isFencing(step);
     }
 
+    /** Returns the longest tick that the probes allow. */
     private static Duration slack(Model model) {
-        double millis = (double) SLACK_MAX.toMillis();
+        double millis = (double) GossipState.PERIOD.toMillis();
         double probesPerMilli = 0;
         for (Pool pool : model.pools().values()) {
-            double interval = (double) pool.monitor().interval().toMillis();
-            millis = Math.min(millis, interval / SLACKS_PER_PROBE_INTERVAL);
-            probesPerMilli += model.membersOf(pool.id()).size() / interval;
+            if (!ProbePhases.followHeartbeat(model, pool.monitor())) {
+                double interval = (double) pool.monitor().interval().toMillis();
+                millis = Math.min(millis, interval / SLACKS_PER_PROBE_INTERVAL);
+                probesPerMilli += model.membersOf(pool.id()).size() / interval;
+            }
         }
-        millis = Math.min(millis, PROBE_BURST / probesPerMilli);
-        return Duration.ofMillis(Math.max(ACTIVE_PERIOD.toMillis(), (long) millis));
+        millis = Math.min(millis, ProbePhases.BURST / probesPerMilli);
+        return Duration.ofMillis(Math.max(TICK_MIN.toMillis(), (long) millis));
     }
 }

@@ -167,7 +167,12 @@ public final class NodeDriver {
             return;
         }
         prepare(now);
-        if (!events.isEmpty() || now.reached(state.schedule().wakeAt())) {
+        if (!now.reached(state.schedule().wakeAt())
+                && events.stream()
+                        .allMatch(event -> event instanceof NodeEvent.Deferred || NodeCore.canWait(state, event))) {
+            events.forEach(event ->
+                    inbox.add(event instanceof NodeEvent.Deferred ? event : new NodeEvent.Deferred(now, event)));
+        } else {
             // Only a paused process misses its deadline.
             Duration paused = now.since(now.min(state.schedule().wakeAt()));
             finish(NodeCore.step(state, events, now, paused, now.since(state.steppedAt())), now);

@@ -3,14 +3,17 @@ package io.quorumlb.node.shell;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.state.NodeEvent;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The loop's event queue, in order of arrival. Any thread may deliver.
@@ -24,7 +27,15 @@ public final class Inbox {
     private static final int NEIGHBOURS_WAITING_MAX = 64;
     private static final int EVENTS_PER_STEP_MAX = 1024;
 
-    private final BlockingQueue<NodeEvent> events = new LinkedBlockingQueue<>();
+    /** This many waiting events wake the loop, which keeps them below the limit of neighbour updates. */
+    private static final int DEFERRED_MAX = NEIGHBOURS_WAITING_MAX / 2;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition wanted = lock.newCondition();
+    private final Deque<NodeEvent> events = new ArrayDeque<>();
+    /** Set only while the loop sleeps, so that it decides from the state with which the next step begins. */
+    private @Nullable UnaryOperator<NodeEvent> deferral;
+
     private final Map<NodeId, AtomicInteger> gossipWaiting = new ConcurrentHashMap<>();
     private final AtomicInteger neighboursWaiting = new AtomicInteger();
     private final AtomicLong dropped = new AtomicLong();
@@ -42,7 +53,17 @@ public final class Inbox {
         if (full) {
             return;
         }
-        events.add(event);
+        lock.lock();
+        try {
+            NodeEvent queued = deferral == null ? event : deferral.apply(event);
+            events.add(queued);
+            if (!(queued instanceof NodeEvent.Deferred) || events.size() >= DEFERRED_MAX) {
+                deferral = null;
+                wanted.signal();
+            }
+        } finally {
+            lock.unlock();
+        }
     }
 
     private AtomicInteger waiting(NodeId from) {
@@ -63,12 +84,34 @@ public final class Inbox {
         return dropped.get();
     }
 
-    /** Moves the queued events into the list. Adds a tick if none arrives within the given time. */
-    void take(List<NodeEvent> into, Duration tick) throws InterruptedException {
-        NodeEvent first = events.poll(tick.toNanos(), TimeUnit.NANOSECONDS);
-        into.add(first == null ? new NodeEvent.Tick() : first);
-        events.drainTo(into, EVENTS_PER_STEP_MAX);
-        for (NodeEvent event : into) {
+    /**
+     * Moves the queued events into the list. Adds a tick if none needs a step within the given time.
+     *
+     * @param defer returns a {@link NodeEvent.Deferred} for an event that need not end the wait, and otherwise the event;
+     *     runs on the delivering thread
+     */
+    void take(List<NodeEvent> into, Duration tick, UnaryOperator<NodeEvent> defer) throws InterruptedException {
+        lock.lockInterruptibly();
+        try {
+            if (events.isEmpty()) {
+                deferral = defer;
+                long left = tick.toNanos();
+                while (deferral != null && left > 0) {
+                    left = wanted.awaitNanos(left);
+                }
+                if (deferral != null) {
+                    events.add(new NodeEvent.Tick());
+                }
+            }
+            while (!events.isEmpty() && into.size() < EVENTS_PER_STEP_MAX) {
+                into.add(events.remove());
+            }
+        } finally {
+            deferral = null;
+            lock.unlock();
+        }
+        for (NodeEvent taken : into) {
+            NodeEvent event = taken instanceof NodeEvent.Deferred deferred ? deferred.event() : taken;
             if (event instanceof NodeEvent.GossipReceived(NodeId from, var _)) {
                 waiting(from).decrementAndGet();
             } else if (event instanceof NodeEvent.NeighbourUpdates) {

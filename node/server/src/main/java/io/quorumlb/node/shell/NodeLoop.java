@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -71,7 +72,7 @@ public final class NodeLoop {
         NodeState state = watch.current();
         while (true) {
             var waitsSince = new MonotonicTime(nanoTime.getAsLong());
-            inbox.take(events, state.schedule().wakeAt().since(waitsSince));
+            inbox.take(events, state.schedule().wakeAt().since(waitsSince), deferral(state));
             Duration pause = pauseDetector.longestGap();
             long start = nanoTime.getAsLong();
             var now = new MonotonicTime(start);
@@ -82,6 +83,12 @@ public final class NodeLoop {
             recordStepTime(Duration.ofNanos(nanoTime.getAsLong() - start), events.size());
             events.clear();
         }
+    }
+
+    private UnaryOperator<NodeEvent> deferral(NodeState state) {
+        return event -> NodeCore.canWait(state, event)
+                ? new NodeEvent.Deferred(new MonotonicTime(nanoTime.getAsLong()), event)
+                : event;
     }
 
     private void recordStepTime(Duration took, int events) {

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * input.
  */
 final class PauseDetector {
-    private static final Duration INTERVAL = Duration.ofMillis(50);
+    private static final Duration INTERVAL = Duration.ofMillis(100);
 
     private final LongSupplier nanos;
     private long last;

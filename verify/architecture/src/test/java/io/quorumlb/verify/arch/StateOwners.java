@@ -21,6 +21,7 @@ final class StateOwners {
         // The step itself.
         owners("NodeCore").write("shortenQueueDelay", "markInputReceived", "setCertificates");
         owners("StepScheduler").write("setSchedule");
+        owners("PeerPathProbe").write("markReportChanged");
         owners("Containment").write("setDefects");
         owners("Containment", "FlowReconciler", "NodeSourceNatRules", "QuarantineInstaller")
                 .write("rollBack");

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.gateway;
 
+import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.consensus.model.NodeId;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Rates the nodes as owners of gateway addresses and VIPs. Every node keeps the ratings, so a new leader has them at
@@ -69,6 +71,24 @@ public final class NodeRatings {
             }
         }
         return !step.gateways().paths().isEmpty();
+    }
+
+    /** Reports the times at which a grace period ends, or a silent node's rating changes. */
+    public static void timers(StepContext step, Consumer<MonotonicTime> timer) {
+        // A grace period is exceeded only just after it is reached.
+        for (NodeStability node : step.gateways().stability().values()) {
+            node.switchDownSince().ifPresent(since -> timer.accept(since.plus(SWITCH_RESTART_GRACE.plusNanos(1))));
+            node.fillingSince().ifPresent(since -> timer.accept(since.plus(FILLING_GRACE.plusNanos(1))));
+        }
+        if (step.log().leadership() instanceof Leadership.Leading) {
+            for (NodeId node : step.gateways().paths().keySet()) {
+                Optional.ofNullable(step.gossip().peers().get(node))
+                        .flatMap(held -> held.age(step.now))
+                        .ifPresent(age -> timer.accept(step.now.plus(HEARD_LIMIT.minus(age))));
+                timer.accept(
+                        step.now.plus(CONTROLLER_DOWN_LIMIT.plusNanos(1).minus(PeerPathProbe.silence(step, node))));
+            }
+        }
     }
 
     /** Updates the stability of every node. */

@@ -28,6 +28,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -45,6 +46,9 @@ public final class PeerPathProbe {
     /** Probes overlap: an unanswered one times out after a few periods. */
     private static final Duration PERIOD = Duration.ofMillis(100);
 
+    /** The period after a response, which stays valid for much longer. */
+    private static final Duration RESPONDING_PERIOD = Duration.ofMillis(200);
+
     /** A spoke needs the result only for its status and its copies. The hubs' probes decide about a failover. */
     private static final Duration SPOKE_PERIOD = Duration.ofSeconds(1);
 
@@ -56,7 +60,9 @@ public final class PeerPathProbe {
     public static void onProbeResult(StepContext step, NodeId node, boolean responded) {
         PeerPathState pathState = step.gateways().paths().get(node);
         if (pathState != null) {
-            put(step, node, pathState.withResult(responded, step.now));
+            PeerPathState next = pathState.withResult(responded, step.now);
+            boolean slower = responded && !Hubs.of(step).isSpoke();
+            put(step, node, slower ? next.withPeriod(RESPONDING_PERIOD) : next);
         }
     }
 
@@ -66,7 +72,7 @@ public final class PeerPathProbe {
             if (node.equals(step.settings().self())) {
                 continue;
             }
-            if (silence(step, node).compareTo(SILENT.plus(hubs.relayDelay(node))) < 0) {
+            if (overdue(step, hubs, node).isNegative()) {
                 forget(step, node);
             } else {
                 probe(step, node, hubs.isSpoke() ? SPOKE_PERIOD : PERIOD);
@@ -74,13 +80,30 @@ public final class PeerPathProbe {
         }
     }
 
-    /** Returns the time at which the first peer counts as silent unless its heartbeat arrives; empty without peers. */
-    public static Optional<MonotonicTime> nextTimeout(StepContext step) {
+    /** Reports the time at which each peer counts as silent, or at which a silent one is probed again. */
+    public static void timers(StepContext step, Consumer<MonotonicTime> timer) {
         Hubs hubs = Hubs.of(step);
-        return step.settings().nodes().stream()
-                .filter(node -> !node.equals(step.settings().self()))
-                .map(node -> step.now.plus(SILENT.plus(hubs.relayDelay(node)).minus(silence(step, node))))
-                .reduce(MonotonicTime::min);
+        for (NodeId node : step.settings().nodes()) {
+            PeerPathState pathState = step.gateways().paths().get(node);
+            if (pathState != null) {
+                timer.accept(pathState.nextProbe());
+            } else if (!node.equals(step.settings().self())) {
+                timer.accept(step.now.plus(overdue(step, hubs, node).negated()));
+            }
+        }
+    }
+
+    /** Returns true if the heartbeat of a silent node has arrived. */
+    public static boolean hasRecovered(StepContext step) {
+        return !step.gateways().paths().isEmpty()
+                && step.gateways().paths().keySet().stream()
+                        .anyMatch(node -> step.settings().nodes().contains(node)
+                                && overdue(step, Hubs.of(step), node).isNegative());
+    }
+
+    /** Returns the time for which the node has counted as silent; negative if it does not. */
+    private static Duration overdue(StepContext step, Hubs hubs, NodeId node) {
+        return silence(step, node).minus(SILENT).minus(hubs.relayDelay(node));
     }
 
     /**
@@ -90,9 +113,14 @@ public final class PeerPathProbe {
     static Duration silence(StepContext step, NodeId node) {
         Duration observedFor = step.now.since(step.gateways().observingSince());
         return Optional.ofNullable(step.gossip().peers().get(node))
-                .flatMap(held -> held.age(step.now))
+                .flatMap(held -> held.silence(step.now))
                 .filter(age -> age.compareTo(observedFor) < 0)
                 .orElse(observedFor);
+    }
+
+    /** Returns true if the node has been silent for longer than a busy host explains. */
+    static boolean staysSilent(StepContext step, NodeId node) {
+        return silent(step, node) && overdue(step, Hubs.of(step), node).compareTo(RESPONDING_PERIOD) >= 0;
     }
 
     /** Returns true if the node's heartbeat is overdue. */
@@ -145,7 +173,7 @@ public final class PeerPathProbe {
             return nodes;
         }
         state.gateways().paths().forEach((node, pathState) -> {
-            if (pathState.result() == result) {
+            if (pathState.reportedResult() == result) {
                 nodes.add(node);
             }
         });
@@ -172,7 +200,7 @@ public final class PeerPathProbe {
         if (!probes.isEmpty()) {
             // Rotates through the segments, so that one broken link is not mistaken for a dead node.
             step.emit(probes.get(pathState.probesSent() % probes.size()));
-            pathState = pathState.probeSent(step.now.plus(period));
+            pathState = pathState.probeSent(step.now, period);
         }
         put(step, node, pathState);
     }
@@ -255,7 +283,7 @@ public final class PeerPathProbe {
                     new TreeMap<>(step.gateways().paths());
             paths.remove(node);
             step.setPeerPaths(paths);
-            step.markDirtyIf(pathState.result() == PeerPathState.Result.ANSWERS || hasWitness(step.settings()));
+            onChanged(step, pathState, PeerPathState.first(step.now));
         }
     }
 
@@ -266,6 +294,17 @@ public final class PeerPathProbe {
         SortedMap<NodeId, PeerPathState> paths = new TreeMap<>(step.gateways().paths());
         PeerPathState before = paths.put(node, pathState);
         step.setPeerPaths(paths);
-        step.markDirtyIf(before != null && before.result() != pathState.result());
+        if (before != null) {
+            onChanged(step, before, pathState);
+        }
+    }
+
+    /** A datapath that dies or returns is a change. A response shows only that a heartbeat is late. */
+    private static void onChanged(StepContext step, PeerPathState before, PeerPathState after) {
+        step.markDirtyIf(
+                (before.result() == PeerPathState.Result.DEAD) != (after.result() == PeerPathState.Result.DEAD));
+        if (before.reportedResult() != after.reportedResult()) {
+            step.markReportChanged();
+        }
     }
 }

@@ -91,7 +91,7 @@ public final class VipClaims {
     private static long verifiedRevision(StepContext step, NodeId node) {
         return Optional.ofNullable(step.gossip().peers().get(node))
                 .flatMap(PeerRecord::report)
-                .filter(_ -> !PeerPathProbe.silent(step, node))
+                .filter(_ -> !PeerPathProbe.staysSilent(step, node))
                 .map(report -> report.gateways().vips().verifiedRevision())
                 .orElse(0L);
     }

@@ -10,10 +10,13 @@ import io.quorumlb.node.core.gossip.state.ReceivedHeartbeat;
 import io.quorumlb.node.core.gossip.state.RecordDelta;
 import io.quorumlb.node.core.gossip.state.RecordVersion;
 import io.quorumlb.node.core.health.SuspicionHandler;
+import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.state.Hubs;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.EvenChoice;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.node.core.time.PhasedSchedule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,11 +24,13 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * Publishes this node's record and relays the records of other nodes, so that one broken link hides no node.
  *
- * <p>Changes to the local record are pushed to every peer at once, assuming that earlier changes arrived. Every {@link
+ * <p>Changes to the local record are pushed to every peer at once, assuming that earlier changes arrived; only
+ * {@linkplain RecordChange#PROGRESS progress} waits for its result. Every {@link
  * GossipState#PERIOD}, all known heartbeats go to every peer, and one pseudo-randomly chosen peer receives the version
  * of every record held here (anti-entropy). A node that detects a gap requests the missing entries. No sender waits for
  * a response.
@@ -36,13 +41,16 @@ public final class GossipExchange {
     /** Delays a request, because the owner's delta for a heartbeat may still be in flight. */
     private static final Duration REQUEST_DELAY = Duration.ofMillis(100);
 
+    /** Longer than the commit of a write's generation takes. */
+    private static final Duration PROGRESS_DELAY = Duration.ofMillis(40);
+
     /** The entry limit per record: several times the size of a record in the largest supported cluster. */
     static final int ENTRIES_MAX = 1 << 18;
 
     private static final Duration REQUEST_RETRY = Duration.ofMillis(200);
 
     /** After a longer queueing delay, old messages may keep arriving in the following steps. */
-    private static final Duration STALL = Duration.ofMillis(200);
+    private static final Duration STALL = Duration.ofMillis(250);
 
     private static final Duration STALL_WINDOW = Duration.ofSeconds(1);
 
@@ -115,8 +123,9 @@ public final class GossipExchange {
             raiseIncarnationIfNeeded(step, heartbeat.recordVersion(), heartbeat.sequence());
         } else if (isPeer(step, heartbeat.owner())) {
             PeerRecord old = peerRecord(step, heartbeat.owner());
-            PeerRecord next = old.with(
-                    new ReceivedHeartbeat(heartbeat.agedBy(maxQueueDelay(step)), step.now), from, REQUEST_DELAY);
+            Duration queued = maxQueueDelay(step);
+            PeerRecord next =
+                    old.with(new ReceivedHeartbeat(heartbeat.agedBy(queued), step.now, queued), from, REQUEST_DELAY);
             store(step, heartbeat.owner(), old, next);
         }
     }
@@ -198,30 +207,69 @@ public final class GossipExchange {
 
     public static void tick(StepContext step) {
         boolean heartbeatDue = step.now.reached(step.gossip().nextHeartbeat());
+        boolean changed = step.dirty() || step.reportChanged() || isProgressDue(step);
         if (!heartbeatDue
-                && !step.dirty()
+                && !changed
                 && step.peerRequests().isEmpty()
                 && step.missingRecords().isEmpty()
                 && step.gossip().peers().values().stream().noneMatch(PeerRecord::isBehind)) {
             return;
         }
         SortedMap<NodeId, GossipMessageBuilder> messages = new TreeMap<>();
-        if (step.dirty() || heartbeatDue) {
-            publish(step, messages, heartbeatDue);
+        if (changed || heartbeatDue) {
+            OwnRecord own = RecordPublisher.next(step.state(), step.now, heartbeatDue);
+            if (heartbeatDue || !withhold(step, own)) {
+                publish(step, own, messages, heartbeatDue);
+            }
         }
         sendRequested(step, messages);
         requestMissing(step, messages);
         messages.forEach((peer, builder) -> builder.send());
     }
 
+    /** Reports the times at which withheld progress is published and missing entries are requested. */
+    public static void timers(StepContext step, Consumer<MonotonicTime> timer) {
+        step.gossip().publishAt().ifPresent(timer);
+        for (PeerRecord held : step.gossip().peers().values()) {
+            if (held.isBehind()) {
+                timer.accept(held.requestAt());
+            }
+        }
+    }
+
+    /** The end of a flow change is published at once, and makes the progress before it obsolete. */
+    private static boolean isProgressDue(StepContext step) {
+        return step.gossip().publishAt().filter(step.now::reached).isPresent()
+                && (step.datapath().phase() == SwitchState.Phase.IDLE
+                        || step.datapath().comparison().attempt().isEmpty());
+    }
+
+    /** Returns true if the record is not worth a message yet, and sets the time of that message. */
+    private static boolean withhold(StepContext step, OwnRecord next) {
+        GossipState gossip = step.gossip();
+        return switch (RecordChange.between(gossip.own(), next)) {
+            case NONE -> {
+                step.setGossip(gossip.withPublishAt(Optional.empty()));
+                yield true;
+            }
+            case PROGRESS -> {
+                if (gossip.publishAt().isEmpty()) {
+                    step.setGossip(gossip.withPublishAt(Optional.of(step.now.plus(PROGRESS_DELAY))));
+                }
+                yield !isProgressDue(step);
+            }
+            case RESULT -> false;
+        };
+    }
+
     private static void publish(
-            StepContext step, SortedMap<NodeId, GossipMessageBuilder> messages, boolean heartbeatDue) {
-        OwnRecord own = RecordPublisher.next(step.state(), step.now, heartbeatDue);
+            StepContext step, OwnRecord own, SortedMap<NodeId, GossipMessageBuilder> messages, boolean heartbeatDue) {
         step.setGossip(step.gossip()
                 .published(
                         own,
                         heartbeatDue
-                                ? step.now.plus(GossipState.PERIOD)
+                                ? PhasedSchedule.next(
+                                        step.now, step.settings().self().value(), GossipState.PERIOD)
                                 : step.gossip().nextHeartbeat()));
         Hubs hubs = Hubs.of(step);
         List<NodeId> peers =
@@ -233,7 +281,11 @@ public final class GossipExchange {
                     .sent()
                     .getOrDefault(peer, RecordVersion.none(step.settings().self())));
             if (heartbeatDue && !hubs.isSpoke()) {
-                step.gossip().peers().keySet().forEach(builder::addHeartbeat);
+                step.gossip().peers().forEach((owner, held) -> {
+                    if (!owner.equals(peer) || !isCurrent(step, held)) {
+                        builder.addHeartbeat(owner);
+                    }
+                });
             }
         });
         if (heartbeatDue && !peers.isEmpty()) {
@@ -242,6 +294,13 @@ public final class GossipExchange {
             step.setGossip(step.gossip().exchanged());
             step.settings().nodes().forEach(messageTo(step, messages, peers.get(chosen))::addHeldVersion);
         }
+    }
+
+    /** A node needs its own heartbeat back only if its newer ones are ignored here, to raise its incarnation. */
+    private static boolean isCurrent(StepContext step, PeerRecord held) {
+        return held.silence(step.now)
+                .filter(silence -> silence.compareTo(GossipState.PERIOD) <= 0)
+                .isPresent();
     }
 
     private static GossipMessageBuilder messageTo(

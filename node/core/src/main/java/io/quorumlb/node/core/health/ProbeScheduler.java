@@ -22,7 +22,6 @@ import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
-import io.quorumlb.node.core.time.PhasedSchedule;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -41,12 +40,18 @@ public final class ProbeScheduler {
     private ProbeScheduler() {}
 
     public static void onProbeFinished(StepContext step, int memberId, long number, ProbeResult result) {
+        onProbeFinished(step, memberId, number, result, step.now);
+    }
+
+    /** Records a result that arrived at the given time, which may be before this step. */
+    public static void onProbeFinished(
+            StepContext step, int memberId, long number, ProbeResult result, MonotonicTime at) {
         MemberProbe probe = step.probes().get(memberId);
         Optional<HealthMonitor> monitor = step.monitor(memberId);
         if (probe != null && monitor.isPresent()) {
             MemberProbe noted = probe.withQueue(
                     ProbeRoute.counts(step, memberId, result)
-                            ? probe.queue().ended(number, result, step.now)
+                            ? probe.queue().ended(number, result, at)
                             : probe.queue().without(number));
             step.putProbe(memberId, countResults(step, memberId, noted, monitor.get()));
             if (number == 1 && result.success()) {
@@ -276,12 +281,12 @@ public final class ProbeScheduler {
             probe = probe.withSlow(!probe.slow());
         }
         if (normal && probe.slow() && !sample.isDue(member, probe)) {
-            step.putProbe(member.id(), probe.withNext(next(step, member, monitor)));
+            step.putProbe(member.id(), probe.withNext(ProbePhases.next(step, member, monitor)));
             return;
         }
         Optional<ProbeRoute> route = normal ? route(step, member) : Optional.empty();
         if (route.isPresent() && admission.admit(member.id())) {
-            MemberProbe started = probe.started(step.now, next(step, member, monitor), monitor);
+            MemberProbe started = probe.started(step.now, ProbePhases.next(step, member, monitor), monitor);
             start(step, member, monitor, route.get(), started);
         } else if (known != null && !probe.equals(known)) {
             step.putProbe(member.id(), probe);
@@ -344,9 +349,5 @@ public final class ProbeScheduler {
                 _ -> ProbeSource.of(step, member) instanceof ProbeSource.Found(IpAddress address)
                         ? Optional.of(address)
                         : Optional.empty());
-    }
-
-    private static MonotonicTime next(StepContext step, Member member, HealthMonitor monitor) {
-        return PhasedSchedule.next(step.now, step.settings().self().value() + "/" + member.key(), monitor.interval());
     }
 }

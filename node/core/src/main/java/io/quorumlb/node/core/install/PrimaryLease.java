@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -75,6 +76,20 @@ public final class PrimaryLease {
                     .build());
             step.emit(new NodeEffect.WriteLease(lease(step).number(), List.of(LeaseFlows.clock(nonce(step)))));
         }
+    }
+
+    /** Reports the times of the next renewal, of the expiry, and at which the switch has settled. */
+    public static void timers(StepContext step, Consumer<MonotonicTime> timer) {
+        LeaseState lease = lease(step);
+        lease.validUntil().ifPresent(expiry -> {
+            timer.accept(expiry);
+            if (lease.phase() == Phase.IDLE) {
+                timer.accept(lease.nextAt());
+            }
+            if (lease.settling() instanceof Settling.Until(MonotonicTime time)) {
+                timer.accept(time);
+            }
+        });
     }
 
     private static boolean isNeeded(StepContext step) {

@@ -72,6 +72,19 @@ public final class Successions {
         unleased.forEach(generation -> confirmLeases(step, generation));
     }
 
+    /** Returns true on the leader while a fence is too recent for every lease to have ended. */
+    public static boolean isFencing(StepContext step) {
+        IdMap<Fence> fences = step.leaderTasks().fences().byPool();
+        return !fences.isEmpty()
+                && Proposals.leads(step)
+                && fences.keySet().stream()
+                        .anyMatch(id -> step.planning().pool(id).hasPendingCommit()
+                                && fences.find(id)
+                                        .filter(fence -> !step.now.reached(
+                                                fence.seenAt().plus(FENCE_WAIT).plus(POLL)))
+                                        .isPresent());
+    }
+
     private static void confirmLeases(StepContext step, PoolGeneration generation) {
         ProposalKey key = ProposalTopic.LEASE_CONFIRMATION.key(generation.poolId());
         if (Proposals.mayPropose(step, key)

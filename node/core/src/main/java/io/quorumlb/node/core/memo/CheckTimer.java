@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.memo;
 
 import io.quorumlb.node.core.time.MonotonicTime;
+import java.util.Optional;
 
 /**
  * The timer of a check that runs on request, with a minimum time between runs. It sets no deadline without a request.
@@ -17,6 +18,11 @@ public record CheckTimer(MonotonicTime notBefore, boolean requested) {
     /** Returns this timer with a run requested. */
     public CheckTimer request() {
         return at(notBefore);
+    }
+
+    /** Returns the time of the requested run; empty without a request. */
+    public Optional<MonotonicTime> dueAt() {
+        return requested ? Optional.of(notBefore) : Optional.empty();
     }
 
     public boolean isDue(MonotonicTime now) {

@@ -4,6 +4,7 @@ import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.IdSummary;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One time per ID. Finding the due IDs does not visit the others.
@@ -32,6 +33,11 @@ public record Deadlines(IdMap<MonotonicTime> byId) {
 
     public boolean isEmpty() {
         return byId.isEmpty();
+    }
+
+    /** Returns the earliest time; empty if there is none. */
+    public Optional<MonotonicTime> earliest() {
+        return EARLIEST.of(byId);
     }
 
     /** Returns true if any time is reached. */

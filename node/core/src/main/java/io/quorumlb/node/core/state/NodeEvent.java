@@ -15,6 +15,7 @@ import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.report.state.CertificateReport;
 import io.quorumlb.node.core.report.state.CommittedDigest;
+import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.ovs.connection.OpenConnections;
 import io.quorumlb.ovs.flow.SwitchDatabase;
@@ -39,6 +40,9 @@ public sealed interface NodeEvent {
 
     /** A member's probe with this number finished. */
     record ProbeFinished(int memberId, long number, ProbeResult result) implements NodeEvent {}
+
+    /** An event that changes nothing arrived at this time, and has waited for the next step. */
+    record Deferred(MonotonicTime at, NodeEvent event) implements NodeEvent {}
 
     /** A local error kept a member's probe with this number from being sent. */
     record ProbeNotSent(int memberId, long number, String error) implements NodeEvent {}

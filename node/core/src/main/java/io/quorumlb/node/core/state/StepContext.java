@@ -105,6 +105,7 @@ public final class StepContext {
     // These are not part of the node state, and end with the step.
     private Duration queueDelay;
     private boolean dirty;
+    private boolean reportChanged;
     private boolean inputReceived;
     private boolean continues;
     private final SortedSet<NodeId> updatedPeers = new TreeSet<>();
@@ -521,6 +522,15 @@ public final class StepContext {
 
     public void markDirtyIf(boolean changed) {
         dirty |= changed;
+    }
+
+    /** Returns true if the report must be gossiped at once, although nothing has changed that makes the node active. */
+    public boolean reportChanged() {
+        return reportChanged;
+    }
+
+    public void markReportChanged() {
+        reportChanged = true;
     }
 
     /** Returns true if gossip or a proposal result arrived, which may change the leader's plans. */

@@ -11,8 +11,23 @@ public final class PhasedSchedule {
      * later ones.
      */
     public static MonotonicTime next(MonotonicTime now, String name, Duration period) {
+        return next(now, period, Math.floorMod(hash(name), period.toNanos()));
+    }
+
+    /**
+     * Like {@link #next}, but every instant is also one of another schedule.
+     *
+     * @param period a multiple of the other schedule's period
+     */
+    public static MonotonicTime nextOnGrid(
+            MonotonicTime now, String name, Duration period, String gridName, Duration gridPeriod) {
+        long grid = gridPeriod.toNanos();
+        long phase = Math.floorMod(hash(name), period.toNanos());
+        return next(now, period, phase - phase % grid + Math.floorMod(hash(gridName), grid));
+    }
+
+    private static MonotonicTime next(MonotonicTime now, Duration period, long phase) {
         long nanos = period.toNanos();
-        long phase = Math.floorMod(hash(name), nanos);
         long sincePhase = Math.floorMod(now.nanos() - phase, nanos);
         return now.plus(Duration.ofNanos(nanos - sincePhase));
     }

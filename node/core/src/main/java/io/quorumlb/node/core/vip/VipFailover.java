@@ -18,6 +18,7 @@ import io.quorumlb.node.core.proposal.state.ProposalKey;
 import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * Assigns owners to VIPs, on the leader: to new VIPs, to those of a {@linkplain NodeRatings failed} node, and to those
@@ -87,6 +89,16 @@ public final class VipFailover {
         // A leader that is cut off commits nothing, but its entries could be committed after the partition.
         if (Proposals.mayPropose(step, KEY) && NodeRatings.hearsMajority(step)) {
             new VipFailover(step).check();
+        }
+    }
+
+    /** Reports the times of the next check, and those at which a VIP has been unanswered for too long. */
+    public static void timers(StepContext step, Consumer<MonotonicTime> timer) {
+        VipFailoverState state = step.gateways().vipFailover();
+        state.nextCheck().dueAt().ifPresent(timer);
+        for (Unanswered vip : state.unanswered().values()) {
+            timer.accept(vip.since().plus(LEASE_LIMIT));
+            timer.accept(vip.since().plus(UNANSWERED_LIMIT));
         }
     }
 

@@ -7,13 +7,14 @@ import java.util.Optional;
 /**
  * This node's probe results for the datapath of a silent node.
  *
- * @param nextProbe the time of the next probe
+ * @param probedAt the time of the last probe
+ * @param period the time from then to the next probe
  * @param probesSent the number of probes sent
  * @param failures the number of consecutive timeouts
  * @param respondedAt the time of the last response
  */
 public record PeerPathState(
-        MonotonicTime nextProbe, int probesSent, int failures, Optional<MonotonicTime> respondedAt) {
+        MonotonicTime probedAt, Duration period, int probesSent, int failures, Optional<MonotonicTime> respondedAt) {
     /** One lost packet does not mean a dead node. */
     private static final int FAILURE_THRESHOLD = 3;
 
@@ -31,7 +32,7 @@ public record PeerPathState(
     }
 
     public static PeerPathState first(MonotonicTime now) {
-        return new PeerPathState(now, 0, 0, Optional.empty());
+        return new PeerPathState(now, Duration.ZERO, 0, 0, Optional.empty());
     }
 
     public Result result() {
@@ -41,17 +42,33 @@ public record PeerPathState(
         return respondedAt.isPresent() ? Result.ANSWERS : Result.UNDECIDED;
     }
 
-    public PeerPathState probeSent(MonotonicTime next) {
-        return new PeerPathState(next, probesSent + 1, failures, respondedAt);
+    /**
+     * Returns the result for the other nodes. The response to the first probe is left out, because a late heartbeat
+     * would otherwise cause gossip. No node can find the datapath dead before the second.
+     */
+    public Result reportedResult() {
+        return probesSent < 2 && result() == Result.ANSWERS ? Result.UNDECIDED : result();
+    }
+
+    public MonotonicTime nextProbe() {
+        return probedAt.plus(period);
+    }
+
+    public PeerPathState probeSent(MonotonicTime now, Duration nextPeriod) {
+        return new PeerPathState(now, nextPeriod, probesSent + 1, failures, respondedAt);
+    }
+
+    public PeerPathState withPeriod(Duration other) {
+        return new PeerPathState(probedAt, other, probesSent, failures, respondedAt);
     }
 
     public PeerPathState withResult(boolean responded, MonotonicTime now) {
         if (responded) {
-            return new PeerPathState(nextProbe, probesSent, 0, Optional.of(now));
+            return new PeerPathState(probedAt, period, probesSent, 0, Optional.of(now));
         }
         boolean respondedRecently = respondedAt
                 .filter(at -> now.since(at).compareTo(RESPONSE_VALIDITY) < 0)
                 .isPresent();
-        return respondedRecently ? this : new PeerPathState(nextProbe, probesSent, failures + 1, respondedAt);
+        return respondedRecently ? this : new PeerPathState(probedAt, period, probesSent, failures + 1, respondedAt);
     }
 }

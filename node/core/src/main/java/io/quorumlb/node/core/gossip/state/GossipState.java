@@ -4,6 +4,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -13,6 +14,7 @@ import java.util.TreeMap;
  *
  * @param own this node's record as last published
  * @param nextHeartbeat the time of the next periodic heartbeat
+ * @param publishAt the time from which withheld progress is published; empty if none is withheld
  * @param sent the version of the local record sent to each peer; the message may have been lost
  * @param peers the other nodes' records
  * @param exchanges the number of anti-entropy exchanges that this node has started
@@ -22,6 +24,7 @@ import java.util.TreeMap;
 public record GossipState(
         OwnRecord own,
         MonotonicTime nextHeartbeat,
+        Optional<MonotonicTime> publishAt,
         SortedMap<NodeId, RecordVersion> sent,
         SortedMap<NodeId, PeerRecord> peers,
         long exchanges,
@@ -37,7 +40,14 @@ public record GossipState(
 
     public static GossipState initial(long incarnation, MonotonicTime now) {
         return new GossipState(
-                OwnRecord.empty(incarnation, now), now, new TreeMap<>(), new TreeMap<>(), 0, Duration.ZERO, now);
+                OwnRecord.empty(incarnation, now),
+                now,
+                Optional.empty(),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                0,
+                Duration.ZERO,
+                now);
     }
 
     public long incarnation() {
@@ -60,14 +70,14 @@ public record GossipState(
     public GossipState with(PeerRecord record, NodeId owner) {
         SortedMap<NodeId, PeerRecord> next = new TreeMap<>(peers);
         next.put(owner, record);
-        return new GossipState(own, nextHeartbeat, sent, next, exchanges, stall, stallAppliesUntil);
+        return new GossipState(own, nextHeartbeat, publishAt, sent, next, exchanges, stall, stallAppliesUntil);
     }
 
     /** Returns a copy without the records of other nodes than these. */
     public GossipState retainNodes(SortedSet<NodeId> nodes) {
         SortedMap<NodeId, PeerRecord> kept = new TreeMap<>(peers);
         kept.keySet().retainAll(nodes);
-        return new GossipState(own, nextHeartbeat, sent, kept, exchanges, stall, stallAppliesUntil);
+        return new GossipState(own, nextHeartbeat, publishAt, sent, kept, exchanges, stall, stallAppliesUntil);
     }
 
     /** Starts a new incarnation, of which no peer holds anything yet. */
@@ -75,6 +85,7 @@ public record GossipState(
         return new GossipState(
                 own.withIncarnation(incarnation),
                 nextHeartbeat,
+                publishAt,
                 new TreeMap<>(),
                 peers,
                 exchanges,
@@ -83,18 +94,22 @@ public record GossipState(
     }
 
     public GossipState published(OwnRecord next, MonotonicTime heartbeatAt) {
-        return new GossipState(next, heartbeatAt, sent, peers, exchanges, stall, stallAppliesUntil);
+        return new GossipState(next, heartbeatAt, Optional.empty(), sent, peers, exchanges, stall, stallAppliesUntil);
+    }
+
+    public GossipState withPublishAt(Optional<MonotonicTime> time) {
+        return new GossipState(own, nextHeartbeat, time, sent, peers, exchanges, stall, stallAppliesUntil);
     }
 
     public GossipState sent(SortedMap<NodeId, RecordVersion> next) {
-        return new GossipState(own, nextHeartbeat, next, peers, exchanges, stall, stallAppliesUntil);
+        return new GossipState(own, nextHeartbeat, publishAt, next, peers, exchanges, stall, stallAppliesUntil);
     }
 
     public GossipState exchanged() {
-        return new GossipState(own, nextHeartbeat, sent, peers, exchanges + 1, stall, stallAppliesUntil);
+        return new GossipState(own, nextHeartbeat, publishAt, sent, peers, exchanges + 1, stall, stallAppliesUntil);
     }
 
     public GossipState stalled(Duration time, MonotonicTime until) {
-        return new GossipState(own, nextHeartbeat, sent, peers, exchanges, time, until);
+        return new GossipState(own, nextHeartbeat, publishAt, sent, peers, exchanges, time, until);
     }
 }

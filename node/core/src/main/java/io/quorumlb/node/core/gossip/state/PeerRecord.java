@@ -100,6 +100,11 @@ public record PeerRecord(
         return covering.map(received -> received.age(now));
     }
 
+    /** Like {@link #age}, but without this node's own delays: a slow node must not take its peers for silent. */
+    public Optional<Duration> silence(MonotonicTime now) {
+        return covering.map(received -> received.age(now).minus(received.queued()));
+    }
+
     /** Returns the owner's report with current ages; empty until enough of the record has arrived. */
     public Optional<NodeRecord> asOf(MonotonicTime now) {
         return covering.flatMap(received -> report.map(nodeReport -> new NodeRecord(

@@ -8,8 +8,14 @@ import java.time.Duration;
  *
  * @param heartbeat the heartbeat as received
  * @param at the arrival time
+ * @param queued the part of its age that is an upper bound on its time in this node's queues
  */
-public record ReceivedHeartbeat(Heartbeat heartbeat, MonotonicTime at) {
+public record ReceivedHeartbeat(Heartbeat heartbeat, MonotonicTime at, Duration queued) {
+    /** Creates a heartbeat that was not queued. */
+    public ReceivedHeartbeat(Heartbeat heartbeat, MonotonicTime at) {
+        this(heartbeat, at, Duration.ZERO);
+    }
+
     /** Returns the heartbeat's age, including the time since its arrival. */
     public Duration age(MonotonicTime now) {
         return heartbeat.age().plus(now.since(at));

@@ -4,6 +4,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.ownership.NodeLink;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -23,6 +24,7 @@ import java.util.TreeSet;
  * @param vips the VIPs that it owns, and the conflicts on all addresses that it answers for
  * @param uplinkMac its MAC address on the uplink; empty if its version does not report it
  */
+@RecordBuilder
 public record GatewayReport(
         SortedMap<String, IpAddress> addresses,
         SortedSet<NodeId> responding,
@@ -31,7 +33,8 @@ public record GatewayReport(
         SortedSet<IpAddress> uplinkAddresses,
         SortedMap<String, NodeLink> links,
         VipReport vips,
-        Optional<MacAddress> uplinkMac) {
+        Optional<MacAddress> uplinkMac)
+        implements GatewayReportBuilder.With {
     /** The empty report. */
     public static final GatewayReport NONE =
             new GatewayReport(new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
