@@ -164,6 +164,14 @@ declare namespace Api {
     hold?: { heldAs: string; untilMillis: string; leftMillis: string; reason: string };
     drainEnd?: { untilMillis: string; leftMillis: string };
     ramp?: { steps: number; done: number };
+    claim?: Claim;
+  }
+  interface Claim {
+    run: string;
+    owner: string;
+    phase: string;
+    stopped: boolean;
+    drainedByRun: boolean;
   }
   interface Member {
     id: number;

@@ -133,6 +133,18 @@ class MemberRunTest {
     }
 
     @Test
+    void drainByAnOperatorDuringTheCommandIsKept() throws IOException {
+        pool("kept1", 2);
+        var running = start("kept1/m1", GATED);
+        awaitFile("started.m1");
+        cluster.run("member drain --pool kept1 --host 10.20.0.101 --wait committed").endsWith(ExitCode.SUCCESS);
+        touch("go");
+
+        running.join().endsWith(ExitCode.SUCCESS).prints("kept1/m1 stays drained, because an operator drained it");
+        assertEquals(List.of("m1"), drained("kept1"));
+    }
+
+    @Test
     void failureLeavesItsMemberDrainedAndTheRunCanBeResumed() {
         pool("fail1", 3);
 
@@ -141,6 +153,8 @@ class MemberRunTest {
                 .prints("sh exited with status 7")
                 .prints("fail1/m2 stays drained");
         assertEquals(List.of("m2"), drained("fail1"));
+        String listed = cluster.run("member list --linearizable fail1").out();
+        assertTrue(listed.contains("use 'lbctl member run --resume " + runId(stopped)), listed);
         run("--resume " + runId(stopped), "echo $LB_MEMBER >> log").endsWith(ExitCode.SUCCESS);
 
         assertEquals(List.of("m1", "m2", "m2", "m3"), log());

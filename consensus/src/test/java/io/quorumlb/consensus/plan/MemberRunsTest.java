@@ -177,6 +177,21 @@ class MemberRunsTest {
     }
 
     @Test
+    void operatorsDrainOutlastsARunThatHadDrainedTheMember() {
+        var drain = new Command.DrainMember("web", "be1", OptionalLong.empty());
+        steps("a", 1, CLAIM, DRAIN);
+        web.apply(drain);
+        steps("a", 1, DRAIN, ENABLE, RELEASE);
+        assertEquals(AdminState.DRAINED, member(1).admin());
+
+        web.apply(Command.setMemberAdmin("web", "be1", AdminState.ENABLED));
+        steps("b", 1, CLAIM, DRAIN, STOP);
+        web.apply(drain);
+        steps("c", 1, CLAIM, DRAIN, ENABLE, RELEASE);
+        assertEquals(AdminState.DRAINED, member(1).admin());
+    }
+
+    @Test
     void pendingDeletionIsNotCancelled() {
         steps("a", 1, CLAIM, DRAIN);
         web.apply(new Command.DrainMember("web", "be1", OptionalLong.of(60_000)));

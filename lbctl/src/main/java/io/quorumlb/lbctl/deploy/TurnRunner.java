@@ -83,10 +83,7 @@ final class TurnRunner {
         command.run(turn.environment(cluster.run()), interruption);
         long endedNanos = System.nanoTime();
 
-        List<MemberPath> returning = members.stream()
-                .filter(member -> before(member).getTimers().getClaim().getDrainedByRun())
-                .toList();
-        List<MemberPath> healthy = awaitHealth(returning, endedNanos);
+        List<MemberPath> healthy = awaitHealth(members, endedNanos);
         cluster.commit(cluster.step(RunAction.RUN_ACTION_ENABLE, turn.paths()).setRampMillis(options.ramp.toMillis()));
         awaitServing(healthy);
         cluster.commit(cluster.step(RunAction.RUN_ACTION_RELEASE, turn.paths()));
@@ -163,14 +160,19 @@ final class TurnRunner {
         report.accept(result);
     }
 
-    /** Waits until every member passes its check or need not, and returns those that pass. */
-    private List<MemberPath> awaitHealth(List<MemberPath> members, long endedNanos) {
+    /** Waits until every member that the run will enable passes its check or need not, and returns those that pass. */
+    private List<MemberPath> awaitHealth(List<MemberPath> all, long endedNanos) {
         Map<MemberPath, Optional<String>> obstacles = new LinkedHashMap<>();
         cluster.await(healthTimeout(), "--health-timeout", () -> {
-            for (MemberPath member : members) {
+            obstacles.clear();
+            for (MemberPath member : all) {
                 Duration since = Duration.ofNanos(System.nanoTime() - endedNanos);
-                obstacles.put(member, FreshHealth.obstacle(cluster.explain(member), since));
+                ExplainMemberResponse now = cluster.explain(member);
+                if (!isDrainedByOperator(now)) {
+                    obstacles.put(member, FreshHealth.obstacle(now, since));
+                }
             }
+            List<MemberPath> members = List.copyOf(obstacles.keySet());
             List<MemberPath> passing = passing(obstacles);
             return firstObstacle(
                     members,
@@ -178,6 +180,11 @@ final class TurnRunner {
                             .filter(_ -> !mayFail(member, members, passing)));
         });
         return passing(obstacles);
+    }
+
+    /** The phase rules out a node that has not applied the run's drain yet. */
+    private boolean isDrainedByOperator(ExplainMemberResponse member) {
+        return hasReached(member, ClaimPhase.CLAIM_PHASE_DRAINED) && !member.getTimers().getClaim().getDrainedByRun();
     }
 
     private static List<MemberPath> passing(Map<MemberPath, Optional<String>> obstacles) {

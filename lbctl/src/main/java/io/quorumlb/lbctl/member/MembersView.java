@@ -83,6 +83,11 @@ public final class MembersView implements View<ListMembersResponse> {
                                                 status.getMember().getName(),
                                                 phrase),
                                 Cell.Tone.WARNING))));
+        response.getMembersList().stream()
+                .filter(status -> status.getTimers().hasClaim())
+                .map(status -> TimersText.nextStep(status.getTimers().getClaim()))
+                .distinct()
+                .forEach(page::line);
     }
 
     /** Returns how many of the observers see the member up. */

@@ -55,9 +55,15 @@ public final class TimersText {
         return phrases;
     }
 
+    /** Returns the ways to end a run's claim. */
+    public static String nextStep(MemberClaim claim) {
+        return "%1$suse 'lbctl member run --resume %2$s -- COMMAND' or 'lbctl member run --cancel %2$s'"
+                .formatted(claim.getStopped() ? "" : "if the run's process is gone, ", claim.getRun());
+    }
+
     private static String describe(MemberClaim claim) {
         if (claim.getStopped()) {
-            return "%s by run %s, which stopped; see 'lbctl member run --help'"
+            return "%s by run %s, which stopped"
                     .formatted(claim.getDrainedByRun() ? "left drained" : "not finished", claim.getRun());
         }
         return "%s run %s (%s)"

@@ -140,7 +140,7 @@ public final class MemberRuns {
         if (claim.phase() != Phase.DRAINED) {
             return;
         }
-        if (claim.drainedByRun() && state.timers().of(member.id()).drain().isEmpty()) {
+        if (claim.drainedByRun()) {
             if (rampMillis == 0 || member.weight() < 2) {
                 edits.add(Command.setMemberAdmin(pool, member.name(), AdminState.ENABLED));
             } else {
@@ -164,7 +164,7 @@ public final class MemberRuns {
 
     /** Returns the next step for a caller whom a claim blocks. */
     static String advice(MemberClaim claim) {
-        return "wait for it, or run 'lbctl member run --cancel %s' if its process is gone".formatted(claim.run());
+        return "wait for it; if its process is gone, use 'lbctl member run --resume %1$s -- COMMAND' or 'lbctl member run --cancel %1$s'".formatted(claim.run());
     }
 
     /** Rejects a transaction that enables a member while a run is working on it. */
@@ -190,7 +190,7 @@ public final class MemberRuns {
                 new Rejected(
                         Cause.IN_USE,
                         "member.admin",
-                        "member %s is drained by %s, which will enable it: %s"
+                        "member %s is out of service for %s: %s"
                                 .formatted(subject.name(), claim.describe(), advice(claim))));
     }
 }

@@ -135,7 +135,7 @@ public final class MemberTimerCommands {
         return withMember(state, hold, member -> new Step(member, List.of(), timers -> timers.withHold(held)));
     }
 
-    /** Drains a member at once and replaces any earlier deadline. */
+    /** Drains a member at once and replaces any earlier deadline. A run's drain becomes the caller's, so no run ends it. */
     private static Plan drain(ClusterState state, Command.DrainMember drain) {
         Optional<Long> delay = drain.deleteAfterMillis().stream().boxed().findFirst();
         Optional<Rejected> invalid = delay.flatMap(millis -> checkDuration("deadline_millis", millis));
@@ -151,7 +151,7 @@ public final class MemberTimerCommands {
                         .orElseGet(() -> new Step(
                                 member,
                                 List.of(Command.setMemberAdmin(drain.pool(), drain.member(), AdminState.DRAINED)),
-                                timers -> timers.withDrain(deadline))));
+                                timers -> timers.withDrain(deadline).withClaim(timers.claim().map(claim -> claim.withDrainedByRun(false))))));
     }
 
     private static long after(ClusterState state, long millis) {

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core;
 
+import io.quorumlb.consensus.machine.command.RunAction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.field.PoolFields;
@@ -59,6 +60,24 @@ class ServiceHealthEvaluatorTest {
         assertEquals(1, web.reasons().size(), web.reasons()::toString);
         assertEquals("be1: ", web.reasons().getFirst().substring(0, 5));
         assertEquals(", seen by 3 of 3 nodes", web.reasons().getFirst().replaceAll("^.*(?=, seen)", ""));
+    }
+
+    @Test
+    void memberThatARunHasDrainedIsNotedWithoutDegradingTheService() {
+        step(new RunAction.Claim("ci", ""));
+        assertEquals(List.of(), web().reasons());
+
+        step(new RunAction.Drain(1));
+        assertEquals(List.of("be1 has its turn in run a; see 'lbctl member list web'"), web().reasons());
+
+        step(new RunAction.Stop());
+        assertEquals(List.of("be1 was left drained by run a; see 'lbctl member list web'"), web().reasons());
+        assertEquals(State.SERVING, web().state());
+    }
+
+    private void step(RunAction action) {
+        cluster.log.operator(new Command.StepMemberRun("a", List.of("web/be1"), action));
+        settle();
     }
 
     @Test

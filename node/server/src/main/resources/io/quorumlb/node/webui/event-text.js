@@ -1,4 +1,5 @@
 import { enumLabel, formatInteger, formatTime } from './format.js';
+import { describeClaim } from './member-text.js';
 
 /** Formats committed events for display. */
 
@@ -77,8 +78,9 @@ function object(kind, noun, name) {
 
 /** @param {Api.Timers | undefined} timers */
 function describeTimers(timers) {
-  const { hold, drainEnd, ramp } = timers ?? {};
+  const { hold, drainEnd, ramp, claim } = timers ?? {};
   if (hold) return `held ${enumLabel(hold.heldAs, 'HELD_AS_')} until ${formatTime(Number(hold.untilMillis))}${hold.reason && `: ${hold.reason}`}`;
   if (drainEnd) return `will be deleted at ${formatTime(Number(drainEnd.untilMillis))}`;
-  return ramp ? `ramping up, ${ramp.done} of ${ramp.steps} steps done` : 'no timers left';
+  if (ramp) return `ramping up, ${ramp.done} of ${ramp.steps} steps done`;
+  return claim ? describeClaim(claim) : 'no timers left';
 }

@@ -37,13 +37,21 @@ function limitReason({ balance }) {
 }
 
 /** @param {Api.Timers} [timers] */
-function timerReasons({ hold, drainEnd, ramp } = {}) {
+function timerReasons({ hold, drainEnd, ramp, claim } = {}) {
   const left = (/** @type {string} */ millis) => duration(Number(millis));
   return [
     hold ? `held ${enumLabel(hold.heldAs, 'HELD_AS_')} for another ${left(hold.leftMillis)}${hold.reason && `: ${hold.reason}`}` : '',
     drainEnd ? `will be deleted in ${left(drainEnd.leftMillis)}` : '',
     ramp ? `ramping up, ${ramp.done} of ${ramp.steps} steps done` : '',
+    claim ? describeClaim(claim) : '',
   ];
+}
+
+/** @param {Api.Claim} claim */
+export function describeClaim({ run, owner, phase, stopped, drainedByRun }) {
+  if (stopped) return `${drainedByRun ? 'left drained' : 'not finished'} by run ${run}, which stopped`;
+  const status = { CLAIM_PHASE_DRAINED: 'out of service for', CLAIM_PHASE_RETURNING: 'returning from' }[phase] ?? 'reserved for';
+  return `${status} run ${run}${owner && ` (${owner})`}`;
 }
 
 /** @param {Api.MemberStatus} status */

@@ -221,7 +221,7 @@ public final class ServiceHealthEvaluator {
             case EmptyPolicy.Reject _ -> "client connections are rejected";
             case EmptyPolicy.FailOpen _ -> "failing open to all enabled members";
             case EmptyPolicy.FallbackPool(String pool) ->
-                "no healthy members: fallback pool %s is serving".formatted(pool);
+                "fallback pool %s is serving".formatted(pool);
             case EmptyPolicy.Withdraw _ -> "the VIP is withdrawn";
         };
     }
@@ -254,6 +254,7 @@ public final class ServiceHealthEvaluator {
             notes.add("%d healthy expected; not serving: %s".formatted(expected, names(missing)));
         }
         cluster.generation(id).flatMap(this::describeFull).ifPresent(notes::add);
+        describeRun(id).ifPresent(notes::add);
         List<Member> downButEligible = desired.stream()
                 .filter(member -> serving.contains(member.id()) && isDown(member))
                 .toList();
@@ -274,6 +275,20 @@ public final class ServiceHealthEvaluator {
                 notes,
                 history.sinceMillis(),
                 history.everServed());
+    }
+
+    /** A killed or failed deploy leaves its member drained, which does not degrade the service and would go unnoticed. */
+    private Optional<String> describeRun(int pool) {
+        if (cluster.timers().members().isEmpty()) {
+            return Optional.empty();
+        }
+        return cluster.model().presentMembersOf(pool).stream()
+                .flatMap(member -> cluster.timers().of(cluster.model(), member).claim()
+                        .filter(claim -> claim.isInProgress() || claim.drainedByRun())
+                        .map(claim -> "%s %s run %s; see 'lbctl member list %s'"
+                                .formatted(member.name(), claim.stopped() ? "was left drained by" : "has its turn in", claim.run(), poolName(pool)))
+                        .stream())
+                .findFirst();
     }
 
     private Optional<String> describeFull(PoolGeneration generation) {
