@@ -137,7 +137,8 @@ class MemberRunTest {
         pool("kept1", 2);
         var running = start("kept1/m1", GATED);
         awaitFile("started.m1");
-        cluster.run("member drain --pool kept1 --host 10.20.0.101 --wait committed").endsWith(ExitCode.SUCCESS);
+        cluster.run("member drain --pool kept1 --host 10.20.0.101 --wait committed")
+                .endsWith(ExitCode.SUCCESS);
         touch("go");
 
         running.join().endsWith(ExitCode.SUCCESS).prints("kept1/m1 stays drained, because an operator drained it");

@@ -14,6 +14,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.consensus.model.Segment;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -21,6 +22,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -33,7 +35,11 @@ public final class ManifestDiff {
     /** The objects to delete if the manifest omits them. */
     private final Manifest owned;
 
-    private ManifestDiff(Manifest desired, Manifest current, Manifest owned) {
+    /** Selects, by qualified name, the members that may be replaced to change their address. */
+    private final Predicate<String> replaceable;
+
+    private ManifestDiff(Manifest desired, Manifest current, Manifest owned, Predicate<String> replaceable) {
+        this.replaceable = replaceable;
         SortedSet<String> linked = linkedPools(desired, current);
         this.desired = desired;
         this.current = current.withoutMembersOf(linked);
@@ -81,12 +87,19 @@ public final class ManifestDiff {
         DELETED
     }
 
+    /** Returns the plan for a manifest that replaces no member. */
+    public static ManifestPlan between(Manifest desired, Model current, Absent absent, LabelSelector owned) {
+        return between(desired, current, absent, owned, _ -> false);
+    }
+
     /**
      * Returns the plan for a manifest that may cover only some of the objects.
      *
      * @param owned selects the objects that count as absent if the manifest omits them
+     * @param replaceable selects, by qualified name, the members that may be replaced to change their address
      */
-    public static ManifestPlan between(Manifest desired, Model current, Absent absent, LabelSelector owned) {
+    public static ManifestPlan between(
+            Manifest desired, Model current, Absent absent, LabelSelector owned, Predicate<String> replaceable) {
         Manifest all = Manifest.withCopies(current);
         Manifest deletable = switch (absent) {
             case KEPT -> new Manifest(List.of(), List.of(), List.of(), List.of());
@@ -98,7 +111,7 @@ public final class ManifestDiff {
         }
         try {
             return new ManifestPlan.Changes(
-                    new ManifestDiff(desired, all.withoutDiscoveryStates(), deletable).changes());
+                    new ManifestDiff(desired, all.withoutDiscoveryStates(), deletable, replaceable).changes());
         } catch (ImmutableFieldException e) {
             return new ManifestPlan.Rejected(e.rejection());
         }
@@ -144,12 +157,12 @@ public final class ManifestDiff {
     }
 
     /**
-     * Returns the changes that turn the current manifest into the desired one.
+     * Returns the changes that turn the current manifest into the desired one. A member with another address is replaced.
      *
      * @throws ImmutableFieldException if an immutable field differs
      */
     static List<PlannedChange> changes(Manifest desired, Manifest current) {
-        return new ManifestDiff(desired, current, current).changes();
+        return new ManifestDiff(desired, current, current, _ -> true).changes();
     }
 
     /**
@@ -191,7 +204,7 @@ public final class ManifestDiff {
                 desired.members(),
                 Manifest::name,
                 (CreateMember member) -> member,
-                ObjectEdits::of));
+                this::memberEdits));
         changes.addAll(upserts(
                 ObjectKind.LOAD_BALANCER,
                 current.loadBalancers(),
@@ -238,6 +251,22 @@ public final class ManifestDiff {
                 Segment::name,
                 (Segment _, String name) -> new Command.DeleteSegment(name)));
         return changes;
+    }
+
+    private List<Command.Edit> memberEdits(CreateMember before, CreateMember after) {
+        boolean moved = !before.member().key().equals(after.member().key());
+        return moved && before.member().discovery().isEmpty() && replaceable.test(Manifest.name(after))
+                ? List.of(
+                        new Command.DeleteMember(before.pool(), before.member().name()), after)
+                : ObjectEdits.of(before, after);
+    }
+
+    /** Moves the deletions of replaced members to the other deletions, so that members can swap their addresses. */
+    static List<Command.Edit> deletionsFirst(List<Command.Edit> edits) {
+        return edits.stream()
+                .sorted(Comparator.comparing(
+                        edit -> !(edit instanceof Command.DeleteListener || edit instanceof Command.DeleteMember)))
+                .toList();
     }
 
     private static <T> List<PlannedChange> deletions(

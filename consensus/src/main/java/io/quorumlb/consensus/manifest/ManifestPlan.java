@@ -18,8 +18,8 @@ public sealed interface ManifestPlan {
 
         /** Returns all changes as one batch. */
         public Command.Batch batch() {
-            return new Command.Batch(
-                    changes.stream().flatMap(change -> change.edits().stream()).toList());
+            return new Command.Batch(ManifestDiff.deletionsFirst(
+                    changes.stream().flatMap(change -> change.edits().stream()).toList()));
         }
     }
 

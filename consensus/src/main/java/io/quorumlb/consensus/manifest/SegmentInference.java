@@ -29,7 +29,7 @@ public final class SegmentInference {
     }
 
     /**
-     * Returns the manifest with a segment for every member. An existing member keeps its segment. A manifest that lists
+     * Returns the manifest with a segment for every member. A member that stays at its address keeps its segment. A manifest that lists
      * no segment and leaves the choice to the cluster gets the existing segments, so that pruning keeps them.
      *
      * @param pruned selects the objects that are deleted if the manifest omits them; empty for none
@@ -72,6 +72,7 @@ public final class SegmentInference {
         IpAddress address = entry.member().key().address();
         return model.pool(entry.pool())
                 .flatMap(pool -> model.member(pool.id(), entry.member().name()))
+                .filter(existing -> existing.key().address().equals(address))
                 .flatMap(existing -> model.segments().find(existing.segmentId()))
                 .map(Segment::name)
                 .or(() -> choice.find(address, vipsByPool.computeIfAbsent(entry.pool(), this::vipsOf)))

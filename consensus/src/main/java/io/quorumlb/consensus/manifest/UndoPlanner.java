@@ -91,7 +91,9 @@ public final class UndoPlanner {
             return timed.get();
         }
         boolean revertible = !inverse.isEmpty() || !edits.isEmpty() || ceilingsChanged();
-        return revertible ? new UndoPlan.Possible(new Command.Batch(edits)) : irreversible();
+        return revertible
+                ? new UndoPlan.Possible(new Command.Batch(ManifestDiff.deletionsFirst(edits)))
+                : irreversible();
     }
 
     private UndoPlan irreversible() {
@@ -159,7 +161,7 @@ public final class UndoPlanner {
         }
         SortedSet<Aspect> changed = aspects(left, current);
         SortedSet<Aspect> missing = aspects(current, original);
-        if (change.verb() != Verb.SET || changed.contains(Aspect.EXISTENCE)) {
+        if (change.verb() != Verb.SET || changed.contains(Aspect.EXISTENCE) || missing.contains(Aspect.EXISTENCE)) {
             addConflict(change.kind(), change.name(), Aspect.EXISTENCE);
             return;
         }

@@ -184,7 +184,8 @@ final class TurnRunner {
 
     /** The phase rules out a node that has not applied the run's drain yet. */
     private boolean isDrainedByOperator(ExplainMemberResponse member) {
-        return hasReached(member, ClaimPhase.CLAIM_PHASE_DRAINED) && !member.getTimers().getClaim().getDrainedByRun();
+        return hasReached(member, ClaimPhase.CLAIM_PHASE_DRAINED)
+                && !member.getTimers().getClaim().getDrainedByRun();
     }
 
     private static List<MemberPath> passing(Map<MemberPath, Optional<String>> obstacles) {

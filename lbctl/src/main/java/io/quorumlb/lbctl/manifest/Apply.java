@@ -80,10 +80,8 @@ public final class Apply implements SessionCommand {
         session.takeOver(takeOver.addresses());
         var options = WriteOptions.newBuilder();
         expectedRevision.ifPresent(options::setExpectedRevision);
-        var request = ApplyRequest.newBuilder()
-                .setSite(prune ? file.readToPrune(session, emptyAllowed) : file.read(session))
+        var request = (prune ? file.readToPrune(session, emptyAllowed) : file.read(session))
                 .setDryRun(dryRun)
-                .setPrune(prune)
                 .setLabelSelector(selection.selector())
                 .setOptions(options)
                 .build();

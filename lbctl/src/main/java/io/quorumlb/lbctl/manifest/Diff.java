@@ -9,7 +9,6 @@ import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
-import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.DiffRevisionsRequest;
 import io.quorumlb.proto.v1.DiffRevisionsResponse;
@@ -78,10 +77,8 @@ public final class Diff implements SessionCommand {
     }
 
     private ExitCode diffManifest(Session session) {
-        var request = ApplyRequest.newBuilder()
-                .setSite(prune ? file.readToPrune(session, emptyAllowed) : file.read(session))
+        var request = (prune ? file.readToPrune(session, emptyAllowed) : file.read(session))
                 .setDryRun(true)
-                .setPrune(prune)
                 .setLabelSelector(selection.selector())
                 .build();
         session.allowLongerRequests(ManifestOption.extraTime(request.getSite()));

@@ -11,6 +11,7 @@ import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.run.Rejection;
 import io.quorumlb.lbctl.session.Session;
+import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.Site;
 import java.time.Duration;
@@ -51,15 +52,16 @@ final class ManifestOption {
     }
 
     /**
-     * Reads the manifest, with its secrets and the addresses of its host names.
+     * Returns the request for the manifest, with its secrets and the addresses of its host names.
      *
      * @throws CommandFailure with the line number, if the manifest is invalid
      */
-    Site read(Session session) {
+    ApplyRequest.Builder read(Session session) {
         text = input().commentedText(BYTES_MAX);
         try {
-            return ManifestReader.read(
-                    input().name(), text, ManifestEnvironment.of(input().path(), session.environment()));
+            return ManifestReader.readRequest(
+                    input().name(), text, ManifestEnvironment.of(input().path(), session.environment()))
+                    .toBuilder();
         } catch (ManifestException e) {
             throw new CommandFailure(ExitCode.USAGE, e.errors());
         }
@@ -106,13 +108,14 @@ final class ManifestOption {
      *
      * @throws CommandFailure also if it is empty, as it is after a failed export
      */
-    Site readToPrune(Session session, boolean emptyAllowed) {
-        Site site = read(session);
-        if (!emptyAllowed && site.toBuilder().clearRevision().build().getSerializedSize() == 0) {
+    ApplyRequest.Builder readToPrune(Session session, boolean emptyAllowed) {
+        ApplyRequest.Builder request = read(session).setPrune(true);
+        if (!emptyAllowed
+                && request.getSite().toBuilder().clearRevision().build().getSerializedSize() == 0) {
             throw input().invalid(
                             "the manifest has no objects, so --prune would delete the whole configuration; add --allow-empty to confirm");
         }
-        return site;
+        return request;
     }
 
     /** Warns that apply will fail because the configuration has changed since the export. */

@@ -164,7 +164,8 @@ public final class MemberRuns {
 
     /** Returns the next step for a caller whom a claim blocks. */
     static String advice(MemberClaim claim) {
-        return "wait for it; if its process is gone, use 'lbctl member run --resume %1$s -- COMMAND' or 'lbctl member run --cancel %1$s'".formatted(claim.run());
+        return "wait for it; if its process is gone, use 'lbctl member run --resume %1$s -- COMMAND' or 'lbctl member run --cancel %1$s'"
+                .formatted(claim.run());
     }
 
     /** Rejects a transaction that enables a member while a run is working on it. */

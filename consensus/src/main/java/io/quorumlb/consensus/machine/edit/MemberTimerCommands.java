@@ -151,7 +151,8 @@ public final class MemberTimerCommands {
                         .orElseGet(() -> new Step(
                                 member,
                                 List.of(Command.setMemberAdmin(drain.pool(), drain.member(), AdminState.DRAINED)),
-                                timers -> timers.withDrain(deadline).withClaim(timers.claim().map(claim -> claim.withDrainedByRun(false))))));
+                                timers -> timers.withDrain(deadline)
+                                        .withClaim(timers.claim().map(claim -> claim.withDrainedByRun(false))))));
     }
 
     private static long after(ClusterState state, long millis) {

@@ -1,11 +1,11 @@
 package io.quorumlb.node.core;
 
-import io.quorumlb.consensus.machine.command.RunAction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.RunAction;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.monitor.MonitorCheck;

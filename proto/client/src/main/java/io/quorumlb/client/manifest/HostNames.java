@@ -64,6 +64,14 @@ public final class HostNames {
         return result.build();
     }
 
+    /** Returns the members that have a host name, as {@code pool/member}. */
+    static List<String> namedMembers(Site site) {
+        return site.getMembersList().stream()
+                .filter(member -> named(member.getAddress()).isPresent())
+                .map(member -> member.getPool() + "/" + member.getName())
+                .toList();
+    }
+
     private static Map<String, IpFamily> families(Site site) {
         Map<String, IpFamily> families = new HashMap<>();
         site.getListenersList().stream()

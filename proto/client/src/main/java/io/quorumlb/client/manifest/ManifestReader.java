@@ -3,6 +3,7 @@ package io.quorumlb.client.manifest;
 import io.quorumlb.client.manifest.YamlNode.Mapping;
 import io.quorumlb.client.manifest.YamlNode.Scalar;
 import io.quorumlb.client.manifest.YamlNode.Sequence;
+import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.text.TextFile;
 import io.quorumlb.text.UnreadableFileException;
@@ -73,14 +74,28 @@ public final class ManifestReader {
      * @throws ManifestException listing every error with its line
      */
     public static Site read(String name, String text, ManifestEnvironment environment) {
+        return readRequest(name, text, environment).getSite();
+    }
+
+    /**
+     * Returns the request that applies a text as lbctl does: it also replaces the members whose host names have moved.
+     *
+     * @param name the name of the text, for error messages
+     * @throws ManifestException listing every error with its line
+     */
+    public static ApplyRequest readRequest(String name, String text, ManifestEnvironment environment) {
         var reader = new ManifestReader(name, text, Optional.of(environment));
-        Site site = new HostNames(environment.resolver()).resolve(reader.site.build(), (member, reason) -> {
+        Site written = reader.site.build();
+        Site site = new HostNames(environment.resolver()).resolve(written, (member, reason) -> {
             String path = ObjectLines.path(member) + ".address";
             reader.errors.add(reader.objects.find(path).orElse(1), path, reason);
             reader.errors.throwIfFull();
         });
         reader.errors.throwIfAny();
-        return site;
+        return ApplyRequest.newBuilder()
+                .setSite(site)
+                .addAllReplaceableMembers(HostNames.namedMembers(written))
+                .build();
     }
 
     /**

@@ -180,4 +180,15 @@ class ServiceReaderTest {
                     rise: 500
                 """, expected.keySet()));
     }
+
+    @Test
+    void onlyMembersWithHostNamesAreReplaceable() {
+        var environment =
+                new ManifestEnvironment(Path.of("f"), Map.of(), _ -> List.of(InetAddress.ofLiteral("192.0.2.21")));
+        String text = "services: [{name: s, vip: '192.0.2.50:80', members: [a=db1, b=192.0.2.22]}]";
+
+        assertEquals(
+                List.of("s/a"),
+                ManifestReader.readRequest("f", text, environment).getReplaceableMembersList());
+    }
 }

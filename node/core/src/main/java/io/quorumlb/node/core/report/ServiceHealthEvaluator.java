@@ -220,8 +220,7 @@ public final class ServiceHealthEvaluator {
             case EmptyPolicy.Drop _ -> "client packets are dropped";
             case EmptyPolicy.Reject _ -> "client connections are rejected";
             case EmptyPolicy.FailOpen _ -> "failing open to all enabled members";
-            case EmptyPolicy.FallbackPool(String pool) ->
-                "fallback pool %s is serving".formatted(pool);
+            case EmptyPolicy.FallbackPool(String pool) -> "fallback pool %s is serving".formatted(pool);
             case EmptyPolicy.Withdraw _ -> "the VIP is withdrawn";
         };
     }
@@ -283,10 +282,17 @@ public final class ServiceHealthEvaluator {
             return Optional.empty();
         }
         return cluster.model().presentMembersOf(pool).stream()
-                .flatMap(member -> cluster.timers().of(cluster.model(), member).claim()
+                .flatMap(member -> cluster
+                        .timers()
+                        .of(cluster.model(), member)
+                        .claim()
                         .filter(claim -> claim.isInProgress() || claim.drainedByRun())
                         .map(claim -> "%s %s run %s; see 'lbctl member list %s'"
-                                .formatted(member.name(), claim.stopped() ? "was left drained by" : "has its turn in", claim.run(), poolName(pool)))
+                                .formatted(
+                                        member.name(),
+                                        claim.stopped() ? "was left drained by" : "has its turn in",
+                                        claim.run(),
+                                        poolName(pool)))
                         .stream())
                 .findFirst();
     }

@@ -37,7 +37,9 @@ final class ChangeMembersHandler {
             // A timer command needs feature level 2 in a batch, so it is used only where it has an effect.
             switch (command(request, target.pool().name(), target.member().name())) {
                 case Command.DrainMember drain
-                when drain.deleteAfterMillis().isEmpty() && pending.drain().isEmpty() && pending.claim().isEmpty() ->
+                when drain.deleteAfterMillis().isEmpty()
+                        && pending.drain().isEmpty()
+                        && pending.claim().isEmpty() ->
                     edits.add(Command.setMemberAdmin(drain.pool(), drain.member(), AdminState.DRAINED));
                 case Command.RampMember _ when target.member().admin() == AdminState.ENABLED -> {
                     // A ramp would take traffic away from a member that already serves.

@@ -19,6 +19,7 @@ import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.Pool;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Completes a manifest with the stored secrets, segments and forwarding modes that it omits, and diffs it. */
 public final class ManifestPlanner {
@@ -54,7 +55,11 @@ public final class ManifestPlanner {
         return new Planned(
                 completed.manifest(),
                 ManifestDiff.between(
-                        completed.manifest(), model, request.getPrune() ? Absent.DELETED : Absent.KEPT, selector),
+                        completed.manifest(),
+                        model,
+                        request.getPrune() ? Absent.DELETED : Absent.KEPT,
+                        selector,
+                        Set.copyOf(request.getReplaceableMembersList())::contains),
                 completed.warnings());
     }
 

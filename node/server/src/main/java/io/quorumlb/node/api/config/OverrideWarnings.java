@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Finds the operators' temporary settings that a manifest ends: drains, holds, ramps and disabled load balancers. */
+/** Finds the side effects of a manifest: ended drains, holds and ramps, replaced members and enabled load balancers. */
 final class OverrideWarnings {
     private static final int LISTED_MAX = 10;
 
@@ -24,6 +24,7 @@ final class OverrideWarnings {
         List<String> drains = new ArrayList<>();
         List<String> holds = new ArrayList<>();
         List<String> ramps = new ArrayList<>();
+        List<String> replaced = new ArrayList<>();
         for (int id : after.model().members().changedSince(model.members())) {
             Member old = model.members().get(id);
             Optional<Pool> pool =
@@ -42,6 +43,14 @@ final class OverrideWarnings {
                     && pool.get().follow().isEmpty()) {
                 drains.add(name);
             }
+            if (!old.retired()
+                    && pool.get().follow().isEmpty()
+                    && after.model()
+                            .member(old.poolId(), old.name())
+                            .filter(next -> next.id() != id)
+                            .isPresent()) {
+                replaced.add(name);
+            }
             if (timers.hold().isPresent() && remaining.hold().isEmpty()) {
                 holds.add(name);
             }
@@ -51,6 +60,7 @@ final class OverrideWarnings {
         }
         List<String> warnings = new ArrayList<>();
         add(warnings, "ends the drain of %s; omit admin to keep drains, as 'lbctl export --minimal' does", drains);
+        add(warnings, "replaces %s because of a new address; connections to the old address end", replaced);
         add(warnings, "ends the hold on %s by deleting the member; a new member at that address is not held", holds);
         add(warnings, "ends the ramp of %s; omit weight to let a ramp finish", ramps);
         add(
