@@ -168,6 +168,7 @@ public enum DropCause {
                             UPKEEP,
                             REPLY_UPKEEP,
                             UNKNOWN_CONNECTION,
+                            RELAY_COUNT,
                             DRAIN,
                             REPORT,
                             SOURCE,

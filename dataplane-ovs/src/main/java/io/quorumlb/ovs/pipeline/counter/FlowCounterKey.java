@@ -23,7 +23,7 @@ import java.util.Optional;
  * Identifies a total that a flow's packets count towards. It depends only on the flow, whichever process installed it.
  */
 public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
-    /** Packets that matched a listener. */
+    /** Packets that matched a listener, except those that a peer relayed. */
     record Received(int listenerId) implements FlowCounterKey {
         private static final Comparator<Received> ORDER = Comparator.comparingInt(Received::listenerId);
     }
@@ -154,6 +154,14 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
                         ? List.of(dropped(cause, flow), new Filtered(Cookie.object(cookie)))
                         : List.of(dropped(cause, flow)))
                 .orElse(List.of());
+    }
+
+    /** Returns the total from which a flow's packets are subtracted, because a peer has counted them. */
+    static Optional<FlowCounterKey> relayedOf(Flow flow) {
+        return flow.key().table() == PipelineTable.RELAY_COUNT.id()
+                        && Cookie.isKind(flow.cookie(), Cookie.Kind.SOURCE_NAT)
+                ? Optional.of(new Received(Cookie.object(flow.cookie())))
+                : Optional.empty();
     }
 
     /** Only the first packet of a source NAT connection chooses a destination; conntrack translates the others. */

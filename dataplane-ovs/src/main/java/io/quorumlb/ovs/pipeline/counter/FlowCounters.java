@@ -80,16 +80,19 @@ public final class FlowCounters {
         // The iteration order of these collections does not affect the result.
         Map<FlowKey, InstalledFlow> before = new HashMap<>();
         Map<FlowCounterKey, PacketCount> increases = new HashMap<>();
+        Map<FlowCounterKey, PacketCount> relayed = new HashMap<>();
         Set<FlowCounterKey> unfed = new HashSet<>(withoutFlow);
         flows.only(pools).withoutSlots().forEach(last -> before.put(last.flow().key(), last));
         for (InstalledFlow installed : snapshot.own().only(pools).withoutSlots()) {
             InstalledFlow last = before.get(installed.flow().key());
             PacketCount increase = increase(counted(last), counted(installed));
             FlowCounterKey.of(installed.flow()).forEach(key -> increases.merge(key, increase, PacketCount::plus));
+            FlowCounterKey.relayedOf(installed.flow()).ifPresent(key -> relayed.put(key, increase));
             if (last != null && last.flow().equals(installed.flow())) {
                 before.remove(installed.flow().key());
             }
         }
+        relayed.forEach((key, count) -> increases.computeIfPresent(key, (_, all) -> all.minus(count)));
         before.values().forEach(gone -> unfed.addAll(FlowCounterKey.of(gone.flow())));
         unfed.removeIf(increases::containsKey);
         Map<FlowCounterKey, PacketCount> meterDrops = new HashMap<>();

@@ -14,6 +14,11 @@ public record PacketCount(long packets, long bytes) {
         return new PacketCount(packets + other.packets, bytes + other.bytes);
     }
 
+    /** Returns the difference, but at least zero: a dump does not read two flows at the same instant. */
+    PacketCount minus(PacketCount part) {
+        return new PacketCount(Math.max(0, packets - part.packets), Math.max(0, bytes - part.bytes));
+    }
+
     /** Returns the increase since an earlier count, which must not be larger in either field. */
     public PacketCount since(PacketCount earlier) {
         return new PacketCount(packets - earlier.packets, bytes - earlier.bytes);

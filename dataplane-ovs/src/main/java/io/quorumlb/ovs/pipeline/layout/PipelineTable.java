@@ -59,6 +59,8 @@ public enum PipelineTable {
     UNKNOWN_CONNECTION(52, Feature.SOURCE_NAT),
     /** Source NAT: reports a client-side entry to the controller, on the userspace datapath. */
     REPORT(53, Feature.SOURCE_NAT),
+    /** Source NAT: counts the packets that peers have relayed. */
+    RELAY_COUNT(54, Feature.SOURCE_NAT),
     /** Source NAT: counts the connections of draining members. */
     DRAIN(55, Feature.SOURCE_NAT),
     /** Source NAT: passes a known connection if its member keeps it, or releases it. */

@@ -33,6 +33,7 @@ import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.PortBlocks;
 import io.quorumlb.ovs.pipeline.sharedport.SharedPortTrackingFlows;
 import io.quorumlb.ovs.pipeline.slot.SlotSets;
+import io.quorumlb.ovs.pipeline.sourcenat.RelayCountFlows;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatFlows;
 import io.quorumlb.ovs.pipeline.tracking.RouteFlows;
 import java.util.ArrayDeque;
@@ -95,6 +96,9 @@ public final class ListenerFlows {
         if (intent.usesPreviousMapping(listener)) {
             int slots = SlotSets.activeSet(intent, listener);
             RouteFlows.addCurrentMapping(listener, slots, nextTable(listener, slots), flows);
+        }
+        if (intent.forwardingOf(listener) == Forwarding.SOURCE_NAT) {
+            RelayCountFlows.add(intent, listener, flows);
         }
         if (listener.connectionRate() > 0) {
             ConnectionRateFlows.add(intent, listener, flows);

@@ -4,6 +4,7 @@ import static io.quorumlb.ovs.pipeline.layout.PipelineTable.CLIENT_REPLY;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.CONNECTION;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.KNOWN_MEMBER;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.PORT_CHECK;
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.RELAY_COUNT;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.REPLY_UPKEEP;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.REPORT;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.SENDER;
@@ -56,6 +57,13 @@ final class Priorities {
         static final Priority CLIENT_SIDE = Priority.of(REPORT, 100);
 
         private ReportPriority() {}
+    }
+
+    /** Table 54. */
+    static final class RelayCountPriority {
+        static final Priority LISTENER = Priority.of(RELAY_COUNT, 100);
+
+        private RelayCountPriority() {}
     }
 
     /** Table 56. */

@@ -37,7 +37,12 @@ final class SenderFlows {
                 .actions();
         for (IpFamily family : IpFamily.values()) {
             UnknownRequestFlows.relayed(intent, Headers.ip(family))
-                    .forEach(relayed -> flows.add(SenderPriority.RELAYED, relayed, COOKIE, same));
+                    .forEach(relayed -> flows.add(
+                            SenderPriority.RELAYED,
+                            relayed,
+                            COOKIE,
+                            Instruction.ApplyActions.of(call(PipelineTable.RELAY_COUNT)),
+                            same));
             flows.add(
                     SenderPriority.UPDATE,
                     PATH.on(SourceNatState.MOVED).in(Headers.ip(family)),

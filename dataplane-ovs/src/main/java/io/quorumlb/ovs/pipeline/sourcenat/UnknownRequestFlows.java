@@ -51,9 +51,11 @@ final class UnknownRequestFlows {
         ActionList relay = relay(intent);
         for (IpFamily family : IpFamily.values()) {
             Match established = TcpFlags.withoutSyn(family);
-            for (Match packets : List.of(established, Headers.icmp(family))) {
-                relayed(intent, packets).forEach(match -> flows.add(UnknownConnectionPriority.RELAYED, match, COOKIE));
-            }
+            var count = new ActionList(call(PipelineTable.RELAY_COUNT));
+            relayed(intent, established)
+                    .forEach(match -> add(UnknownConnectionPriority.RELAYED, match, COOKIE, count, flows));
+            relayed(intent, Headers.icmp(family))
+                    .forEach(match -> flows.add(UnknownConnectionPriority.RELAYED, match, COOKIE));
             // The controller gets every error too, so this is not counted as a drop.
             add(UnknownConnectionPriority.ICMP, Headers.icmp(family), COOKIE, relay, flows);
             if (filling) {

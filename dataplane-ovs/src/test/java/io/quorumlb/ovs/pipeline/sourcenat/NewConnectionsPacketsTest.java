@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class NewConnectionsPacketsTest extends ThreeNodeFixture {
     private static final FlowCounterKey TCP = new FlowCounterKey.Opened(1, MEMBER_1);
     private static final FlowCounterKey UDP = new FlowCounterKey.Opened(2, MEMBER_1);
+    private static final FlowCounterKey RECEIVED = new FlowCounterKey.Received(1);
     private static final FlowCounterKey FORWARDED = new FlowCounterKey.Forwarded(1, MEMBER_1);
 
     private static List<Long> perNode(FlowCounterKey key) {
@@ -39,15 +40,14 @@ class NewConnectionsPacketsTest extends ThreeNodeFixture {
         List<Long> udp = perNode(UDP);
         List<Long> listener = perNode(new FlowCounterKey.Opened(1, 0));
         List<Long> forwarded = perNode(FORWARDED);
-        List<Long> received = perNode(new FlowCounterKey.Received(1));
+        List<Long> received = perNode(RECEIVED);
         List<Connection> open = List.of(connect(net.client(), 80), connect(net.farClient(), 80));
         int udpPort = nextPort++;
         String flow = datagram(udpPort);
         awaitEverywhere(udpPort, _ -> true);
         open.forEach(ThreeNodeFixture::awaitCopied);
         assertEquals(List.of(0L, 0L), since(forwarded, FORWARDED).subList(1, 3), "a copy is no traffic");
-        assertEquals(
-                List.of(0L, 0L), since(received, new FlowCounterKey.Received(1)).subList(1, 3));
+        assertEquals(List.of(0L, 0L), since(received, RECEIVED).subList(1, 3));
 
         steer(2, 1);
         open.forEach(connection -> assertEquals(FlatHost.OK, connection.echo(20_000)));
@@ -66,6 +66,7 @@ class NewConnectionsPacketsTest extends ThreeNodeFixture {
         serve(pool(1));
         List<Long> tcp = perNode(TCP);
         List<Long> forwarded = perNode(FORWARDED);
+        List<Long> received = perNode(RECEIVED);
         // Without controllers the connection gets no copy, so node 2 relays its packets.
         net.nodes().forEach(FlatNode::stopController);
         Connection open = connect(net.farClient(), 80);
@@ -77,5 +78,9 @@ class NewConnectionsPacketsTest extends ThreeNodeFixture {
         List<Long> packets = since(forwarded, FORWARDED);
         assertTrue(packets.getFirst() > 3, packets::toString);
         assertEquals(List.of(0L, 0L), packets.subList(1, 3));
+        List<Long> counted = since(received, RECEIVED);
+        // Node 1 counts only the handshake. Node 3 has received every relayed packet too.
+        assertTrue(counted.get(0) < counted.get(1), counted::toString);
+        assertEquals(0, counted.get(2));
     }
 }
