@@ -226,8 +226,9 @@ final class ApiClients {
     private static void requireSame(Message request, Outcome.Done first, Message response) {
         Descriptors.FieldDescriptor id = response.getDescriptorForType().findFieldByName("id");
         Object revision = response.getField(response.getDescriptorForType().findFieldByName("revision"));
+        // A creation that also switches its pool's mode is a batch. Its ID is in the stored response, not the outcome.
         if (!revision.equals(first.revision())
-                || (id != null && !response.getField(id).equals(first.id()))) {
+                || (id != null && first.id() != 0 && !response.getField(id).equals(first.id()))) {
             throw differs(request, first, text(response));
         }
     }
