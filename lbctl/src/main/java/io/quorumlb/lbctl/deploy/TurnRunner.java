@@ -29,6 +29,7 @@ import java.util.stream.Collectors;
 final class TurnRunner {
     private static final Duration HEALTH_TIMEOUT_DEFAULT = Duration.ofMinutes(5);
     private static final Duration REPORT_PERIOD = Duration.ofSeconds(10);
+    private static final Duration SETTLE_POLL_PERIOD = Duration.ofMillis(100);
     private static final int INSTALL_POLL_MILLIS = 1000;
 
     private final RunClient cluster;
@@ -142,6 +143,10 @@ final class TurnRunner {
         var connections = new RemainingConnections(
                 cluster, turn.paths(), turn.members().size() == 1 ? turn.toString() : "the group " + turn);
         var nextReport = new TimeBudget(Duration.ZERO);
+        // An earlier sample never counts as ended, so a short deadline would always stop the run.
+        while (options.onDeadline == RunOptions.OnDeadline.STOP && !connections.isSettled()) {
+            interruption.pause(SETTLE_POLL_PERIOD);
+        }
         RemainingConnections.Sample sample = connections.sample();
         while (!sample.ended() && deadline.remaining().isPositive()) {
             if (!nextReport.remaining().isPositive()) {
@@ -151,7 +156,7 @@ final class TurnRunner {
             interruption.pause(sample.period());
             sample = connections.sample();
         }
-        String result = sample.ended()
+        String result = sample.ended() || (options.deadline.isZero() && options.onDeadline == RunOptions.OnDeadline.RUN)
                 ? sample.text()
                 : "the deadline of %s has passed: %s".formatted(DurationText.of(options.deadline), sample.text());
         if (!sample.ended() && options.onDeadline == RunOptions.OnDeadline.STOP) {

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,7 +24,7 @@ import java.util.stream.Collectors;
 
 /**
  * Observes the connections of drained members, also in linked pools. Source NAT pools have exact counts, which include
- * idle connections. In other pools, a member is free once it has received no packet for {@link #QUIET}.
+ * idle connections. In other pools, and while a node does not report, a member is free once it has received no packet for {@link #QUIET}.
  */
 public final class RemainingConnections {
     /** The time without packets after which connections that are not counted are taken to have ended. */
@@ -81,49 +80,57 @@ public final class RemainingConnections {
                 .collect(Collectors.toSet());
     }
 
+    /** Returns true once a count can no longer predate the drain. */
+    public boolean isSettled() {
+        return !settling.remaining().isPositive();
+    }
+
     /** Reads the current state. */
     public Sample sample() {
-        boolean settled = !settling.remaining().isPositive();
+        boolean settled = isSettled();
         long open = 0;
         List<String> uncounted = new ArrayList<>();
         for (String pool : watched.stream().map(MemberPath::pool).distinct().toList()) {
-            Optional<Long> count = countedPools.contains(pool) ? count(pool) : Optional.empty();
-            open += count.orElse(0L);
-            if (count.isEmpty()) {
+            OpenCount count = countedPools.contains(pool) ? count(pool) : new OpenCount(0, false);
+            open += count.connections();
+            if (!count.complete()) {
                 uncounted.add(pool);
             }
         }
         String counted = "%s open connection%s".formatted(open == 0 ? "no" : open, open == 1 ? "" : "s");
         if (uncounted.isEmpty()) {
+            // A quiet period must not span exact samples.
+            packets = -1;
             return new Sample(open == 0 && settled, true, "%s has %s".formatted(subject, counted));
         }
         Sample other = sampleCounters(uncounted);
         return open == 0 ? other : new Sample(false, false, "%s has at least %s".formatted(subject, counted));
     }
 
-    /** Returns the open connections of the watched members of a pool; empty if the nodes do not report them all. */
-    private Optional<Long> count(String pool) {
+    /** The open connections that the nodes have reported. Each node reports only its share. */
+    private record OpenCount(long connections, boolean complete) {}
+
+    /** Returns the open connections of the watched members of a pool. */
+    private OpenCount count(String pool) {
         List<MemberPath> members =
                 watched.stream().filter(member -> member.pool().equals(pool)).toList();
         var request = ListMembersRequest.newBuilder()
                 .setPool(pool)
                 .setName(members.size() == 1 ? members.getFirst().member() : "")
                 .setIncludeTraffic(true);
-        List<MemberStatus> found = cluster
-                .readAll(PagedList.of(
-                        (stub, token) ->
-                                stub.listMembers(request.setPageToken(token).build()),
-                        ListMembersResponse::getNextPageToken))
-                .getMembersList()
-                .stream()
+        ListMembersResponse response = cluster.readAll(PagedList.of(
+                (stub, token) -> stub.listMembers(request.setPageToken(token).build()),
+                ListMembersResponse::getNextPageToken));
+        List<MemberStatus> found = response.getMembersList().stream()
                 .filter(status ->
                         watched.contains(new MemberPath(pool, status.getMember().getName())))
                 .toList();
-        return found.stream().allMatch(status -> status.getTraffic().hasOpenConnections())
-                ? Optional.of(found.stream()
+        return new OpenCount(
+                found.stream()
                         .mapToLong(status -> status.getTraffic().getOpenConnections())
-                        .sum())
-                : Optional.empty();
+                        .sum(),
+                response.getTrafficSource().getMissingNodesCount() == 0
+                        && found.stream().allMatch(status -> status.getTraffic().hasOpenConnections()));
     }
 
     private Sample sampleCounters(List<String> pools) {

@@ -106,7 +106,8 @@ final class RunGuard {
             remedy = "bring another member into service first";
         } else if (pool.singlePrimary()) {
             effect = "take the primary from pool '%s'".formatted(pool.name());
-            remedy = "switch to another primary first";
+            remedy = "switch to another primary first, for example with 'lbctl pool promote %s MEMBER'"
+                    .formatted(pool.name());
         } else {
             remedy = "wait for %s to serve".formatted(names(expectedBack));
         }

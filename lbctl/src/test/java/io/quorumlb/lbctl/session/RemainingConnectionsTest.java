@@ -1,0 +1,55 @@
+package io.quorumlb.lbctl.session;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.Message;
+import io.quorumlb.lbctl.option.MemberPath;
+import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
+import io.quorumlb.proto.v1.Forwarding;
+import io.quorumlb.proto.v1.GetCountersResponse;
+import io.quorumlb.proto.v1.ListMembersResponse;
+import io.quorumlb.proto.v1.ListPoolsResponse;
+import io.quorumlb.proto.v1.Pool;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+class RemainingConnectionsTest {
+    private static RemainingConnections.Sample sample(int open, String... missingNodes) {
+        var members = ListMembersResponse.newBuilder();
+        var status = members.addMembersBuilder();
+        status.getMemberBuilder().setPool("web").setName("be1");
+        status.getTrafficBuilder().setOpenConnections(open);
+        for (String node : missingNodes) {
+            members.getTrafficSourceBuilder()
+                    .addMissingNodesBuilder()
+                    .setNode(node)
+                    .setError("unreachable");
+        }
+        Deque<Message> responses = new ArrayDeque<>(List.of(
+                ListPoolsResponse.newBuilder()
+                        .addPools(Pool.newBuilder().setName("web").setForwarding(Forwarding.FORWARDING_SOURCE_NAT))
+                        .build(),
+                members.build(),
+                GetCountersResponse.getDefaultInstance()));
+        var cluster = new ClusterReader() {
+            @Override
+            @SuppressWarnings("unchecked") // The responses are in the order of the requests.
+            public <R> R read(Function<ControlServiceBlockingStub, R> call) {
+                return (R) responses.remove();
+            }
+        };
+        return new RemainingConnections(cluster, List.of(new MemberPath("web", "be1")), "web/be1").sample();
+    }
+
+    @Test
+    void countThatLacksANodeIsNotExact() {
+        assertEquals(new RemainingConnections.Sample(false, true, "web/be1 has 2 open connections"), sample(2));
+        assertEquals(
+                new RemainingConnections.Sample(false, false, "web/be1 has at least 2 open connections"),
+                sample(2, "n2"));
+        assertEquals(new RemainingConnections.Sample(false, false, "web/be1 receives 0 packets/s"), sample(0, "n2"));
+    }
+}
