@@ -17,11 +17,12 @@ public record HostAndPort(String host, int port) {
     private static final String NAME = "(?:[0-9_][A-Za-z0-9._-]{0,251}\\.)?[A-Za-z][A-Za-z0-9._-]*";
 
     /**
-     * Parses HOST, HOST:PORT or [ADDRESS]:PORT.
+     * Parses HOST, HOST:PORT or [ADDRESS]:PORT, ignoring any surrounding white space.
      *
      * @throws IllegalArgumentException with the mistake and the correct notation
      */
-    public static HostAndPort parse(String text) {
+    public static HostAndPort parse(String written) {
+        String text = written.strip();
         rejectOtherNotations(text);
         int close = text.indexOf(']');
         if (text.startsWith("[") && close > 0) {
@@ -47,6 +48,14 @@ public record HostAndPort(String host, int port) {
         }
         if (text.contains(",")) {
             throw new IllegalArgumentException("'%s' contains a comma; give one address per argument".formatted(text));
+        }
+        if (text.chars().anyMatch(Character::isWhitespace)) {
+            throw new IllegalArgumentException(
+                    "'%s' contains a space; give one address, with any port after a colon, as in 192.0.2.21:80"
+                            .formatted(text));
+        }
+        if (text.matches("[*](:[^:]*)?|:[0-9]+")) {
+            throw new IllegalArgumentException("'%s' names no address; give one, as in 192.0.2.50:80".formatted(text));
         }
         if (text.matches(".+/[0-9]{1,3}(:[0-9]+)?")) {
             throw new IllegalArgumentException("'%s' has a prefix length; give the address without it".formatted(text));

@@ -111,4 +111,20 @@ class ConnectionCommandsTest {
 
         assertEquals(List.of(), node.requests());
     }
+
+    @Test
+    void ipv4MappedAddressesFromALogAreAccepted() {
+        node.answers("ListClientConnections", ListClientConnectionsResponse.getDefaultInstance());
+
+        CommandResult.at(node, "connection list --source [::ffff:192.0.2.14]:44914 --client ::FFFF:10.40.0.9")
+                .endsWith(ExitCode.SUCCESS);
+
+        assertEquals(
+                ConnectionFilter.newBuilder()
+                        .setSource("192.0.2.14")
+                        .setSourcePort(44_914)
+                        .setClient("10.40.0.9")
+                        .build(),
+                ((ListClientConnectionsRequest) node.onlyRequest()).getFilter());
+    }
 }

@@ -153,6 +153,14 @@ class ManifestApplyTest {
     }
 
     @Test
+    void listOfRevisionsToUndoPrintsNoWarningOfAnUndo() {
+        cluster.run("service create listed 10.60.0.191:80 10.60.0.192 --wait serving")
+                .endsWith(ExitCode.SUCCESS);
+
+        assertEquals("", cluster.run("undo").endsWith(ExitCode.SUCCESS).err());
+    }
+
+    @Test
     void staleExportIsRejectedWithAStepThatWorks() throws IOException {
         cluster.run("pool create exported --label part=stale").endsWith(ExitCode.SUCCESS);
         Path file = manifest(cluster.run("export -l part=stale").out().replace("rise: 2", "rise: 4"));

@@ -60,14 +60,19 @@ final class FilterOptions {
             if (text.contains("/")) {
                 filter.setClient(prefix(text).toString());
             } else {
-                HostPort parsed = HostPort.parse("--client", text);
+                HostPort parsed = endpoint("--client", text);
                 filter.setClient(parsed.address().toString()).setClientPort(parsed.port());
             }
         });
-        source.map(text -> HostPort.parse("--source", text))
+        source.map(text -> endpoint("--source", text))
                 .ifPresent(
                         parsed -> filter.setSource(parsed.address().toString()).setSourcePort(parsed.port()));
         return filter.build();
+    }
+
+    /** A server with a dual-stack socket logs an IPv4 peer as an IPv4-mapped address. */
+    private static HostPort endpoint(String option, String text) {
+        return HostPort.parse(option, text.replaceFirst("(?i)^\\[?::ffff:([0-9]+(?:\\.[0-9]+){3})]?", "$1"));
     }
 
     /** An unset shell variable must not widen a reset. */

@@ -132,7 +132,7 @@ public final class Undo implements SessionCommand {
         var request =
                 UndoRequest.newBuilder().setRevision(revision).setDryRun(true).build();
         try {
-            UndoResponse plan = session.query(stub -> stub.undo(request));
+            UndoResponse plan = session.queryQuietly(stub -> stub.undo(request));
             return plan.getObstaclesCount() == 0 && plan.getChangesCount() > 0;
         } catch (CommandFailure e) {
             // Only a rejection rules the revision out. The list is still useful if the check itself fails.

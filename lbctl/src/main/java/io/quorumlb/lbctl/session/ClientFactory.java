@@ -70,7 +70,7 @@ final class ClientFactory {
                 failedEndpoints);
     }
 
-    /** Opens a client for reads that prints no messages, which would garble a full-screen view. */
+    /** Opens a client for reads that prints no messages. */
     ClusterClient connectSilently() {
         var discarded = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         var quiet = new Console(console.out(), discarded, console.colour(), console.environment());

@@ -240,6 +240,13 @@ public final class Session {
         return read(PagedList.single(call));
     }
 
+    /** Sends a read request without printing anything, not even the response's warnings. */
+    public <R extends Message> R queryQuietly(Function<ControlServiceBlockingStub, R> call) {
+        try (ClusterClient client = clients.connectSilently()) {
+            return client.read(call);
+        }
+    }
+
     /** Fetches all pages of a list without printing them. */
     public <R extends Message> R read(PagedList<R> list) {
         try (ClusterClient client = clients.connect()) {

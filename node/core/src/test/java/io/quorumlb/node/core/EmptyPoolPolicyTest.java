@@ -14,6 +14,7 @@ import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.query.StateFindings;
+import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.report.UnservedListeners;
 import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
@@ -260,6 +261,12 @@ class EmptyPoolPolicyTest {
         assertEquals(only(ClusterFixture.WEB), found());
         allDie();
         assertEquals(only(SORRY), found());
+        assertEquals(
+                "no healthy members: fallback pool sorry is serving",
+                ServiceHealthEvaluator.of(cluster.node(ClusterFixture.N1).state(), cluster.now())
+                        .getFirst()
+                        .reasons()
+                        .getFirst());
         comesBack(2);
         assertEquals(only(ClusterFixture.WEB), found());
     }

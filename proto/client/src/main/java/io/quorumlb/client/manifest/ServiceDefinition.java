@@ -47,7 +47,7 @@ public record ServiceDefinition(Listener listener, List<Protocol> protocols, Poo
     public static Member member(String text) {
         int equals = text.indexOf('=');
         return Member.newBuilder()
-                .setName(text.substring(0, Math.max(0, equals)))
+                .setName(text.substring(0, Math.max(0, equals)).strip())
                 .setAddress(text.substring(equals + 1))
                 .build();
     }
@@ -99,6 +99,9 @@ public record ServiceDefinition(Listener listener, List<Protocol> protocols, Poo
     }
 
     private static IpAddress parseVip(String text) {
+        if (!text.equals(text.strip())) {
+            throw new ServiceException(Part.VIP, "'%s' begins or ends with a space; remove it".formatted(text));
+        }
         try {
             HostAndPort vip = HostAndPort.parse(text);
             return vip.address()

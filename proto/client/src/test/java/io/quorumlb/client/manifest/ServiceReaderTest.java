@@ -145,6 +145,10 @@ class ServiceReaderTest {
                 "vip: 192.0.2.50:80~  members:~  - {weight: 1}| f:5: services[0].members[0]: the address is missing",
                 "vip: 192.0.2.50:80~  members:~  - 192.0.2.256| f:5: services[0].members[0]: ",
                 "vip: 192.0.2.50:80~  members:~  - fd00::1| f:5: services[0].members[0]: fd00::1 and the VIP",
+                "vip: 192.0.2.50 80~  members: []| f:3: services[0].vip: '192.0.2.50 80' contains a space",
+                "vip: ' 192.0.2.50:80'~  members: []| f:3: services[0].vip: ' 192.0.2.50:80' begins or ends with a space",
+                "vip: '*:80'~  members: []| f:3: services[0].vip: '*:80' names no address",
+                "vip: 192.0.2.50:80~  members: [192.0.2.1 192.0.2.2]| f:4: services[0].members[0]: '192.0.2.1 192.0.2.2' contains a space",
                 "vip: 192.0.2.50:80~  members:~  - gone| f:5: members[s/gone].address: this host cannot resolve 'gone'",
                 "vip: 192.0.2.50:80~  members:~  - myself| f:5: members[s/myself].address: on this host 'myself' resolves to 127.0.1.1",
                 "vip: 192.0.2.50:80~  members:~  - many.test| f:5: members[s/many.test].address: 'many.test' has 2 addresses",
@@ -190,5 +194,12 @@ class ServiceReaderTest {
         assertEquals(
                 List.of("s/a"),
                 ManifestReader.readRequest("f", text, environment).getReplaceableMembersList());
+    }
+
+    @Test
+    void spacesAroundNamesAndAddressesAreIgnored() {
+        assertEquals(
+                read("services: [{name: s, vip: '192.0.2.50:80', members: [a=192.0.2.1, db1]}]"),
+                read("services: [{name: s, vip: '192.0.2.50:80', members: [a = 192.0.2.1, \"db1\\t\"]}]"));
     }
 }
