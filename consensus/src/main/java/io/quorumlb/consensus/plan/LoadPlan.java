@@ -33,7 +33,7 @@ public final class LoadPlan {
         return new Plan.Commit(command, change.movement(), new TreeSet<>(), List.of());
     }
 
-    /** Returns the load weights without the parts that the configuration no longer asks for. */
+    /** Returns the load weights without the parts whose settings have been removed. */
     static LoadWeights permitted(Model model, Pool pool, LoadWeights load) {
         // A deleted member's part ends with its slots.
         return load.retain(

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Asks a node for one page of the open connections that its switch has. An {@linkplain ConnectionFilter#isExact exact}
+ * A request for one page of the open connections in a node's switch. An {@linkplain ConnectionFilter#isExact exact}
  * filter also finds handshakes and recently closed connections.
  *
  * @param after the last connection of the previous page

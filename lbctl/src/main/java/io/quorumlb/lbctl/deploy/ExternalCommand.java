@@ -18,10 +18,10 @@ import java.util.stream.Stream;
 /**
  * The operator's command. It runs without a shell and shares lbctl's standard streams.
  *
- * @param words the program and its arguments
+ * @param argv the program and its arguments
  * @param timeout the time after which it is terminated; empty for no limit
  */
-record ExternalCommand(List<String> words, Optional<Duration> timeout) {
+record ExternalCommand(List<String> argv, Optional<Duration> timeout) {
     private static final Duration POLL_PERIOD = Duration.ofMillis(20);
 
     /** Ctrl-C reaches the command too, which gets this long to react before it is sent SIGTERM. */
@@ -31,7 +31,7 @@ record ExternalCommand(List<String> words, Optional<Duration> timeout) {
     private static final Duration TERMINATION_GRACE = Duration.ofSeconds(10);
 
     ExternalCommand {
-        words = List.copyOf(words);
+        argv = List.copyOf(argv);
     }
 
     /**
@@ -40,7 +40,7 @@ record ExternalCommand(List<String> words, Optional<Duration> timeout) {
      * @throws CommandFailure if it does not
      */
     void requireExecutable() {
-        String program = words.getFirst();
+        String program = argv.getFirst();
         Stream<String> directories = program.contains("/")
                 ? Stream.of("")
                 : Stream.of(
@@ -73,7 +73,7 @@ record ExternalCommand(List<String> words, Optional<Duration> timeout) {
      * @throws CommandFailure unless it exits with 0; the process has ended by then
      */
     void run(Map<String, String> variables, Interruption interruption) {
-        var builder = new ProcessBuilder(words).inheritIO();
+        var builder = new ProcessBuilder(argv).inheritIO();
         builder.environment().putAll(variables);
         // The launcher sets the locale for Java alone.
         String locale = builder.environment().remove("LBCTL_ORIGINAL_LC_ALL");
@@ -126,6 +126,6 @@ record ExternalCommand(List<String> words, Optional<Duration> timeout) {
     }
 
     private CommandFailure failure(String problem) {
-        return new CommandFailure(ExitCode.FAILURE, "%s %s".formatted(words.getFirst(), problem));
+        return new CommandFailure(ExitCode.FAILURE, "%s %s".formatted(argv.getFirst(), problem));
     }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Judges a member by the probes that began after a given moment. The cluster's verdict will not do: it stays up through a
+ * Checks a member's health by the probes that began after a given moment. The cluster's verdict is not enough: it stays up through a
  * restart that is shorter than the detection time. Only durations are compared, so the clocks need not agree.
  */
 final class FreshHealth {

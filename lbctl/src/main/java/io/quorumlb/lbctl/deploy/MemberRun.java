@@ -107,12 +107,12 @@ public final class MemberRun implements WriteCommand {
 
     @Override
     public ExitCode run(Session session) {
-        List<String> words = commandWords();
-        Optional<MemberPath> named = named(arguments.subList(0, arguments.size() - words.size()));
-        requireOneSelection(named, words);
+        List<String> argv = commandArguments();
+        Optional<MemberPath> named = named(arguments.subList(0, arguments.size() - argv.size()));
+        requireOneSelection(named, argv);
         Set<String> addresses = hosts.stream().map(MemberRun::address).collect(Collectors.toSet());
         Function<Member, String> group = group();
-        var command = new ExternalCommand(words, options.commandTimeout);
+        var command = new ExternalCommand(argv, options.commandTimeout);
         if (cancel.isEmpty()) {
             command.requireExecutable();
         }
@@ -148,7 +148,7 @@ public final class MemberRun implements WriteCommand {
     }
 
     /** Returns the arguments after the two dashes, which picocli does not tell apart from those before. */
-    private List<String> commandWords() {
+    private List<String> commandArguments() {
         List<String> line = spec.root().commandLine().getParseResult().originalArgs();
         int dashes = line.indexOf("--");
         return dashes < 0 ? List.of() : line.subList(dashes + 1, line.size());
@@ -166,7 +166,7 @@ public final class MemberRun implements WriteCommand {
         }
     }
 
-    private void requireOneSelection(Optional<MemberPath> named, List<String> words) {
+    private void requireOneSelection(Optional<MemberPath> named, List<String> argv) {
         boolean selects = labels.isPresent() || !hosts.isEmpty() || pool.isPresent();
         if (Stream.of(named.isPresent(), selects, resume.isPresent(), cancel.isPresent())
                         .filter(given -> given)
@@ -178,9 +178,9 @@ public final class MemberRun implements WriteCommand {
         if (Stream.of(labels, pool, resume, cancel).flatMap(Optional::stream).anyMatch(String::isBlank)) {
             throw usage("-l, --pool, --resume and --cancel must not be empty");
         }
-        if (words.isEmpty() != cancel.isPresent()) {
+        if (argv.isEmpty() != cancel.isPresent()) {
             throw usage(
-                    words.isEmpty()
+                    argv.isEmpty()
                             ? "the command is missing: add it after two dashes, as in web/be1 -- ./deploy.sh"
                             : "--cancel takes no command; to continue the run, use --resume");
         }

@@ -114,7 +114,7 @@ final class Rollout {
         return end(RunAction.RUN_ACTION_STOP, failure, advice);
     }
 
-    /** Returns the members of the current turn that a run has drained; empty if the cluster does not say. */
+    /** Returns the members of the current turn that a run has drained; empty if the cluster does not respond. */
     private Optional<List<String>> drainedMembers() {
         try {
             return Optional.of(current.map(Turn::paths).orElse(List.of()).stream()

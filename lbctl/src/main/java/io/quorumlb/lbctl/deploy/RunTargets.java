@@ -1,13 +1,10 @@
 package io.quorumlb.lbctl.deploy;
 
-import io.quorumlb.lbctl.member.MemberPages;
 import io.quorumlb.lbctl.option.MemberPath;
 import io.quorumlb.lbctl.session.ClusterReader;
 import io.quorumlb.lbctl.session.PagedList;
 import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.ListMembersRequest;
-import io.quorumlb.proto.v1.ListPoolsRequest;
-import io.quorumlb.proto.v1.ListPoolsResponse;
 import io.quorumlb.proto.v1.MemberStatus;
 import io.quorumlb.proto.v1.Pool;
 import java.util.Collection;
@@ -26,31 +23,24 @@ final class RunTargets {
 
     RunTargets(ClusterReader cluster) {
         this.cluster = cluster;
-        this.pools = cluster
-                .readAll(PagedList.of(
-                        (stub, token) -> stub.listPools(ListPoolsRequest.newBuilder()
-                                .setPageToken(token)
-                                .build()),
-                        ListPoolsResponse::getNextPageToken))
-                .getPoolsList()
-                .stream()
+        this.pools = cluster.readAll(PagedList.pools()).getPoolsList().stream()
                 .collect(Collectors.toMap(Pool::getName, Function.identity()));
     }
 
     List<MemberStatus> list(ListMembersRequest request) {
-        return cluster.readAll(MemberPages.of(request)).getMembersList();
+        return cluster.readAll(PagedList.members(request)).getMembersList();
     }
 
     /** Returns the current status of those members that still exist, each from its source pool. */
     List<MemberStatus> current(Collection<MemberPath> members) {
-        Set<MemberPath> wanted = members.stream().map(this::source).collect(Collectors.toCollection(HashSet::new));
-        return wanted.stream()
+        Set<MemberPath> requested = members.stream().map(this::source).collect(Collectors.toCollection(HashSet::new));
+        return requested.stream()
                 .map(MemberPath::pool)
                 .distinct()
                 .sorted()
                 .flatMap(pool ->
                         list(ListMembersRequest.newBuilder().setPool(pool).build()).stream())
-                .filter(status -> wanted.contains(Turn.path(status.getMember())))
+                .filter(status -> requested.contains(Turn.path(status.getMember())))
                 .toList();
     }
 

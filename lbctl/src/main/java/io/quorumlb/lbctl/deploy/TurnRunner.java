@@ -80,7 +80,7 @@ final class TurnRunner {
         // A repeated drain changes nothing, but fails if the run has lost its claim meanwhile.
         commitDrain(options.concurrentMax);
         interruption.pause(Duration.ZERO);
-        report.accept("running %s for %s".formatted(command.words().getFirst(), turn));
+        report.accept("running %s for %s".formatted(command.argv().getFirst(), turn));
         command.run(turn.environment(cluster.run()), interruption);
         long endedNanos = System.nanoTime();
 

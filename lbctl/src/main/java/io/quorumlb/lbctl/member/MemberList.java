@@ -50,7 +50,7 @@ public final class MemberList implements SessionCommand {
                 .build();
         List<IpAddress> addresses =
                 hosts.stream().map(host -> HostPort.address("--host", host)).toList();
-        PagedList<ListMembersResponse> all = MemberPages.of(request);
+        PagedList<ListMembersResponse> all = PagedList.members(request);
         session.showAll(
                 addresses.isEmpty()
                         ? all

@@ -9,6 +9,7 @@ import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.run.Rejection;
+import io.quorumlb.lbctl.session.PagedList;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.net.IpAddress;
@@ -76,7 +77,7 @@ public final class MemberReplace implements WriteCommand {
     @Override
     public ExitCode run(Session session) {
         var all = ListMembersRequest.newBuilder().setPool(old.pool()).build();
-        List<Member> members = session.read(MemberPages.of(all)).getMembersList().stream()
+        List<Member> members = session.read(PagedList.members(all)).getMembersList().stream()
                 .map(MemberStatus::getMember)
                 .toList();
         Optional<Member> before = find(members, member -> member.getName().equals(old.member()));

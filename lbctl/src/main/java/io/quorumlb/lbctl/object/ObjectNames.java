@@ -66,7 +66,7 @@ public final class ObjectNames {
     }
 
     private static List<String> pools(Session session) {
-        return names(session.read(ObjectPages.pools()).getPoolsList(), Pool::getName);
+        return names(session.read(PagedList.pools()).getPoolsList(), Pool::getName);
     }
 
     private static List<String> prefixLists(Session session) {

@@ -5,8 +5,6 @@ import io.quorumlb.proto.v1.ListListenersRequest;
 import io.quorumlb.proto.v1.ListListenersResponse;
 import io.quorumlb.proto.v1.ListMembersRequest;
 import io.quorumlb.proto.v1.ListMembersResponse;
-import io.quorumlb.proto.v1.ListPoolsRequest;
-import io.quorumlb.proto.v1.ListPoolsResponse;
 import io.quorumlb.proto.v1.ListSegmentsRequest;
 import io.quorumlb.proto.v1.ListSegmentsResponse;
 import io.quorumlb.proto.v1.ListVipsRequest;
@@ -22,14 +20,6 @@ public final class ObjectPages {
         return PagedList.of(
                 (stub, token) -> stub.listSegments(request.setPageToken(token).build()),
                 ListSegmentsResponse::getNextPageToken);
-    }
-
-    /** Returns all pools. */
-    public static PagedList<ListPoolsResponse> pools() {
-        var request = ListPoolsRequest.newBuilder();
-        return PagedList.of(
-                (stub, token) -> stub.listPools(request.setPageToken(token).build()),
-                ListPoolsResponse::getNextPageToken);
     }
 
     /** Returns all listeners. */
@@ -50,9 +40,6 @@ public final class ObjectPages {
 
     /** Returns the members of a pool. */
     public static PagedList<ListMembersResponse> members(String pool) {
-        var request = ListMembersRequest.newBuilder().setPool(pool);
-        return PagedList.of(
-                (stub, token) -> stub.listMembers(request.setPageToken(token).build()),
-                ListMembersResponse::getNextPageToken);
+        return PagedList.members(ListMembersRequest.newBuilder().setPool(pool).build());
     }
 }

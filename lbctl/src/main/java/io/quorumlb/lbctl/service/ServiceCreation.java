@@ -8,6 +8,7 @@ import io.quorumlb.lbctl.output.NameList;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.ConflictRetry;
+import io.quorumlb.lbctl.session.PagedList;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.ApplyRequest;
@@ -126,7 +127,7 @@ final class ServiceCreation {
     }
 
     private Optional<Pool> existingPool() {
-        return session.read(ObjectPages.pools()).getPoolsList().stream()
+        return session.read(PagedList.pools()).getPoolsList().stream()
                 .filter(pool -> pool.getName().equals(name))
                 .findFirst();
     }

@@ -6,6 +6,10 @@ import io.quorumlb.client.Pages;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
+import io.quorumlb.proto.v1.ListMembersRequest;
+import io.quorumlb.proto.v1.ListMembersResponse;
+import io.quorumlb.proto.v1.ListPoolsRequest;
+import io.quorumlb.proto.v1.ListPoolsResponse;
 import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
@@ -32,6 +36,22 @@ public record PagedList<R>(
                     .setField(token, page.getField(token))
                     .build();
         });
+    }
+
+    /** Returns all pools. */
+    public static PagedList<ListPoolsResponse> pools() {
+        return of(
+                (stub, token) -> stub.listPools(
+                        ListPoolsRequest.newBuilder().setPageToken(token).build()),
+                ListPoolsResponse::getNextPageToken);
+    }
+
+    /** Returns the members that a request selects. */
+    public static PagedList<ListMembersResponse> members(ListMembersRequest request) {
+        return of(
+                (stub, token) ->
+                        stub.listMembers(request.toBuilder().setPageToken(token).build()),
+                ListMembersResponse::getNextPageToken);
     }
 
     /** Returns a list for an RPC without pagination. */

@@ -7,8 +7,6 @@ import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.GetCountersRequest;
 import io.quorumlb.proto.v1.ListMembersRequest;
 import io.quorumlb.proto.v1.ListMembersResponse;
-import io.quorumlb.proto.v1.ListPoolsRequest;
-import io.quorumlb.proto.v1.ListPoolsResponse;
 import io.quorumlb.proto.v1.MemberCounters;
 import io.quorumlb.proto.v1.MemberStatus;
 import io.quorumlb.proto.v1.NodeCounters;
@@ -49,7 +47,7 @@ public final class RemainingConnections {
      *
      * @param ended true if no connection remains
      * @param exact true if all connections are counted
-     * @param text a sentence about the members
+     * @param text the message for the user
      */
     public record Sample(boolean ended, boolean exact, String text) {
         /** Returns the time to wait before the next sample. */
@@ -63,12 +61,7 @@ public final class RemainingConnections {
         this.cluster = cluster;
         this.subject = subject;
         this.watched = new LinkedHashSet<>(members);
-        List<Pool> pools = cluster.readAll(PagedList.of(
-                        (stub, token) -> stub.listPools(ListPoolsRequest.newBuilder()
-                                .setPageToken(token)
-                                .build()),
-                        ListPoolsResponse::getNextPageToken))
-                .getPoolsList();
+        List<Pool> pools = cluster.readAll(PagedList.pools()).getPoolsList();
         for (Pool linked : pools) {
             members.stream()
                     .filter(member -> member.pool().equals(linked.getFollow()))
@@ -118,9 +111,7 @@ public final class RemainingConnections {
                 .setPool(pool)
                 .setName(members.size() == 1 ? members.getFirst().member() : "")
                 .setIncludeTraffic(true);
-        ListMembersResponse response = cluster.readAll(PagedList.of(
-                (stub, token) -> stub.listMembers(request.setPageToken(token).build()),
-                ListMembersResponse::getNextPageToken));
+        ListMembersResponse response = cluster.readAll(PagedList.members(request.build()));
         List<MemberStatus> found = response.getMembersList().stream()
                 .filter(status ->
                         watched.contains(new MemberPath(pool, status.getMember().getName())))
@@ -161,7 +152,7 @@ public final class RemainingConnections {
                                 describeTraffic(sent, QUIET.minus(silence.remaining()))));
     }
 
-    /** Begins a sentence with the connections that have had packets since the drain; empty if there are none. */
+    /** Returns the start of a message, with the connections that have had packets since the drain; empty if there are none. */
     private static String describeConnections(List<NodeCounters> nodes, Set<MemberPath> watched) {
         SortedMap<String, Long> byNode = new TreeMap<>();
         nodes.forEach(node -> node.getLeavingList().stream()
