@@ -137,7 +137,7 @@ public final class BirdAnnouncer implements Announcer {
         }
     }
 
-    private void reconcile(BirdSession bird, SortedSet<IpAddress> vips) throws BirdException, IOException {
+    void reconcile(BirdSession bird, SortedSet<IpAddress> vips) throws BirdException, IOException {
         boolean differs = false;
         for (BirdRoutes protocol : protocols) {
             SortedSet<IpAddress> familyVips = protocol.ofFamily(vips);

@@ -61,7 +61,7 @@ public final class BirdExports {
     }
 
     private RouteExports read(BirdSession bird) throws BirdException {
-        List<Protocol> protocols = protocols(bird.require("show protocols"));
+        List<Protocol> protocols = protocols(bird.protocols());
         SortedSet<IpAddress> offered = new TreeSet<>();
         SortedSet<IpAddress> exported = new TreeSet<>();
         boolean lastResort = false;

@@ -24,6 +24,7 @@ record BirdRoutes(IpFamily family, AtomicTextFile include) {
     private static final int MESSAGE_ROW = 1006;
     private static final int STATE_COLUMN = 3;
     private static final Pattern HOST_ROUTE = Pattern.compile("([0-9.]+/32|[0-9a-f:.]+/128)(?!\\S)");
+    private static final Pattern BLANKS = Pattern.compile("\\s+");
     private static final String UP = "up";
     private static final String DOWN = "down";
     /** The message with which the watchdog disables the protocol when the lease expires. */
@@ -138,8 +139,11 @@ record BirdRoutes(IpFamily family, AtomicTextFile include) {
     }
 
     private static Optional<String> state(BirdSession bird, String protocol) throws BirdException {
-        for (String row : bird.send("show protocols " + protocol).texts(PROTOCOL_ROW)) {
-            String[] columns = row.strip().split("\\s+", -1);
+        for (String row : bird.protocols().texts(PROTOCOL_ROW)) {
+            if (!row.contains(protocol)) {
+                continue;
+            }
+            String[] columns = BLANKS.split(row.strip(), -1);
             if (columns.length > STATE_COLUMN && columns[0].equals(protocol)) {
                 return Optional.of(columns[STATE_COLUMN]);
             }

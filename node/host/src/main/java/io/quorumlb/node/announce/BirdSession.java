@@ -12,6 +12,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * A connection to BIRD's control socket, with one deadline for all its commands. The protocol is lines of text with a
@@ -28,6 +29,8 @@ final class BirdSession implements AutoCloseable {
     private final SocketChannel channel;
     private final Selector selector;
     private final ByteBuffer input = ByteBuffer.allocate(READ_BYTES).flip();
+    private Optional<BirdReply> protocols = Optional.empty();
+    private int commands;
 
     private BirdSession(Path socket, Duration timeout, long deadlineNanos, SocketChannel channel, Selector selector) {
         this.socket = socket;
@@ -86,6 +89,10 @@ final class BirdSession implements AutoCloseable {
      * @throws BirdException if the reply is late or violates BIRD's protocol
      */
     BirdReply send(String command) throws BirdException {
+        commands++;
+        if (!command.startsWith("show ")) {
+            protocols = Optional.empty();
+        }
         ByteBuffer bytes = ByteBuffer.wrap((command + "\n").getBytes(StandardCharsets.US_ASCII));
         try {
             while (bytes.hasRemaining()) {
@@ -110,6 +117,19 @@ final class BirdSession implements AutoCloseable {
             throw new BirdException("BIRD rejected '%s': %s".formatted(command, reply.summary()));
         }
         return reply;
+    }
+
+    /** Returns the reply to {@code show protocols}. It is requested again only after a command that changes BIRD. */
+    BirdReply protocols() throws BirdException {
+        if (protocols.isEmpty()) {
+            protocols = Optional.of(require("show protocols"));
+        }
+        return protocols.get();
+    }
+
+    /** Returns the number of commands sent. */
+    int commands() {
+        return commands;
     }
 
     private BirdReply readReply() throws BirdException {

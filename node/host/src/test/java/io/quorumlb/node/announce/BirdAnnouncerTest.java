@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.testing.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,6 +52,18 @@ class BirdAnnouncerTest {
             assertEquals(reconfigured, bird.logged("Reconfigured"));
             assertEquals(1, bird.logged("Enabling protocol vips"));
             assertEquals("3", Files.readAllLines(bird.lease).getFirst(), "the next process counts on");
+        }
+    }
+
+    @Test
+    void theSteadyStateListsTheProtocolsOnce() throws Exception {
+        try (var bird = RealBird.start(directory)) {
+            var announcer = bird.announcer();
+            announcer.announce(vips("10.99.0.10"));
+            try (var session = BirdSession.open(bird.socket, Await.HANG)) {
+                announcer.reconcile(session, vips("10.99.0.10"));
+                assertEquals(2, session.commands(), "show protocols, show static");
+            }
         }
     }
 
