@@ -33,6 +33,7 @@ import java.util.function.Consumer;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -73,6 +74,7 @@ public final class RatisLog implements ReplicatedLog {
     private static final int REPLAY_POLL_MILLIS = 5;
 
     private final RaftSettings settings;
+    private final RaftGroupId group;
     private final EventStream events;
     private final LeadershipTracker leadership;
     private final PendingProposals submissions;
@@ -109,6 +111,7 @@ public final class RatisLog implements ReplicatedLog {
             Consumer<LogEvent> consumer)
             throws RaftStartException {
         this.settings = settings;
+        group = RatisServers.groupId(settings);
         authenticator = new RaftPortAuthenticator(settings, tls, rejectionListener);
         events = new EventStream(event -> {
             if (event instanceof LogEvent.LeadershipChanged(var now) && !(now instanceof Leadership.Leading)) {
@@ -254,7 +257,7 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     RaftServer.Division division() throws IOException {
-        return server.getDivision(RatisServers.groupId(settings));
+        return server.getDivision(group);
     }
 
     private void checkDisk(RaftLog log) {
@@ -338,7 +341,7 @@ public final class RatisLog implements ReplicatedLog {
         RaftClientRequest request = RaftClientRequest.newBuilder()
                 .setClientId(submissions.client())
                 .setServerId(server.getId())
-                .setGroupId(RatisServers.groupId(settings))
+                .setGroupId(group)
                 .setCallId(call)
                 .setMessage(message)
                 .setType(type)

@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
@@ -32,7 +33,7 @@ import java.util.function.Consumer;
  */
 public final class NeighbourResolver implements AutoCloseable {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
-    /** Pause between rounds. Together with the frame limit per round, it bounds the cost of a flood. */
+    /** The shortest time between two rounds. Together with the frame limit per round, it bounds the cost of a flood. */
     private static final Duration PAUSE = Duration.ofMillis(5);
 
     private static final Duration RETRY = Duration.ofSeconds(1);
@@ -46,6 +47,7 @@ public final class NeighbourResolver implements AutoCloseable {
     private final Consumer<List<NeighbourUpdate>> listener;
     private final Consumer<String> problems;
     private volatile boolean closed;
+    private long nextRound = System.nanoTime();
 
     private NeighbourResolver(
             Collection<String> interfaces,
@@ -154,11 +156,13 @@ public final class NeighbourResolver implements AutoCloseable {
         Optional<NeighbourSubscription> subscription = changes;
         try {
             Poller.await(channels, POLL_TIMEOUT);
+            awaitRound();
             if (changes.isPresent()) {
                 read(changes.get(), updates);
             }
         } catch (LinuxException _) {
             // Reopened at the next retry.
+            awaitRound();
             changes.ifPresent(NeighbourResolver::closeQuietly);
             subscription = Optional.empty();
         }
@@ -168,16 +172,13 @@ public final class NeighbourResolver implements AutoCloseable {
         if (!updates.isEmpty()) {
             listener.accept(List.copyOf(updates));
         }
-        pause();
+        nextRound = System.nanoTime() + PAUSE.toNanos();
         return subscription;
     }
 
-    private static void pause() {
-        try {
-            Poller.await(List.of(), PAUSE);
-        } catch (LinuxException e) {
-            throw new IllegalStateException("poll without sockets failed", e);
-        }
+    /** Waits only if the last round has just ended, so that a single frame wakes the thread once. */
+    private void awaitRound() {
+        LockSupport.parkNanos(nextRound - System.nanoTime());
     }
 
     private void read(NeighbourSubscription changes, Set<NeighbourUpdate> updates) throws LinuxException {

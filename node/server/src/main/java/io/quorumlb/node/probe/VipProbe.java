@@ -7,6 +7,7 @@ import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.node.core.health.state.ProbeAttempt;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
+import io.quorumlb.node.worker.Workers;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.DatagramPacket;
@@ -16,9 +17,13 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Probes a member of a direct or tunnel pool at all its VIPs concurrently. The member passes if every VIP does.
@@ -33,8 +38,7 @@ final class VipProbe {
     /** The reflector returns datagrams on any port. */
     private static final int ECHO_PORT = 7;
 
-    private static final Executor THREADS =
-            task -> Thread.ofVirtual().name("vip-probe").start(task);
+    private static final Executor THREADS = new Workers("vip-probe-");
 
     private final ProbeTarget target;
     private final Function<ProbeTarget, ProbeAttempt<ProbeResult>> check;
@@ -51,11 +55,13 @@ final class VipProbe {
 
     /** Returns the first failure, or else the first local error, or else the success with the least evidence or weight. */
     ProbeAttempt<ProbeResult> run() {
-        List<CompletableFuture<ProbeAttempt<ProbeResult>>> probes = target.vips().stream()
+        List<CompletableFuture<ProbeAttempt<ProbeResult>>> others = target.vips().stream()
+                .skip(1)
                 .map(vip -> CompletableFuture.supplyAsync(() -> probe(target.at(vip)), THREADS))
                 .toList();
-        return probes.stream()
-                .map(CompletableFuture::join)
+        ProbeAttempt<ProbeResult> first =
+                probe(target.at(target.vips().iterator().next()));
+        return Stream.concat(Stream.of(first), others.stream().map(CompletableFuture::join))
                 .min(Comparator.comparingInt(VipProbe::rank))
                 .orElseThrow();
     }
@@ -73,9 +79,7 @@ final class VipProbe {
         Duration half = target.timeout().dividedBy(2);
         CompletableFuture<ProbeAttempt<ProbeResult>> running =
                 CompletableFuture.supplyAsync(() -> check.apply(atVip), THREADS);
-        if (running.thenApply(_ -> true)
-                .completeOnTimeout(false, half.toNanos(), TimeUnit.NANOSECONDS)
-                .join()) {
+        if (endsWithin(running, half)) {
             return named(atVip, running.join());
         }
         Deadline deadline = Deadline.startingNow(half.compareTo(DIAGNOSIS_MIN) > 0 ? half : DIAGNOSIS_MIN);
@@ -101,6 +105,17 @@ final class VipProbe {
         }
         return new ProbeAttempt.Sent<>(Prober.failed("member lacks VIP %s: it responds at %s, but not at the VIP"
                 .formatted(atVip.key().address(), target.key().address())));
+    }
+
+    private static boolean endsWithin(Future<?> probe, Duration time) {
+        try {
+            var _ = probe.get(time.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException _) {
+            // The caller gets the probe's exception with its result.
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        return probe.isDone();
     }
 
     private static ProbeAttempt<ProbeResult> named(ProbeTarget atVip, ProbeAttempt<ProbeResult> attempt) {
