@@ -150,7 +150,7 @@ class MemberRunTest {
     void shortDeadlineDoesNotStopARunWithoutConnections() {
         cluster.run("service create idle 10.60.0.91:80 a=10.60.0.92 b=10.60.0.93 --wait serving")
                 .endsWith(ExitCode.SUCCESS);
-        cluster.run("member drain idle/a --wait gone --timeout 10m").endsWith(ExitCode.SUCCESS);
+        cluster.run("member drain idle/a --wait gone").endsWith(ExitCode.SUCCESS);
 
         run("idle/a --deadline 0 --on-deadline stop", "true").endsWith(ExitCode.SUCCESS);
     }
