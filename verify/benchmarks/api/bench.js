@@ -110,6 +110,7 @@ async function writes() {
   const latencies = [];
   const asked = [];
   const errors = [];
+  let last = { revision: 0 };
   const start = performance.now();
   for (let i = 0; i < count; i++) {
     const due = start + (i * 1_000) / settings.rate;
@@ -122,13 +123,21 @@ async function writes() {
     };
     asked.push(
       cluster.write('SetMemberWeight', request).then(
-        () => latencies.push(performance.now() - due),
+        ({ revision }) => {
+          latencies.push(performance.now() - due);
+          last = Number(revision) > Number(last.revision) ? { pool: request.pool, revision } : last;
+        },
         (refusal) => errors.push(refusal),
       ),
     );
   }
   await Promise.all(asked);
   const took = (performance.now() - start) / 1_000;
+  // Pools get their generations in arrival order, so the last write shows how far they have fallen behind.
+  if (last.pool !== undefined) {
+    await cluster.verified(last.pool, last.revision);
+  }
+  const lag = performance.now() - start - took * 1_000;
   const missed = await missedEvents(watchers, latencies.length);
   const broken = watchers.reduce((sum, watcher) => sum + watcher.breaks(), 0);
   watchers.forEach((watcher) => watcher.end());
@@ -136,8 +145,9 @@ async function writes() {
   figures.add(`${what}: failed`, errors.length, 'writes', 0);
   figures.add(`${what}: time for all`, took, 's', settings.seconds + 2);
   figures.add(`${what}: committed`, latencies.length / took, 'writes/s');
-  figures.add(`${what}: p50`, quantile(latencies, 0.5), 'ms');
+  figures.add(`${what}: p50`, quantile(latencies, 0.5), 'ms', 300);
   figures.add(`${what}: p99`, quantile(latencies, 0.99), 'ms');
+  figures.add(`${what}: last write verified by all after`, lag, 'ms', 2_000);
   figures.add(`${what}: events missed by a watcher`, missed, 'events', 0);
   figures.add(`${what}: watch streams broken`, broken, 'times', 0);
   if (errors.length > 0) {

@@ -53,7 +53,7 @@ export function siteOf(values, segments, pools, membersOfEach) {
 /** Applies a manifest as one revision. Resolves to the response time in milliseconds. */
 export async function apply(cluster, site) {
   const start = performance.now();
-  const { revision } = await cluster.write('Apply', { site }, {}, APPLY_MILLIS);
+  const { revision } = await cluster.write('Apply', { site, brief: true }, {}, APPLY_MILLIS);
   const millis = performance.now() - start;
   // The response means that the write is committed; after so large a write, this node may not have applied it yet.
   await cluster.reached(revision);

@@ -345,6 +345,11 @@ public final class Model {
         return index.linkedPoolsBySource.get().getOrDefault(pool, List.of());
     }
 
+    /** Returns the pools that some listener {@linkplain #listenersReaching reaches}, in ID order. */
+    public List<Pool> poolsWithListeners() {
+        return index.poolsWithListeners.get();
+    }
+
     /** Returns the listeners that a pool serves directly or as their fallback, in ID order. */
     public List<Listener> listenersReaching(int poolId) {
         List<Listener> fallingBack = pools.find(poolId)

@@ -28,6 +28,7 @@ final class ModelIndex {
     final Lazy<SortedMap<IpAddress, List<Listener>>> listenersByVip;
     final Lazy<SortedMap<String, List<Listener>>> listenersByLoadBalancer;
     final Lazy<SortedMap<String, List<Pool>>> linkedPoolsBySource;
+    final Lazy<List<Pool>> poolsWithListeners;
     final Lazy<SortedSet<IpAddress>> loadBalancerVips;
     final Lazy<SortedSet<IpAddress>> disabledVips;
     final Lazy<SortedSet<IpAddress>> foreignVips;
@@ -45,6 +46,10 @@ final class ModelIndex {
         listenersByVip = grouped(listeners, listener -> Optional.of(listener.vip()));
         listenersByLoadBalancer = grouped(listeners, Listener::loadBalancer);
         linkedPoolsBySource = grouped(pools, pool -> pool.follow().map(FollowedPool::name));
+        poolsWithListeners = new Lazy<>(() -> pools.values().stream()
+                .filter(pool -> listenersByPool.get().containsKey(pool.id())
+                        || listenersByFallback.get().containsKey(pool.name()))
+                .toList());
         loadBalancerVips = new Lazy<>(() -> vips(loadBalancers));
         disabledVips = new Lazy<>(() -> vipsOf(loadBalancers, it -> it.state() == LoadBalancer.State.DISABLED));
         foreignVips = new Lazy<>(() -> vipsOf(loadBalancers, it -> it.overflow().only()));

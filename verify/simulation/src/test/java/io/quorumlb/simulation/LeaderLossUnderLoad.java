@@ -63,7 +63,8 @@ final class LeaderLossUnderLoad {
         this.dice = new SeededRandom(world.settings.seed()).fork("leader loss");
     }
 
-    void run() {
+    /** Runs the scenario, and calls the action when other writers must stop. */
+    void run(Runnable stopOtherWrites) {
         int start = world.log.chosen().size();
         boolean groups = world.checks.canon.latest().featureLevel() >= ProposalQueue.GROUPS_SINCE;
         writeBurst();
@@ -72,6 +73,7 @@ final class LeaderLossUnderLoad {
             lose(awaitLeader());
         }
         running = false;
+        stopOtherWrites.run();
         world.run(SETTLE);
         List<SimulatedLog.Chosen> log = world.log.chosen().stream().skip(start).toList();
         if (acknowledged.isEmpty() || (groups && log.stream().noneMatch(SimulatedLog.Chosen::grouped))) {

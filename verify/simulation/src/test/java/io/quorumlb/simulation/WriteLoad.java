@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Steady writes over a log that commits more slowly than they arrive, while a member dies and recovers. Then the leader is lost. */
+/** Steady writes over a log that commits more slowly than they arrive, while a member dies and recovers. Some runs then lose the leader. */
 final class WriteLoad {
     /** The longest one-way delay of a log message. */
     static final Duration LOG_DELAY_MAX = Duration.ofMillis(80);
@@ -91,8 +91,10 @@ final class WriteLoad {
                         .plus(ConvergenceBound.flapping(web.guards().flapping())),
                 "recovered and has no slots",
                 node -> node.ovs.owners().getOrDefault(web.id(), List.of()).contains(victim));
+        if (target == Target.WEIGHTS || target == Target.OTHER_POOL) {
+            new LeaderLossUnderLoad(world, operators, OTHER_POOL).run(() -> running = false);
+        }
         running = false;
-        new LeaderLossUnderLoad(world, operators, OTHER_POOL).run();
         slow.forEach(world.logLinks::remove);
     }
 

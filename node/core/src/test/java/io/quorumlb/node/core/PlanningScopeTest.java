@@ -1,12 +1,17 @@
 package io.quorumlb.node.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.plan.Plan;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
@@ -20,8 +25,8 @@ import org.junit.jupiter.api.Test;
 /** Incremental planning on a leader with more members than one scan covers. */
 @Tag("slow")
 class PlanningScopeTest {
-    private static final int POOLS = 22;
-    private static final int MEMBERS = 50;
+    private static final int POOLS = 70;
+    private static final int MEMBERS = 16;
     private static final int SLOTS = 256;
     private static final Duration TICK = Duration.ofMillis(20);
 
@@ -62,6 +67,16 @@ class PlanningScopeTest {
     }
 
     @Test
+    void thePoolsOfALargeApplyAreProposedInFewSteps() {
+        long times = cluster.log.state().history().keySet().stream()
+                .filter(id -> cluster.log.state().model().membersOf(id).size() == MEMBERS)
+                .map(id -> leader.state().planning().pool(id).appliedAt().get(1L))
+                .distinct()
+                .count();
+        assertTrue(times <= 8, times + " steps");
+    }
+
+    @Test
     void aRepeatedProbeResultCausesNoScan() {
         int scans = 0;
         for (int ticks = 0; ticks < 50; ticks++) {
@@ -83,21 +98,35 @@ class PlanningScopeTest {
     }
 
     @Test
-    void aBulkChangeProceedsFourPoolsAtATime() {
+    void aBulkChangeIsCommittedForEveryPool() {
         cluster.forget();
         drainInEveryPool();
-        cluster.until(() -> !leader.logged("generation proposed").isEmpty(), Duration.ofMillis(200));
-        assertEquals(4, leader.logged("generation proposed").size());
-
         cluster.until(() -> leader.logged("generation committed").size() == POOLS, Duration.ofSeconds(1));
         assertTrue(leader.state().planning().deferred().isEmpty());
     }
 
     @Test
+    void poolsBeyondTheLimitWaitWithoutBeingPlanned() {
+        drainInEveryPoolWhileNothingCommits();
+        assertEquals(64, leader.logged("generation proposed").size());
+        var planning = leader.state().planning();
+        assertEquals(POOLS - 64, planning.deferred().byId().size());
+        planning.deferred()
+                .byId()
+                .keySet()
+                .forEach(id -> assertFalse(planning.pool(id).hasPendingCommit()));
+    }
+
+    @Test
+    void fourGenerationsAreInFlightWhileEachNeedsItsOwnEntry() {
+        cluster.log.bent.put(ClusterFixture.N1, state -> state.withFeatureLevel(2));
+        drainInEveryPoolWhileNothingCommits();
+        assertEquals(4, leader.logged("generation proposed").size());
+    }
+
+    @Test
     void aNewLeaderFinishesABulkChange() {
-        cluster.forget();
-        drainInEveryPool();
-        cluster.until(() -> !leader.state().planning().deferred().isEmpty(), Duration.ofMillis(200));
+        drainInEveryPoolWhileNothingCommits();
         cluster.log.elect(ClusterFixture.N2);
 
         cluster.until(() -> leader.logged("generation committed").size() == POOLS, Duration.ofSeconds(10));
@@ -106,13 +135,58 @@ class PlanningScopeTest {
 
     @Test
     void aMemberThatIsHeldDownPassesABulkChange() {
-        cluster.forget();
-        drainInEveryPool();
-        cluster.log.operator(new Command.HoldMember("p10", "m1", Health.DOWN, 60_000, "broken"));
-        cluster.until(() -> !leader.logged("generation proposed").isEmpty(), Duration.ofMillis(200));
+        drainInEveryPoolWhileNothingCommits();
+        cluster.log.operator(new Command.HoldMember("p69", "m1", Health.DOWN, 60_000, "broken"));
+        cluster.run(Duration.ofMillis(200));
 
-        assertEquals(1, leader.logged("generation proposed pool=p10 ").size());
-        assertEquals(0, leader.logged("generation proposed pool=p9 ").size());
+        assertEquals(1, leader.logged("generation proposed pool=p69 ").size());
+        assertEquals(0, leader.logged("generation proposed pool=p68 ").size());
+    }
+
+    @Test
+    void aDeadMemberPassesABulkChange() {
+        drainInEveryPoolWhileNothingCommits();
+        cluster.answers(
+                cluster.log
+                        .state()
+                        .model()
+                        .member(poolId("p69"), "m1")
+                        .orElseThrow()
+                        .id(),
+                false);
+
+        cluster.until(() -> !leader.logged("generation proposed pool=p69 ").isEmpty(), Duration.ofMillis(3_600));
+        assertEquals(0, leader.logged("generation proposed pool=p68 ").size());
+    }
+
+    @Test
+    void onlyAWriteToItsOwnPoolOutdatesAPlan() {
+        for (int i = 0; i < MEMBERS - 1; i++) {
+            cluster.log.operator(Command.setMemberAdmin("p0", "m" + i, AdminState.DRAINED));
+        }
+        Plan held = planAfter(Command.setMemberWeight("p1", "m0", 2), "p0");
+        assertInstanceOf(Plan.Held.class, held);
+        assertSame(held, planAfter(Command.setMemberWeight("p1", "m0", 3), "p0"));
+        assertNotSame(held, planAfter(Command.setMemberAdmin("p0", "m0", AdminState.ENABLED), "p0"));
+    }
+
+    private Plan planAfter(Command write, String pool) {
+        cluster.log.operator(write);
+        cluster.run(Duration.ofMillis(300));
+        var planned = leader.state().planning().pool(poolId(pool)).planned().orElseThrow();
+        assertEquals(cluster.log.state().revision(), planned.revision());
+        return planned.plan();
+    }
+
+    private int poolId(String name) {
+        return cluster.log.state().model().pool(name).orElseThrow().id();
+    }
+
+    private void drainInEveryPoolWhileNothingCommits() {
+        cluster.forget();
+        leader.muted.add(NodeEffect.Propose.class);
+        drainInEveryPool();
+        cluster.run(Duration.ofMillis(400));
     }
 
     private void drainInEveryPool() {

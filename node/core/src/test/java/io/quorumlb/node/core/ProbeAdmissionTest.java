@@ -10,6 +10,7 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -66,8 +67,29 @@ class ProbeAdmissionTest {
     void firstProbesFollowEachOtherInBatches() {
         cluster.run(Duration.ofMillis(20));
         assertEquals(32, probed());
+        cluster.run(Duration.ofMillis(20));
+        assertEquals(32 + 144, probed());
         cluster.run(Duration.ofMillis(1500));
         assertEquals(MEMBERS, probed());
+    }
+
+    @Test
+    void firstSuccessesOfABulkAreNeitherLoggedNorGossipedOneByOne() {
+        node.answering.addAll(cluster.log.state().model().members().keySet());
+        cluster.forget();
+        cluster.run(Duration.ofMillis(1600));
+
+        assertEquals(
+                MEMBERS,
+                node.state().probes().values().stream()
+                        .skip(4)
+                        .filter(MemberProbe::up)
+                        .count());
+        assertEquals(1, node.logged("wait for their first probe").size());
+        int lines = node.logged("from=UNKNOWN to=UP").size();
+        assertTrue(lines < 400, lines + " lines");
+        int messages = node.wanted(NodeEffect.Gossip.class).size();
+        assertTrue(messages < 60, messages + " messages");
     }
 
     @Test

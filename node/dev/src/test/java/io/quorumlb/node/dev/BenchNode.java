@@ -38,10 +38,14 @@ final class BenchNode {
     /** The limit of the real shell. */
     private static final int PROBES_IN_FLIGHT_MAX = 2000;
 
-    /** The CPU time and the allocation of the measured work so far. */
+    /** The CPU time, the allocation and the effects of the measured work so far. */
     static final class Usage {
         long cpuNanos;
         long bytes;
+        long bundles;
+        long flowChanges;
+        long gossipMessages;
+        long logLines;
 
         <T> T measure(Supplier<T> work) {
             bytes -= THREAD.getCurrentThreadAllocatedBytes();
@@ -132,6 +136,12 @@ final class BenchNode {
     }
 
     private void perform(NodeEffect effect) {
+        usage.gossipMessages += effect instanceof NodeEffect.Gossip ? 1 : 0;
+        usage.logLines += effect instanceof NodeEffect.LogEvent ? 1 : 0;
+        if (effect instanceof NodeEffect.ChangeSwitch(var delta)) {
+            usage.bundles++;
+            usage.flowChanges += delta.size();
+        }
         switch (effect) {
             case NodeEffect.Probe(var target) -> probe(target);
             case NodeEffect.Gossip(var to, var message) ->

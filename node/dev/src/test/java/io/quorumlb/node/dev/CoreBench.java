@@ -100,6 +100,13 @@ public final class CoreBench {
         System.out.printf(
                 "%d members%n  apply to verified %8.0f ms CPU %8.0f kB, %.1f virtual s, %d generations%n",
                 members, apply.cpuMillis(), apply.kilobytes(), apply.seconds(), apply.generations());
+        System.out.printf(
+                "                    %.0f steps, %d bundles, %d flow changes, %d gossip messages, %d log lines%n",
+                apply.steps(),
+                usage.bundles / NODES,
+                usage.flowChanges / NODES,
+                usage.gossipMessages / NODES,
+                usage.logLines / NODES);
         time.run(Duration.ofSeconds(15));
         Cost idle = measure("idle", () -> time.run(Duration.ofSeconds(IDLE_SECONDS)));
         System.out.printf(
@@ -135,6 +142,10 @@ public final class CoreBench {
     private Cost measure(String phase, Runnable work) throws IOException {
         usage.cpuNanos = 0;
         usage.bytes = 0;
+        usage.bundles = 0;
+        usage.flowChanges = 0;
+        usage.gossipMessages = 0;
+        usage.logLines = 0;
         long start = time.nowNanos();
         long steps = leader().steps;
         long generations = generations();

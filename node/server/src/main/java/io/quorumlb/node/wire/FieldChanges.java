@@ -192,7 +192,12 @@ public final class FieldChanges {
     }
 
     private static String enumName(EnumValueDescriptor value) {
-        String type = value.getType().getName().replaceAll("(?<=[a-z])(?=[A-Z])", "_") + "_";
-        return value.getName().substring(type.length()).toLowerCase(Locale.ROOT);
+        // The prefix is the type's name in upper snake case, with an underscore at its end.
+        String type = value.getType().getName();
+        int prefix = type.length() + 1;
+        for (int i = 1; i < type.length(); i++) {
+            prefix += Character.isLowerCase(type.charAt(i - 1)) && Character.isUpperCase(type.charAt(i)) ? 1 : 0;
+        }
+        return value.getName().substring(prefix).toLowerCase(Locale.ROOT);
     }
 }

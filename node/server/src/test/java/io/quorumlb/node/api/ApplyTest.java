@@ -60,6 +60,19 @@ class ApplyTest {
     }
 
     @Test
+    void briefResponseListsTheSameObjectsWithoutFields() {
+        var request = ApplyRequest.newBuilder().setSite(SITE);
+        ApplyResponse full = site.api().apply(request.clone().setDryRun(true).build());
+        ApplyResponse brief = site.api().apply(request.setBrief(true).build());
+        assertEquals(1, brief.getRevision());
+        assertEquals(
+                full.getChangesList().stream()
+                        .map(change -> change.toBuilder().clearFields().build())
+                        .toList(),
+                brief.getChangesList());
+    }
+
+    @Test
     void manifestAppliesAsOneRevisionAndCanBeExported() {
         ApplyResponse response = site.apply(SITE);
         assertEquals(1, response.getRevision());

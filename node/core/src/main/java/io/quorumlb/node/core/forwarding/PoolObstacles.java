@@ -24,9 +24,8 @@ public final class PoolObstacles {
         NodeSettings settings = state.settings();
         Model model = state.cluster().model();
         SortedMap<Integer, String> obstacles = new TreeMap<>();
-        for (Pool pool : model.pools().values()) {
-            if (pool.forwarding() == Forwarding.TUNNEL
-                    && !model.listenersReaching(pool.id()).isEmpty()) {
+        for (Pool pool : model.poolsWithListeners()) {
+            if (pool.forwarding() == Forwarding.TUNNEL) {
                 TunnelIntents.obstacle(state, pool.tunnel().type())
                         .ifPresent(reason -> add(obstacles, List.of(pool), reason));
             }
@@ -69,9 +68,8 @@ public final class PoolObstacles {
 
     /** Returns the pools of a mode that have a listener, and a member in one network of a segment. */
     private static List<Pool> poolsIn(Model model, Segment segment, Segment.Network network, Forwarding mode) {
-        return model.pools().values().stream()
+        return model.poolsWithListeners().stream()
                 .filter(pool -> pool.forwarding() == mode
-                        && !model.listenersReaching(pool.id()).isEmpty()
                         && model.membersOf(pool.id()).stream().anyMatch(member -> isIn(member, segment, network)))
                 .toList();
     }

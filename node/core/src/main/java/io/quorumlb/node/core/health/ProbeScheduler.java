@@ -11,6 +11,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.ProbeRoute;
 import io.quorumlb.node.core.forwarding.ProbeSource;
 import io.quorumlb.node.core.health.state.MemberProbe;
+import io.quorumlb.node.core.health.state.ProbeBacklog;
 import io.quorumlb.node.core.health.state.ProbeQueue;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeSchedule;
@@ -113,6 +114,12 @@ public final class ProbeScheduler {
     private static MemberProbe onResultCounted(
             StepContext step, int memberId, HealthMonitor monitor, MemberProbe before, MemberProbe after) {
         boolean begins = before.suspicion() == Suspicion.NONE && after.suspicion() == Suspicion.SUSPECT;
+        if (before.health().isEmpty()
+                && after.up()
+                && step.probeSchedule().backlog().isBulk()) {
+            // Neither logged nor gossiped by itself: it travels with the next message.
+            return after;
+        }
         if (!after.health().equals(before.health())) {
             step.markDirty();
             logHealthChange(
@@ -180,7 +187,15 @@ public final class ProbeScheduler {
         for (int id : due) {
             deadlines = schedule(step, id, deadlines, samples, admission);
         }
-        step.setProbeSchedule(new ProbeSchedule(model, step.probes(), deadlines, admission.backlog(), deleted));
+        ProbeBacklog backlog = admission.backlog();
+        if (backlog.isBulk() && !step.probeSchedule().backlog().isBulk()) {
+            step.logEvent(
+                    Severity.INFO,
+                    "first-probes-queued",
+                    "many members wait for their first probe; most that are up get no log line members=%d",
+                    backlog.unprobed().byId().size());
+        }
+        step.setProbeSchedule(new ProbeSchedule(model, step.probes(), deadlines, backlog, deleted));
     }
 
     /** Returns the members whose probes need scheduling now. */

@@ -19,10 +19,23 @@ final class FirstVerdicts {
 
     private static final Duration WAIT_MAX = Duration.ofSeconds(15);
 
+    private static final Duration BULK_SCAN_PERIOD = Duration.ofMillis(500);
+
     private static final IdSummary<MemberHistory, Integer> UNDECIDED =
             new IdSummary<>(history -> history.decided().isEmpty() ? 1 : 0, Integer::sum);
 
     private FirstVerdicts() {}
+
+    /**
+     * Returns the time at which a pool with new observations is scanned. Pools that wait for their first verdicts are
+     * scanned together, so that their generations share a Raft log entry and a bundle.
+     */
+    static MonotonicTime scanTime(StepContext step, int poolId) {
+        boolean waits = step.planning().pool(poolId).awaitedVerdicts()
+                && step.log().cluster().generationNumber(poolId) == 0;
+        long period = BULK_SCAN_PERIOD.toNanos();
+        return waits ? step.now.plus(Duration.ofNanos(period - Math.floorMod(step.now.nanos(), period))) : step.now;
+    }
 
     /** Begins or continues the pool's wait and returns its end; empty if it may be planned now. */
     static Optional<MonotonicTime> awaitedUntil(StepContext step, Pool pool) {

@@ -142,7 +142,11 @@ public final class GenerationProposer {
             PlanningScope.schedule(step, List.of(pool.id()), awaited.get());
             return;
         }
-        var planned = planned(step.state(), pool, observations, step.now);
+        PoolView view = HealthHistory.view(step.state(), pool, observations, step.now);
+        if (RoutineGenerations.deferUnplanned(step, pool, view)) {
+            return;
+        }
+        var planned = planned(step.state(), pool, view);
         recordHolds(step, pool, Optional.of(planned), Successions.holds(step, pool, planned.plan()));
         if (RoutineGenerations.defer(step, pool.id())) {
             return;
@@ -262,7 +266,8 @@ public final class GenerationProposer {
 
     /** Returns the plan that this node would make for the pool as leader. */
     public static Plan plan(NodeState state, Pool pool, MonotonicTime now) {
-        return planned(state, pool, new Observations(state, now), now).plan();
+        return planned(state, pool, HealthHistory.view(state, pool, new Observations(state, now), now))
+                .plan();
     }
 
     /** Returns the plan that this node would make if every guard were overridden. */
@@ -271,18 +276,24 @@ public final class GenerationProposer {
         return Planner.unguarded(state.cluster(), pool, view.withPhase(PoolView.Phase.FREE));
     }
 
-    private static PoolHistory.Planned planned(
-            NodeState state, Pool pool, Observations observations, MonotonicTime now) {
-        var view = HealthHistory.view(state, pool, observations, now);
+    /** Returns the last plan if neither the pool nor its health has changed since, and otherwise a new one. */
+    private static PoolHistory.Planned planned(NodeState state, Pool pool, PoolView view) {
         long revision = state.cluster().revision();
         long generation = state.cluster().generationNumber(pool.id());
+        // Plans are marked as outdated up to the basis only.
+        boolean marked = state.planning()
+                .basis()
+                .filter(basis -> basis.cluster().revision() == revision)
+                .isPresent();
         return state.planning()
                 .pool(pool.id())
                 .planned()
-                .filter(last -> last.revision() == revision
+                .filter(last -> !last.outdated()
+                        && (marked || last.revision() == revision)
                         && last.generation() == generation
                         && last.view().equals(view))
-                .orElseGet(() ->
-                        new PoolHistory.Planned(revision, generation, view, Planner.plan(state.cluster(), pool, view)));
+                .map(last -> last.revision() == revision ? last : last.at(revision))
+                .orElseGet(() -> new PoolHistory.Planned(
+                        revision, generation, view, Planner.plan(state.cluster(), pool, view), false));
     }
 }

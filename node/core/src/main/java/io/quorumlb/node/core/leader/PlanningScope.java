@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.leader;
 
+import io.quorumlb.consensus.log.ProposalQueue;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Model;
@@ -12,6 +13,7 @@ import io.quorumlb.node.core.gossip.state.RecordVersion;
 import io.quorumlb.node.core.gossip.state.VersionedRecord;
 import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.leader.state.PlanningBasis;
+import io.quorumlb.node.core.leader.state.PoolHistory;
 import io.quorumlb.node.core.memo.Deadlines;
 import io.quorumlb.node.core.proposal.Proposals;
 import io.quorumlb.node.core.proposal.state.ProposalTopic;
@@ -41,10 +43,10 @@ final class PlanningScope {
     private static final Duration BATCH_WINDOW = Duration.ofMillis(100);
 
     /**
-     * No scan starts while this many generations are in flight. More would time out in Raft's queue and be proposed
-     * again, whereas a pool that waits here gets one generation for all its changes.
+     * No scan starts while this many generations are in flight, if each needs its own Raft log entry. More would time out
+     * and be proposed again, whereas a pool that waits here gets one generation for all its changes.
      */
-    private static final int PROPOSALS_MAX = 32;
+    private static final int UNGROUPED_PROPOSALS_MAX = 32;
 
     private PlanningScope() {}
 
@@ -57,12 +59,12 @@ final class PlanningScope {
     /** Removes and returns the deferred pools whose turn has come, and then those that have been due for the longest time. */
     static List<Pool> takeDue(StepContext step) {
         Deadlines due = step.planning().due();
-        if (!hasDue(step) || Proposals.inFlight(step, ProposalTopic.GENERATION).size() >= PROPOSALS_MAX) {
+        if (!hasDue(step) || Proposals.inFlight(step, ProposalTopic.GENERATION).size() >= proposalsMax(step)) {
             return List.of();
         }
         Model model = step.log().cluster().model();
         List<Pool> pools = new ArrayList<>();
-        for (int id : RoutineGenerations.takeNext(step)) {
+        for (int id : RoutineGenerations.takeNext(step, MEMBERS_MAX)) {
             due = due.without(id);
             model.pools().find(id).ifPresent(pools::add);
         }
@@ -79,6 +81,12 @@ final class PlanningScope {
                 .pausedUntil(due.isDue(step.now) ? step.now.plus(PAUSE) : step.now)
                 .build());
         return Collections.unmodifiableList(pools);
+    }
+
+    private static int proposalsMax(StepContext step) {
+        return step.log().cluster().featureLevel() < ProposalQueue.GROUPS_SINCE
+                ? UNGROUPED_PROPOSALS_MAX
+                : ProposalQueue.GROUP_COMMANDS_MAX;
     }
 
     /** Makes pools due no later than the given time. */
@@ -107,13 +115,28 @@ final class PlanningScope {
                 fresh(step));
         PlanningBasis last = step.planning().basis().orElse(null);
         if (last == null || !last.conditions().equals(basis.conditions())) {
+            outdatePlans(step, cluster.model().pools().keySet());
             schedule(step, cluster.model().pools().keySet(), step.now);
         } else {
             boolean written = leads && cluster.revision() != last.cluster().revision();
-            schedule(step, cluster.poolsChangedSince(last.cluster()), written ? batchEnd(step) : step.now);
-            schedule(step, changedByNodes(step, last, basis), step.now);
+            SortedSet<Integer> changed = cluster.poolsChangedSince(last.cluster());
+            outdatePlans(step, changed);
+            schedule(step, changed, written ? batchEnd(step) : step.now);
+            for (int id : changedByNodes(step, last, basis)) {
+                schedule(step, List.of(id), FirstVerdicts.scanTime(step, id));
+            }
         }
         step.setPlanning(step.planning().withBasis(Optional.of(basis)));
+    }
+
+    private static void outdatePlans(StepContext step, Collection<Integer> pools) {
+        for (int id : pools) {
+            PoolHistory history = step.planning().pool(id);
+            history.planned()
+                    .filter(last -> !last.outdated())
+                    .ifPresent(last -> step.setPlanning(
+                            step.planning().withPool(id, history.withPlanned(Optional.of(last.asOutdated())))));
+        }
     }
 
     /** Returns the time at which a new write is planned: at once, unless an earlier change is still in progress. */

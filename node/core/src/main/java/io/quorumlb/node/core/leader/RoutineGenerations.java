@@ -1,7 +1,13 @@
 package io.quorumlb.node.core.leader;
 
+import io.quorumlb.consensus.log.ProposalQueue;
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.plan.Plan;
+import io.quorumlb.consensus.plan.PoolView;
 import io.quorumlb.consensus.pool.GenerationCause;
+import io.quorumlb.consensus.pool.Health;
+import io.quorumlb.node.core.leader.state.PoolHistory;
 import io.quorumlb.node.core.memo.Deadlines;
 import io.quorumlb.node.core.proposal.Proposals;
 import io.quorumlb.node.core.proposal.state.ProposalTopic;
@@ -15,14 +21,50 @@ import java.util.Optional;
  * these generations thus falls when commits get slow, which leaves an overloaded cluster's CPUs to writes and health changes.
  */
 final class RoutineGenerations {
-    private static final int IN_FLIGHT_MAX = 4;
+    /** Half of a Raft log entry; the rest is left to writes. */
+    private static final int IN_FLIGHT_MAX = ProposalQueue.GROUP_COMMANDS_MAX / 2;
+
+    /** The limit while each generation needs its own entry. */
+    private static final int UNGROUPED_IN_FLIGHT_MAX = 4;
 
     private RoutineGenerations() {}
+
+    /**
+     * Queues a pool without planning it and returns true, if there is no room and only writes have changed it since its last
+     * plan. Further writes would outdate a new plan before its turn.
+     */
+    static boolean deferUnplanned(StepContext step, Pool pool, PoolView view) {
+        ClusterState cluster = step.log().cluster();
+        PoolHistory history = step.planning().pool(pool.id());
+        long number = cluster.generationNumber(pool.id());
+        boolean waits = history.planned()
+                        .filter(last -> last.outdated()
+                                && last.generation() == number
+                                && (last.plan() instanceof Plan.Keep
+                                        || routinePlan(step, pool.id()).isPresent()))
+                        .filter(last -> room(step) <= 0 && last.view().equals(view))
+                        .isPresent()
+                && !pool.singlePrimary()
+                && !isBeingPrepared(step, pool.id(), number + 1)
+                && !servesHeldMember(cluster, pool.id());
+        if (waits) {
+            step.setPlanning(
+                    step.planning().withDeferred(step.planning().deferred().noLaterThan(pool.id(), step.now)));
+        }
+        return waits;
+    }
+
+    private static boolean servesHeldMember(ClusterState cluster, int poolId) {
+        return cluster.generation(poolId).stream()
+                .flatMap(current -> current.eligible().stream())
+                .anyMatch(member -> cluster.heldHealth(member.id()).equals(Optional.of(Health.DOWN)));
+    }
 
     /** Queues a pool that was just planned and returns true, if its generation has to wait. */
     static boolean defer(StepContext step, int poolId) {
         boolean waits = routinePlan(step, poolId)
-                        .filter(commit -> !isBeingPrepared(step, commit)
+                        .filter(commit -> !isBeingPrepared(
+                                        step, poolId, commit.command().number())
                                 && !ChangePreparation.isUrgent(step.log().cluster(), commit))
                         .isPresent()
                 && room(step) <= 0;
@@ -41,12 +83,14 @@ final class RoutineGenerations {
         return !step.planning().deferred().isEmpty() && room(step) > 0;
     }
 
-    /** Removes and returns the waiting pools that may proceed. */
-    static List<Integer> takeNext(StepContext step) {
+    /** Removes and returns the waiting pools that may proceed, but no further pool after the given number of members. */
+    static List<Integer> takeNext(StepContext step, int membersMax) {
         List<Integer> next = new ArrayList<>();
         Deadlines queue = step.planning().deferred();
-        for (long room = room(step); room > 0 && !queue.isEmpty(); room--) {
+        int members = 0;
+        for (long room = room(step); room > 0 && members < membersMax && !queue.isEmpty(); room--) {
             next.add(queue.first());
+            members += step.log().cluster().model().membersOf(next.getLast()).size();
             queue = queue.without(next.getLast());
         }
         step.setPlanning(step.planning().withDeferred(queue));
@@ -54,7 +98,8 @@ final class RoutineGenerations {
     }
 
     private static long room(StepContext step) {
-        return IN_FLIGHT_MAX
+        boolean grouped = step.log().cluster().featureLevel() >= ProposalQueue.GROUPS_SINCE;
+        return (grouped ? IN_FLIGHT_MAX : UNGROUPED_IN_FLIGHT_MAX)
                 - Proposals.inFlight(step, ProposalTopic.GENERATION).stream()
                         .filter(key ->
                                 routinePlan(step, Math.toIntExact(key.id())).isPresent())
@@ -72,11 +117,11 @@ final class RoutineGenerations {
     }
 
     /** A preparation expires, so its generation must not wait. */
-    private static boolean isBeingPrepared(StepContext step, Plan.Commit commit) {
+    private static boolean isBeingPrepared(StepContext step, int poolId, long generation) {
         return step.planning()
-                .pool(commit.command().poolId())
+                .pool(poolId)
                 .preparation()
-                .filter(begun -> begun.generation() == commit.command().number())
+                .filter(begun -> begun.generation() == generation)
                 .isPresent();
     }
 }

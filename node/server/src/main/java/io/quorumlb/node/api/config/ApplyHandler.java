@@ -38,8 +38,9 @@ final class ApplyHandler {
             RoleThreads.throwIfCancelled();
             throw ApplyErrors.complete(first, request, context.state());
         }
-        List<ObjectChange> objects =
-                ObjectChanges.of(diff, context.model(), change.after().model());
+        List<ObjectChange> objects = request.getBrief()
+                ? ObjectChanges.brief(diff)
+                : ObjectChanges.of(diff, context.model(), change.after().model());
         return change.plan(ApplyResponse.newBuilder()
                         .addAllChanges(objects)
                         .addAllPools(change.pools(objects))

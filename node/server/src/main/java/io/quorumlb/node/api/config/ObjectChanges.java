@@ -33,6 +33,23 @@ final class ObjectChanges {
         return plan.changes().stream().map(changes::toWire).toList();
     }
 
+    /** Returns the changes in the order of application, without fields. */
+    static List<ObjectChange> brief(ManifestPlan.Changes plan) {
+        return plan.changes().stream().map(change -> header(change).build()).toList();
+    }
+
+    private static ObjectChange.Builder header(PlannedChange change) {
+        return ObjectChange.newBuilder()
+                .setKind(WireEnums.OBJECT_KIND.toWire(change.kind()))
+                .setName(change.name())
+                .setVerb(
+                        switch (change.verb()) {
+                            case CREATE -> ChangeVerb.CHANGE_VERB_CREATE;
+                            case SET -> ChangeVerb.CHANGE_VERB_SET;
+                            case DELETE -> ChangeVerb.CHANGE_VERB_DELETE;
+                        });
+    }
+
     private static SortedMap<String, Message> objects(Site site) {
         SortedMap<String, Message> objects = new TreeMap<>();
         site.getSegmentsList().forEach(object -> objects.put(key(ObjectKind.SEGMENT, object.getName()), object));
@@ -52,22 +69,16 @@ final class ObjectChanges {
     }
 
     private ObjectChange toWire(PlannedChange change) {
-        var message = ObjectChange.newBuilder()
-                .setKind(WireEnums.OBJECT_KIND.toWire(change.kind()))
-                .setName(change.name());
         return switch (change.verb()) {
-            case CREATE ->
-                message.setVerb(ChangeVerb.CHANGE_VERB_CREATE)
-                        .addAllFields(fields(change))
-                        .build();
+            case CREATE -> header(change).addAllFields(fields(change)).build();
             case SET -> {
                 List<FieldChange> fields = fields(change);
-                yield message.setVerb(ChangeVerb.CHANGE_VERB_SET)
+                yield header(change)
                         .addAllDetails(fields.stream().map(FieldChanges::text).toList())
                         .addAllFields(fields)
                         .build();
             }
-            case DELETE -> message.setVerb(ChangeVerb.CHANGE_VERB_DELETE).build();
+            case DELETE -> header(change).build();
         };
     }
 

@@ -30,6 +30,7 @@ public final class WatchHandler {
 
     private final ChangeJournal journal;
     private final Duration slowMax;
+    private final SharedResponses responses = new SharedResponses();
     private final Semaphore permits = new Semaphore(WATCHERS_MAX);
 
     public WatchHandler(ChangeJournal journal) {
@@ -102,7 +103,7 @@ public final class WatchHandler {
                     throw ApiErrors.compacted(lastIndex, page.since());
                 }
                 for (ChangeJournal.Entry entry : page.entries()) {
-                    send(WatchCodec.toWire(entry));
+                    send(responses.of(entry));
                 }
                 if (page.entries().isEmpty()) {
                     send(WatchResponse.newBuilder()

@@ -12,6 +12,8 @@ import java.util.Optional;
  * @param nextBatch the time at which more first probes start even if the earlier ones have not finished
  */
 public record ProbeBacklog(Deadlines probed, Deadlines unprobed, Optional<MonotonicTime> nextBatch) {
+    private static final int BULK_MIN = 200;
+
     static final ProbeBacklog NONE = new ProbeBacklog(Deadlines.NONE, Deadlines.NONE, Optional.empty());
 
     /** Returns true if the member's probe waits. */
@@ -22,5 +24,10 @@ public record ProbeBacklog(Deadlines probed, Deadlines unprobed, Optional<Monoto
     /** Returns true if no probe waits. */
     public boolean isEmpty() {
         return probed.isEmpty() && unprobed.isEmpty();
+    }
+
+    /** Returns true if so many members wait for their first probe that their results are handled together. */
+    public boolean isBulk() {
+        return unprobed.byId().size() >= BULK_MIN;
     }
 }

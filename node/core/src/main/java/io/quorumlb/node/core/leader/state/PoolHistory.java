@@ -88,8 +88,26 @@ public record PoolHistory(
      * @param generation the number of the current generation
      * @param view the health input
      * @param plan the result
+     * @param outdated true once a later commit has changed the pool; commits to other pools leave the plan valid
      */
-    public record Planned(long revision, long generation, PoolView view, Plan plan) {}
+    public record Planned(long revision, long generation, PoolView view, Plan plan, boolean outdated) {
+        /** Returns the same plan, as made from a later revision in which the pool is unchanged. */
+        public Planned at(long later) {
+            return new Planned(
+                    later,
+                    generation,
+                    view,
+                    plan instanceof Plan.Commit(var command, var movement, var byHealth, var holds)
+                            ? new Plan.Commit(command.withRevision(later), movement, byHealth, holds)
+                            : plan,
+                    false);
+        }
+
+        /** Returns this plan after a change of its pool. */
+        public Planned asOutdated() {
+            return new Planned(revision, generation, view, plan, true);
+        }
+    }
 
     public PoolHistory {
         recentFailures = Collections.unmodifiableSortedMap(new TreeMap<>(recentFailures));
