@@ -1,5 +1,7 @@
 package io.quorumlb.node.runtime;
 
+import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.LogStats;
 import io.quorumlb.consensus.raft.RaftStartException;
 import io.quorumlb.consensus.raft.RatisLog;
@@ -23,12 +25,15 @@ final class ClusterConnection implements AutoCloseable {
     private final NodeContext node;
     private final PeerAccess peers;
     private final CompletableFuture<RatisLog> log = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> leaderFound = new CompletableFuture<>();
     private final RemovalDetector removal;
 
     /** Starts to open the log and the links. */
     ClusterConnection(NodeContext node, PeerAccess peers) {
         this.node = node;
         this.peers = peers;
+        // The first read barrier opens a connection to every voter. The loop's own barrier then finds them open.
+        var _ = log.thenCombineAsync(leaderFound, (open, _) -> open.readBarrier());
         Thread.ofPlatform().daemon().name("raft-open").start(this::openLog);
         links = new PeerLinks(
                         node.settings,
@@ -46,10 +51,17 @@ final class ClusterConnection implements AutoCloseable {
                     node.raft,
                     peers.raftTls(node.raft.peers()),
                     node.controller.peerStatistics()::recordRejection,
-                    node::onLogEvent));
+                    this::onLogEvent));
         } catch (RaftStartException | RuntimeException | Error e) {
             log.completeExceptionally(e);
         }
+    }
+
+    private void onLogEvent(LogEvent event) {
+        if (event instanceof LogEvent.LeadershipChanged(Leadership.Following _)) {
+            leaderFound.complete(true);
+        }
+        node.onLogEvent(event);
     }
 
     /** The leader commits the membership when all nodes have started. */
