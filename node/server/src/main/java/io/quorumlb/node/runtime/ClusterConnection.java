@@ -33,7 +33,7 @@ final class ClusterConnection implements AutoCloseable {
         this.node = node;
         this.peers = peers;
         // The first read barrier opens a connection to every voter. The loop's own barrier then finds them open.
-        var _ = log.thenCombineAsync(leaderFound, (open, _) -> open.readBarrier());
+        var _ = leaderFound.thenCompose(_ -> log).thenComposeAsync(RatisLog::readBarrier);
         Thread.ofPlatform().daemon().name("raft-open").start(this::openLog);
         links = new PeerLinks(
                         node.settings,
