@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.flow;
 
+import java.util.TreeSet;
+import java.util.SortedSet;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -184,5 +186,12 @@ public record FlowDelta(
     /** Returns the number of flow-mods and group-mods this delta costs. */
     public int size() {
         return putGroups.size() + add.size() + delete.size() + deleteGroups.size();
+    }
+
+    /** Returns the keys of the flows that this delta adds, replaces or deletes. */
+    public SortedSet<FlowKey> keys() {
+        SortedSet<FlowKey> keys = new TreeSet<>(delete);
+        add.forEach(flow -> keys.add(flow.key()));
+        return keys;
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.flow;
 
+import java.util.function.ToIntFunction;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
@@ -110,6 +111,56 @@ public final class FlowMap<V> extends AbstractMap<FlowKey, V> implements SortedM
             same = equivalent.test(value(i), other.value(i));
         }
         return same;
+    }
+
+    /** Returns the entries whose keys the other map lacks. */
+    FlowMap<V> without(FlowMap<?> other) {
+        FlowKey[] keptKeys = new FlowKey[keys.length];
+        Object[] newValues = new Object[keys.length];
+        int count = 0;
+        int from = 0;
+        for (int theirs = 0; theirs <= other.keys.length; theirs++) {
+            int end = theirs < other.keys.length ? searchFrom(from, other.keys[theirs]) : keys.length;
+            if (end >= 0) {
+                System.arraycopy(keys, from, keptKeys, count, end - from);
+                System.arraycopy(values, from, newValues, count, end - from);
+                count += end - from;
+                from = end + 1;
+            }
+        }
+        return new FlowMap<>(Arrays.copyOf(keptKeys, count), Arrays.copyOf(newValues, count));
+    }
+
+    /** Returns the entries of one table. */
+    public FlowMap<V> inTable(int table) {
+        return range(key -> Integer.compare(key.table(), table));
+    }
+
+    /** Returns the entries of one table that have one priority. */
+    public FlowMap<V> withPriority(int table, int priority) {
+        return range(key ->
+                key.table() == table ? Integer.compare(priority, key.priority()) : Integer.compare(key.table(), table));
+    }
+
+    /** Returns the adjacent entries for which a function is 0. It must be negative before them and positive after. */
+    private FlowMap<V> range(ToIntFunction<FlowKey> position) {
+        int begin = firstIndex(key -> position.applyAsInt(key) >= 0);
+        int end = firstIndex(key -> position.applyAsInt(key) > 0);
+        return new FlowMap<>(Arrays.copyOfRange(keys, begin, end), Arrays.copyOfRange(values, begin, end));
+    }
+
+    private int firstIndex(Predicate<FlowKey> reached) {
+        int low = 0;
+        int high = keys.length;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (reached.test(keys[middle])) {
+                high = middle;
+            } else {
+                low = middle + 1;
+            }
+        }
+        return low;
     }
 
     /** Returns the union of both maps; the other map wins on equal keys. */

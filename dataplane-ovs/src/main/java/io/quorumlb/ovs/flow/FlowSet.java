@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.flow;
 
+import java.util.Objects;
 import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -82,6 +83,24 @@ public final class FlowSet extends AbstractMap<FlowKey, InstalledFlow> {
         return EMPTY.with(ids, this);
     }
 
+    /** Returns the flows that have one of these keys, except slot flows. */
+    public FlowSet withKeys(SortedSet<FlowKey> keys) {
+        List<InstalledFlow> found = new ArrayList<>();
+        for (PoolFlows pool : pools) {
+            if (pool.others().size() < keys.size()) {
+                pool.others().values().stream()
+                        .filter(installed -> keys.contains(installed.flow().key()))
+                        .forEach(found::add);
+            } else {
+                keys.stream().map(pool.others()::get).filter(Objects::nonNull).forEach(found::add);
+            }
+            if (pool.prefixes().size() > 0) {
+                keys.forEach(key -> pool.prefixes().find(key).ifPresent(flow -> found.add(new InstalledFlow(flow, 0, 0))));
+            }
+        }
+        return of(found);
+    }
+
     /** Returns this set with the flows of the given pools taken from another. */
     public FlowSet with(SortedSet<Integer> ids, FlowSet other) {
         return with(ids.stream().map(other::pool).toList());
@@ -122,6 +141,20 @@ public final class FlowSet extends AbstractMap<FlowKey, InstalledFlow> {
         }
         List<PoolFlows> replaced = new ArrayList<>();
         byPool.forEach((id, flows) -> replaced.add(pool(id).replace(selection, cookiePools, flows)));
+        return with(replaced);
+    }
+
+    /** Returns this set without some of its flows, and with a new dump of them. Neither may be in compact form. */
+    public FlowSet replace(FlowSet requested, Collection<InstalledFlow> dumped) {
+        List<PoolFlows> replaced = new ArrayList<>();
+        requested.forEachPair(of(dumped), (old, now) -> {
+            PoolFlows all = pool(old.pool());
+            replaced.add(new PoolFlows(
+                    all.pool(),
+                    all.slots(),
+                    all.prefixes(),
+                    all.others().without(old.others()).with(now.others())));
+        });
         return with(replaced);
     }
 
@@ -201,6 +234,15 @@ public final class FlowSet extends AbstractMap<FlowKey, InstalledFlow> {
         List<InstalledFlow> flows = new ArrayList<>();
         for (PoolFlows pool : pools) {
             pool.others().forEach((_, installed) -> flows.add(installed));
+        }
+        return flows;
+    }
+
+    /** Returns the flows of one table except those of slots and prefixes, pool by pool. */
+    public List<InstalledFlow> inTable(int table) {
+        List<InstalledFlow> flows = new ArrayList<>();
+        for (PoolFlows pool : pools) {
+            flows.addAll(pool.others().inTable(table).values());
         }
         return flows;
     }

@@ -72,9 +72,9 @@ public record SwitchSnapshot(
         return own.pool(0).others();
     }
 
-    /** Returns our flows that belong to no pool, without counters. */
-    public Collection<Flow> sharedFlows() {
-        return shared().mapped(InstalledFlow::flow).values();
+    /** Returns our flows in one table that belong to no pool, without counters. */
+    public Collection<Flow> sharedFlows(int table) {
+        return shared().inTable(table).mapped(InstalledFlow::flow).values();
     }
 
     /** Returns our flows except the slot flows, without counters. */

@@ -1,5 +1,12 @@
 package io.quorumlb.ovs.install;
 
+import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.flow.InstalledFlow;
+import io.quorumlb.ovs.flow.FlowSet;
+import io.quorumlb.ovs.flow.FlowMap;
+import io.quorumlb.ovs.flow.Flow;
+import java.util.function.Predicate;
+import java.util.HashMap;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.SlotFlows;
@@ -16,32 +23,75 @@ import java.util.stream.Gatherers;
  * Divides a change into OpenFlow bundles. The userspace datapath forwards nothing while the switch commits a bundle, and
  * all nodes commit at the same time, so a long commit ends their BFD sessions.
  */
-final class Bundles {
+public final class Bundles {
     /** Keeps each commit well below a BFD timeout. */
     static final int CLEANUP_FLOWS_MAX = 4_096;
+
+    /** Replacing a flow costs the switch more than deleting one. */
+    static final int RELABELLED_FLOWS_MAX = 512;
 
     private Bundles() {}
 
     /**
-     * Returns the bundles in commit order. The first changes the forwarding atomically. The others delete the slots of
-     * removed slot sets, which no packet reaches any more.
+     * Returns the bundles in commit order. The first changes the forwarding atomically. The others change no
+     * forwarding: they delete the slots of removed slot sets, which no packet reaches any more, or replace cookies.
+     *
+     * @param installed our flows before the change; none if they are unknown
      */
-    static List<FlowDelta> of(FlowDelta delta) {
-        if (delta.delete().size() <= CLEANUP_FLOWS_MAX) {
+    public static List<FlowDelta> of(FlowDelta delta, FlowSet installed) {
+        Set<FlowKey> unreachable = unreachable(delta, installed);
+        Set<FlowKey> relabelled = relabelled(delta, installed);
+        if (unreachable.isEmpty() && relabelled.isEmpty()) {
             return List.of(delta);
         }
-        Set<FlowKey> deleted = new HashSet<>(delta.delete());
-        Map<Boolean, List<FlowKey>> unreachable = delta.delete().stream()
-                .collect(Collectors.partitioningBy(key -> SlotFlows.setOf(key)
-                        .map(SlotSets::failCloseKey)
-                        .filter(deleted::contains)
-                        .isPresent()));
         List<FlowDelta> bundles = new ArrayList<>();
         bundles.add(new FlowDelta(
-                delta.putGroups(), delta.add(), unreachable.getOrDefault(false, List.of()), delta.deleteGroups()));
-        unreachable.getOrDefault(true, List.of()).stream()
+                delta.putGroups(),
+                delta.add().stream().filter(flow -> !relabelled.contains(flow.key())).toList(),
+                delta.delete().stream().filter(key -> !unreachable.contains(key)).toList(),
+                delta.deleteGroups()));
+        delta.delete().stream()
+                .filter(unreachable::contains)
                 .gather(Gatherers.windowFixed(CLEANUP_FLOWS_MAX))
                 .forEach(keys -> bundles.add(new FlowDelta(List.of(), keys)));
+        delta.add().stream()
+                .filter(flow -> relabelled.contains(flow.key()))
+                .gather(Gatherers.windowFixed(RELABELLED_FLOWS_MAX))
+                .forEach(flows -> bundles.add(new FlowDelta(flows, List.of())));
+        bundles.removeIf(FlowDelta::isEmpty);
         return bundles;
+    }
+
+    /** A set is removed with its fail-close flow. After an interrupted change, that flow is already gone. */
+    private static Set<FlowKey> unreachable(FlowDelta delta, FlowSet installed) {
+        if (delta.delete().size() <= CLEANUP_FLOWS_MAX) {
+            return Set.of();
+        }
+        Set<FlowKey> deleted = new HashSet<>(delta.delete());
+        Set<FlowKey> added = delta.add().stream().map(Flow::key).collect(Collectors.toSet());
+        Map<FlowKey, Boolean> gone = new HashMap<>();
+        Predicate<FlowKey> goneBefore = key -> !installed.isEmpty() && !installed.containsKey(key) && !added.contains(key);
+        return delta.delete().stream()
+                .filter(key -> SlotFlows.setOf(key)
+                        .map(SlotSets::failCloseKey)
+                        .filter(failClose -> deleted.contains(failClose) || gone.computeIfAbsent(failClose, goneBefore::test))
+                        .isPresent())
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the keys of the flows of no pool that only get another cookie. */
+    private static Set<FlowKey> relabelled(FlowDelta delta, FlowSet installed) {
+        if (delta.add().size() <= RELABELLED_FLOWS_MAX) {
+            return Set.of();
+        }
+        FlowMap<InstalledFlow> shared = installed.pool(0).others();
+        return delta.add().stream()
+                .filter(flow -> {
+                    InstalledFlow old = Cookie.pool(flow.cookie()) == 0 ? shared.get(flow.key()) : null;
+                    return old != null
+                            && old.flow().equals(new Flow(flow.key(), old.flow().cookie(), flow.instructions()));
+                })
+                .map(Flow::key)
+                .collect(Collectors.toSet());
     }
 }

@@ -1,5 +1,8 @@
 package io.quorumlb.ovs.install;
 
+import java.util.stream.Stream;
+import io.quorumlb.ovs.flow.FlowDelta;
+import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowSelection;
 import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.flow.InstalledFlow;
@@ -24,11 +27,28 @@ final class DumpSelections {
     private static final long EXACT = -1;
     private static final int REQUESTS_MAX = 4096;
 
+    private static final int SINGLE_FLOWS_MAX = 1024;
+
     // Rough costs, in units of scanning one flow.
     private static final int REQUEST_COST = 150;
     private static final int DUMPED_FLOW_COST = 50;
 
     private DumpSelections() {}
+
+    /**
+     * Returns true if a change is best read back flow by flow. The flows of a member with all its listeners share a
+     * cookie, so a dump by cookie would list those of every VIP.
+     */
+    static boolean suitsSingleFlows(FlowDelta change) {
+        return change.add().size() + change.delete().size() <= SINGLE_FLOWS_MAX
+                && Stream.concat(change.add().stream().map(Flow::key), change.delete().stream())
+                        .noneMatch(key -> SlotFlows.setOf(key).isPresent() || key.table() == PrefixFlows.TABLE);
+    }
+
+    /** Returns the request for one flow. It also lists the more specific flows with the same cookie. */
+    static FlowFilter filter(Flow flow) {
+        return new FlowFilter(flow.key().table(), flow.cookie(), EXACT, flow.key().match());
+    }
 
     /** Returns the cheapest selection that includes these cookies: by cookie, by pool or by block of pools. */
     static FlowSelection covering(Set<Long> cookies, FlowSet known) {

@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.install;
 
+import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.linux.conntrack.ConntrackSockets;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.ConntrackZones;
@@ -210,7 +211,7 @@ public final class OvsDatapath implements Datapath {
             }
             marks.beforeInstall(delta);
             ConntrackZoneControl.Change zones = zoneManager.begin(delta, this::control, open);
-            for (FlowDelta bundle : Bundles.of(delta)) {
+            for (FlowDelta bundle : Bundles.of(delta, reader == null ? FlowSet.EMPTY : reader.flows())) {
                 open.commit(bundle, owner.value(), owner.mask());
                 committed = true;
             }

@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.install;
 
+import java.util.stream.Stream;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.FlowMap;
@@ -82,6 +83,11 @@ final class SwitchReader {
         learnsClients |= delta.add().stream().anyMatch(ClientEntries::isLearning);
     }
 
+    /** Returns our flows as last read. */
+    FlowSet flows() {
+        return known.own();
+    }
+
     /** Makes the next read of the whole switch a full dump. */
     void invalidate() {
         valid = false;
@@ -127,11 +133,7 @@ final class SwitchReader {
      * @param replaced the flows that the change may have replaced or deleted; any other shows up in the flow count
      */
     private List<TableStatistics> readChange(FlowSet replaced) throws OpenFlowException {
-        FlowSelection written = unread.isEmpty()
-                ? FlowSelection.NOTHING
-                : DumpSelections.covering(replaced.cookiesTouchedBy(unread), known.own());
-        FlowQuery query = connection.query(DumpSelections.filters(written));
-        replace(written, query.flows());
+        FlowQuery query = DumpSelections.suitsSingleFlows(unread) ? readSingleFlows(replaced) : readCookies(replaced);
         unread = NO_CHANGE;
         List<TableStatistics> tables = query.tables().stream()
                 .filter(table -> !FlowKey.isTransient(table.table()) && table.table() < FlowKey.TABLE_MAX)
@@ -139,6 +141,30 @@ final class SwitchReader {
         valid &= tables.stream().mapToLong(TableStatistics::flows).sum()
                 == (long) known.own().size() + known.foreign().size();
         return tables;
+    }
+
+    private FlowQuery readCookies(FlowSet replaced) throws OpenFlowException {
+        FlowSelection written = DumpSelections.covering(replaced.cookiesTouchedBy(unread), known.own());
+        FlowQuery query = connection.query(DumpSelections.filters(written));
+        replace(written, query.flows());
+        return query;
+    }
+
+    private FlowQuery readSingleFlows(FlowSet replaced) throws OpenFlowException {
+        SortedSet<FlowKey> keys = unread.keys();
+        FlowSet old = keys.isEmpty() ? FlowSet.EMPTY : replaced.withKeys(keys);
+        FlowQuery query = connection.query(
+                Stream.concat(unread.add().stream(), old.withoutSlots().stream().map(InstalledFlow::flow))
+                        .map(DumpSelections::filter)
+                        .distinct()
+                        .toList());
+        if (!keys.isEmpty()) {
+            // Two requests can list the same flow.
+            FlowMap<InstalledFlow> dumped = FlowMap.of(query.flows(), installed -> installed.flow().key())
+                    .filtered(installed -> keys.contains(installed.flow().key()));
+            setFlows(known.own().replace(old, dumped.values()), known.foreign());
+        }
+        return query;
     }
 
     private void audit(List<TableStatistics> tables) throws OpenFlowException {
@@ -192,13 +218,11 @@ final class SwitchReader {
         }
         // The order must not depend on which tables were dumped last.
         foreign.sort(Comparator.comparingInt(installed -> installed.flow().key().table()));
-        known = new SwitchSnapshot(
-                known.own().replace(selection, ours),
-                foreign,
-                known.ports(),
-                known.groups(),
-                known.meters(),
-                known.otherMeters());
+        setFlows(known.own().replace(selection, ours), foreign);
+    }
+
+    private void setFlows(FlowSet own, List<InstalledFlow> foreign) {
+        known = new SwitchSnapshot(own, foreign, known.ports(), known.groups(), known.meters(), known.otherMeters());
     }
 
     /** Replaces the ports, groups and meters. */

@@ -1,17 +1,19 @@
 package io.quorumlb.ovs.openflow;
 
+import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.FlowKey;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Selects flows by table and cookie.
+ * Selects flows by table, cookie and match.
  *
  * @param table 0..254, or 255 for all tables
  * @param value required cookie bits under the mask
  * @param mask cookie bits to compare; 0 matches every flow
+ * @param match selects the flows with this match or a more specific one
  */
-public record FlowFilter(int table, long value, long mask) {
+public record FlowFilter(int table, long value, long mask, Match match) {
     /** Matches every flow, ours or foreign. */
     public static final FlowFilter ANY = new FlowFilter(0, 0);
 
@@ -27,5 +29,10 @@ public record FlowFilter(int table, long value, long mask) {
     /** Creates a filter for all tables. */
     public FlowFilter(long value, long mask) {
         this(Wire.OFPTT_ALL, value, mask);
+    }
+
+    /** Creates a filter for any match. */
+    public FlowFilter(int table, long value, long mask) {
+        this(table, value, mask, Match.of());
     }
 }

@@ -80,7 +80,7 @@ final class RequestEncoder {
         out.writeByte(filter.table()).writeZero(3);
         out.writeInt(Wire.OFPP_ANY).writeInt(Wire.OFPG_ANY).writeZero(4);
         out.writeLong(filter.value()).writeLong(filter.mask());
-        out.writeShort(Wire.OFPMT_OXM).writeShort(4).writeZero(4);
+        OxmCodec.encode(filter.match(), out);
         Wire.finish(out, start);
     }
 

@@ -18,7 +18,7 @@ import java.util.function.BiConsumer;
  * tables.
  *
  * @param shared adds the flows whose cookies name no pool. They may depend on the pools only as far as {@link
- *     Pipeline#changedPools} compares them: IDs, modes and member locations
+ *     PoolDifference} compares them, and on other VIPs' listeners only as far as {@link VipDifference} tells them apart
  * @param ofPool adds the flows of a pool and the listeners that reach it, which must all have the pool in their cookie.
  *     It throws an {@link IllegalArgumentException} if the pool and its listeners are ambiguous
  */

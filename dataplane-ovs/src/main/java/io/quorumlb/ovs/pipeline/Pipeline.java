@@ -41,7 +41,6 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
@@ -58,13 +57,14 @@ import java.util.stream.Stream;
  */
 public final class Pipeline {
     private final SwitchIntent intent;
-    private final FlowList flows = new FlowList();
+    private final FlowList flows;
     private final Map<Forwarding, ForwardingFlows> modes = new EnumMap<>(Forwarding.class);
 
     private final Map<Integer, List<ServedListener>> listenersByPool = new HashMap<>();
 
     private Pipeline(SwitchIntent intent, IntPredicate pools) {
         this.intent = intent;
+        flows = new FlowList(intent.vipCookies());
         for (ServedListener listener : intent.listeners()) {
             if (listener.reachesOtherPools() || pools.test(listener.poolId())) {
                 listener.pools()
@@ -95,7 +95,7 @@ public final class Pipeline {
     }
 
     /** Builds at least the flows of the selected pools and those of no pool. */
-    private static FlowList build(SwitchIntent intent, IntPredicate selected) {
+    static FlowList build(SwitchIntent intent, IntPredicate selected) {
         var pipeline = new Pipeline(intent, _ -> true);
 
         VlanFlows.add(intent, pipeline.flows);
@@ -142,14 +142,11 @@ public final class Pipeline {
     }
 
     /**
-     * Returns the desired flows whose cookies name one of the pools. Pool 0 stands for the flows of no pool.
+     * Returns the desired flows whose cookies name one of the pools.
      *
      * @throws IllegalArgumentException as {@link #flows(SwitchIntent)}, for these pools
      */
     public static FlowSet flowSet(SwitchIntent intent, SortedSet<Integer> pools) {
-        if (pools.contains(0)) {
-            return build(intent, pools::contains).toSet().only(pools);
-        }
         var selected = new BitSet();
         pools.forEach(selected::set);
         var pipeline = new Pipeline(intent, selected::get);
@@ -161,28 +158,6 @@ public final class Pipeline {
                 pipeline.flows);
         pools.forEach(id -> intent.pool(id).ifPresent(pipeline::addPool));
         return pipeline.flows.toSet();
-    }
-
-    /**
-     * Returns the pools whose flows may differ between two intents; all other flows are the same in both. Pool 0
-     * stands for the flows of no pool. With it, flows may also move between the other pools. Empty if any flow may differ.
-     */
-    public static Optional<SortedSet<Integer>> changedPools(SwitchIntent before, SwitchIntent after) {
-        boolean sameEnvironment = before.uplink().equals(after.uplink())
-                && before.nextHops().equals(after.nextHops())
-                && before.segments().equals(after.segments())
-                && before.listeners().equals(after.listeners())
-                && before.filters().equals(after.filters())
-                && before.fragments().equals(after.fragments())
-                && before.routers().equals(after.routers())
-                && before.slotFunction() == after.slotFunction()
-                && before.zones().equals(after.zones())
-                && before.tunnels().equals(after.tunnels())
-                && before.segmentClients() == after.segmentClients()
-                && before.replication().equals(after.replication())
-                && before.links().equals(after.links())
-                && before.probes().equals(after.probes());
-        return sameEnvironment ? PoolDifference.between(before, after) : Optional.empty();
     }
 
     /** Returns all meters that our flows may use, except those of the listeners' connection rates. */

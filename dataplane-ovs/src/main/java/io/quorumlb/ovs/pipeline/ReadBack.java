@@ -62,13 +62,11 @@ public final class ReadBack {
             }
         }
         // Another program may have given a slot a flow of another form, such as a higher priority.
-        for (InstalledFlow installed : flows.withoutSlots()) {
+        for (InstalledFlow installed : flows.inTable(PipelineTable.SLOTS.id())) {
             Flow flow = installed.flow();
-            if (flow.key().table() == PipelineTable.SLOTS.id()) {
                 matched(flow, Field.REG0)
                         .ifPresent(set -> matched(flow, Field.REG1)
                                 .ifPresent(slot -> setOwner(owners, set, slot, flow.instructions())));
-            }
         }
         SortedMap<Integer, SlotTable> tables = new TreeMap<>();
         definitions.forEach((set, definition) -> {
@@ -149,8 +147,7 @@ public final class ReadBack {
 
     /** Returns true if the switch has the flows that report source NAT connections to the controller. */
     public static boolean hasSourceNat(SwitchSnapshot snapshot) {
-        return snapshot.shared().keySet().stream()
-                .anyMatch(key -> key.table() == PipelineTable.UNKNOWN_CONNECTION.id());
+        return !snapshot.sharedFlows(PipelineTable.UNKNOWN_CONNECTION.id()).isEmpty();
     }
 
     /** Returns true if the switch drops the packets of unknown connections, because its table was being filled. */
@@ -167,13 +164,13 @@ public final class ReadBack {
 
     /** Returns true if the switch has the flows that write copies of connections into its table. */
     public static boolean receivesCopies(SwitchSnapshot snapshot) {
-        return snapshot.shared().keySet().stream().anyMatch(key -> key.table() == PipelineTable.APPLY_COPY.id());
+        return !snapshot.sharedFlows(PipelineTable.APPLY_COPY.id()).isEmpty();
     }
 
     /** Returns the MAC addresses to which the switch sends copies of connections. */
     public static SortedSet<MacAddress> copyReceivers(SwitchSnapshot snapshot) {
-        return snapshot.flowsWithoutSlots().stream()
-                .filter(flow -> flow.key().table() == PipelineTable.SEND_COPY.id())
+        return snapshot.own().inTable(PipelineTable.SEND_COPY.id()).stream()
+                .map(InstalledFlow::flow)
                 .flatMap(flow -> flow.instructions().stream())
                 .flatMap(instruction -> instruction instanceof Instruction.ApplyActions(List<Action> actions)
                         ? actions.stream()

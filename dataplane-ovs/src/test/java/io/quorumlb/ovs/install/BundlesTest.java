@@ -1,5 +1,11 @@
 package io.quorumlb.ovs.install;
 
+import io.quorumlb.ovs.flow.Instruction;
+import io.quorumlb.ovs.flow.InstalledFlow;
+import io.quorumlb.ovs.flow.FlowSet;
+import io.quorumlb.ovs.flow.Flow;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
+import java.util.ArrayList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.ovs.flow.Field;
@@ -27,14 +33,47 @@ final class BundlesTest {
                         new FlowDelta(List.of(), List.of(), atomic, List.of(7)),
                         new FlowDelta(List.of(), removed.subList(0, MAX)),
                         new FlowDelta(List.of(), removed.subList(MAX, MAX + 1))),
-                Bundles.of(new FlowDelta(List.of(), List.of(), concat(removed, atomic), List.of(7))));
+                Bundles.of(new FlowDelta(List.of(), List.of(), concat(removed, atomic), List.of(7)), FlowSet.EMPTY));
     }
 
     @Test
     void aSmallPoolIsDeletedInOneBundle() {
         var delta = new FlowDelta(List.of(), concat(slots(1, 1_024), List.of(SlotSets.failCloseKey(1))));
 
-        assertEquals(List.of(delta), Bundles.of(delta));
+        assertEquals(List.of(delta), Bundles.of(delta, FlowSet.EMPTY));
+    }
+
+    @Test
+    void theRestOfAnInterruptedRemovalIsSplitToo() {
+        List<FlowKey> left = slots(1, MAX + 1);
+        FlowSet installed = flows(left, Cookie.ofPool(1));
+
+        assertEquals(
+                List.of(new FlowDelta(List.of(), left.subList(0, MAX)), new FlowDelta(List.of(), left.subList(MAX, MAX + 1))),
+                Bundles.of(new FlowDelta(List.of(), left), installed));
+    }
+
+    @Test
+    void newCookiesFollowTheAtomicChangeInSmallBundles() {
+        int max = Bundles.RELABELLED_FLOWS_MAX;
+        List<FlowKey> keys = IntStream.rangeClosed(0, max + 1)
+                .mapToObj(port -> new FlowKey(0, 100, Match.of().with(Field.IN_PORT, port)))
+                .toList();
+        List<Flow> add = new ArrayList<>(keys.stream().map(key -> new Flow(key, Cookie.OWNER | 1, List.of())).toList());
+        add.set(max + 1, new Flow(keys.getLast(), Cookie.OWNER | 1, List.of(new Instruction.GotoTable(8))));
+
+        assertEquals(
+                List.of(
+                        new FlowDelta(List.of(add.getLast()), List.of()),
+                        new FlowDelta(add.subList(0, max), List.of()),
+                        new FlowDelta(add.subList(max, max + 1), List.of())),
+                Bundles.of(new FlowDelta(add, List.of()), flows(keys, Cookie.OWNER)));
+    }
+
+    private static FlowSet flows(List<FlowKey> keys, long cookie) {
+        return FlowSet.of(keys.stream()
+                .map(key -> new InstalledFlow(new Flow(key, cookie, List.of()), 0, 0))
+                .toList());
     }
 
     private static List<FlowKey> slots(int set, int count) {

@@ -1,5 +1,12 @@
 package io.quorumlb.ovs.pipeline;
 
+import io.quorumlb.ovs.pipeline.intent.SourceFilters;
+import io.quorumlb.ovs.pipeline.intent.SegmentVip;
+import io.quorumlb.ovs.pipeline.intent.SegmentPort;
+import io.quorumlb.ovs.pipeline.slot.SlotFunctions;
+import io.quorumlb.net.Forwarding;
+import java.util.function.UnaryOperator;
+import java.util.function.IntPredicate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -40,12 +47,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Comparing only the changed pools gives the same result as comparing all flows. */
+/** Comparing only the changed pools and VIPs gives the same result as comparing all flows. */
 @Tag("slow")
 class PipelineDifferenceTest {
     private static final int WALKS = 20;
     private static final int STEPS = 12;
     private static final int KINDS = 12;
+    private static final int RANDOM_INTENTS = 60;
 
     static Stream<Function<IpFamily, EmptyPolicy>> policies() {
         return Stream.of(
@@ -67,10 +75,8 @@ class PipelineDifferenceTest {
             SwitchIntent after = before;
             for (int step = 0; step < STEPS; step++) {
                 after = changed(after, random);
-                Optional<SortedSet<Integer>> pools = Pipeline.changedPools(before, after);
-                if (pools.isPresent()) {
+                if (assertScopeIsComplete(before, after, "seed %d, step %d".formatted(seed, step))) {
                     scoped++;
-                    assertSame(before, after, pools.get(), "seed %d, step %d".formatted(seed, step));
                 } else {
                     whole++;
                 }
@@ -86,9 +92,6 @@ class PipelineDifferenceTest {
     void addingOrRemovingAPoolOrAMemberChangesOnlyThatPoolAndTheSharedFlows() {
         int scoped = 0;
         for (SwitchIntent intent : PipelineDocumentTest.INTENTS) {
-            FlowSet all = Pipeline.flowSet(intent);
-            var shared = new TreeSet<>(List.of(0));
-            assertEquals(all.only(shared), Pipeline.flowSet(intent, shared));
             for (ServedPool pool : intent.pools()) {
                 ServedPool smaller = pool.with(pool.members().stream().skip(1).toList());
                 for (SwitchIntent other : List.of(
@@ -98,32 +101,129 @@ class PipelineDifferenceTest {
                                 intent.pools().stream()
                                         .filter(kept -> kept.id() != pool.id())
                                         .toList()))) {
-                    Optional<SortedSet<Integer>> pools = Pipeline.changedPools(intent, other);
-                    assertEquals(pools, Pipeline.changedPools(other, intent));
-                    if (pools.isPresent()) {
-                        scoped++;
-                        FlowSet reduced = Pipeline.flowSet(other);
-                        assertSameFlows(reduced, all.with(pools.get(), Pipeline.flowSet(other, pools.get())));
-                        assertSameFlows(all, reduced.with(pools.get(), Pipeline.flowSet(intent, pools.get())));
-                    }
+                    boolean hasScope = assertScopeIsComplete(intent, other, "pool " + pool.id());
+                    assertEquals(hasScope, assertScopeIsComplete(other, intent, "pool " + pool.id()));
+                    scoped += hasScope ? 1 : 0;
                 }
             }
         }
         assertTrue(scoped > PipelineDocumentTest.INTENTS.size());
     }
 
-    private static void assertSameFlows(FlowSet expected, FlowSet actual) {
-        assertEquals(new FlowDelta(List.of(), List.of()), FlowDelta.between(actual, expected));
+    @Test
+    void theFlowsOfChangedVipsAreTheWholeDifference() {
+        int scoped = 0;
+        int pairs = 0;
+        for (int seed = 0; seed < Integer.getInteger("seeds", RANDOM_INTENTS); seed++) {
+            var random = new Random(seed);
+            SwitchIntent intent = RandomIntents.of(seed);
+            for (int variant = 0; variant < 4; variant++) {
+                SwitchIntent one = variant % 2 == 0 ? intent : withChangedVip(intent, random);
+                SwitchIntent other = withChangedVip(intent, random);
+                if (isValid(one) && isValid(other)) {
+                    pairs += 2;
+                    scoped += assertScopeIsComplete(one, other, "seed " + seed) ? 1 : 0;
+                    scoped += assertScopeIsComplete(other, one, "seed " + seed) ? 1 : 0;
+                }
+            }
+        }
+        assertTrue(scoped > pairs * 3 / 4, "%d of %d".formatted(scoped, pairs));
     }
 
-    private static void assertSame(SwitchIntent before, SwitchIntent after, SortedSet<Integer> pools, String where) {
-        assertEquals(
-                new TreeMap<>(of(after, pools)),
-                Pipeline.flowSet(after, pools).sorted().mapped(InstalledFlow::flow),
-                where);
-        FlowDelta all = FlowDelta.between(byKey(Pipeline.flows(before)), Pipeline.flows(after));
-        assertEquals(
-                all, FlowDelta.between(Pipeline.flowSet(before).only(pools), Pipeline.flowSet(after, pools)), where);
+    private static boolean isValid(SwitchIntent intent) {
+        try {
+            return !Pipeline.flowSet(intent).isEmpty();
+        } catch (IllegalArgumentException _) {
+            return false;
+        }
+    }
+
+    private static SwitchIntent withChangedVip(SwitchIntent intent, Random random) {
+        if (intent.listeners().isEmpty()) {
+            return intent;
+        }
+        List<ServedListener> listeners = new ArrayList<>(intent.listeners());
+        int at = random.nextInt(listeners.size());
+        ServedListener listener = listeners.get(at);
+        ServedPool pool = intent.pools().get(random.nextInt(intent.pools().size()));
+        switch (random.nextInt(9)) {
+            case 0 -> listeners.remove(at);
+            case 1 -> listeners.set(at, listener.withConnectionRate(listener.connectionRate() == 0 ? 10 : 0));
+            case 2 ->
+                listeners.set(
+                        at,
+                        TestIntents.listener(listener.id(), pool.id(), listener.vip(), listener.traffic())
+                                .with(pool.forwarding()));
+            case 3 -> {
+                listeners.removeIf(other -> other.vip().equals(listener.vip()));
+                return withSegments(intent.withListeners(listeners), segment -> {
+                    var vips = new TreeMap<>(segment.vips());
+                    vips.remove(listener.vip());
+                    return segment.withVips(vips);
+                });
+            }
+            case 4 -> {
+                return withSegments(intent, segment -> {
+                    var vips = new TreeMap<>(segment.vips());
+                    vips.computeIfPresent(listener.vip(), (_, old) -> new SegmentVip(!old.owner(), old.revision() + 1));
+                    return segment.withVips(vips);
+                });
+            }
+            case 5 -> {
+                var fragments = new TreeSet<>(intent.fragments());
+                if (!fragments.remove(listener.id())) {
+                    fragments.add(listener.id());
+                }
+                return intent.withFragments(fragments);
+            }
+            case 6 -> {
+                return random.nextBoolean()
+                        ? intent.withFilters(SourceFilters.NONE)
+                        : withSegments(intent.withProbes(Optional.empty()), it -> it.withYielded(new TreeSet<>()));
+            }
+            case 7 -> {
+                listeners.removeIf(other -> other.reaches(pool.id()));
+                return intent.with(
+                        listeners,
+                        intent.pools().stream().filter(kept -> kept.id() != pool.id()).toList());
+            }
+            default -> {
+                return with(
+                        intent,
+                        intent.pools().indexOf(pool),
+                        random.nextBoolean()
+                                ? pool.with(pool.members().stream().skip(1).toList())
+                                : pool.with(Forwarding.values()[random.nextInt(Forwarding.values().length)]));
+            }
+        }
+        return intent.withListeners(listeners);
+    }
+
+    private static SwitchIntent withSegments(SwitchIntent intent, UnaryOperator<SegmentPort> change) {
+        var segments = new TreeMap<>(intent.segments());
+        segments.replaceAll((_, segment) -> change.apply(segment));
+        return intent.withSegments(segments);
+    }
+
+    /** Returns false if the change has no scope, so that all flows are compared. */
+    private static boolean assertScopeIsComplete(SwitchIntent before, SwitchIntent after, String where) {
+        Optional<ComparisonScope> found = ComparisonScope.between(before, after);
+        found.ifPresent(scope -> {
+            FlowSet installed = Pipeline.flowSet(before);
+            assertEquals(
+                    of(after, scope.pools()),
+                    Pipeline.flowSet(after, scope.pools()).sorted().mapped(InstalledFlow::flow),
+                    where);
+            assertEquals(
+                    FlowDelta.between(byKey(Pipeline.flows(before)), Pipeline.flows(after)),
+                    FlowDelta.between(scope.select(installed), scope.desired(after)),
+                    where);
+            assertTrue(scope.appliesTo(installed), where);
+            assertTrue(scope.covers(installed, Pipeline.flowSet(after)), where);
+            IntPredicate outside = pool -> !scope.touchedPools().contains(pool);
+            assertEquals(SlotFunctions.groups(before, outside), SlotFunctions.groups(after, outside), where);
+        });
+        return found.isPresent();
     }
 
     private static SortedMap<FlowKey, Flow> of(SwitchIntent intent, SortedSet<Integer> pools) {

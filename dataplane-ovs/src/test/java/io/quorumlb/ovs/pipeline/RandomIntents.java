@@ -112,7 +112,8 @@ final class RandomIntents {
                 probes(),
                 tunnels(),
                 Optional.of(replication()),
-                new Links(oneIn(2), oneIn(4) ? List.of(port(4)) : List.of(), routes()));
+                new Links(oneIn(2), oneIn(4) ? List.of(port(4)) : List.of(), routes()),
+ oneIn(2));
     }
 
     private Port port(int network) {

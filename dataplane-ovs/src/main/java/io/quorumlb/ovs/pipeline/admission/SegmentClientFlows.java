@@ -40,25 +40,29 @@ public final class SegmentClientFlows {
         if (!intent.segmentClients()) {
             return;
         }
+        intent.listeners().stream()
+                .map(ServedListener::vip)
+                .distinct()
+                .forEach(vip -> flows.addForVip(vip, () -> addIngress(intent, vip, flows)));
+    }
+
+    private static void addIngress(SwitchIntent intent, IpAddress vip, FlowList flows) {
         long cookie = Cookie.of(Cookie.Kind.INGRESS, 0, 0);
-        for (IpAddress vip :
-                intent.listeners().stream().map(ServedListener::vip).distinct().toList()) {
-            int home = intent.portOf(vip).number();
-            for (SegmentPort segment : intent.segments().values()) {
-                Port port = segment.port();
-                if (!port.shared() && port.number() != home) {
-                    flows.add(
-                            IngressPriority.SEGMENT_CLIENT_ICMP,
-                            Headers.to(IngressFlows.icmpToNode(port, vip.family()), vip),
-                            cookie,
-                            goTo(PipelineTable.ECHO));
-                    flows.add(
-                            IngressPriority.SEGMENT_CLIENT,
-                            Headers.to(IngressFlows.toNode(port, vip.family()), vip),
-                            cookie,
-                            Instruction.ApplyActions.of(new Action.SetField(Field.REG14, FROM_SEGMENT, FROM_SEGMENT)),
-                            goTo(PipelineTable.LISTENER));
-                }
+        int home = intent.portOf(vip).number();
+        for (SegmentPort segment : intent.segments().values()) {
+            Port port = segment.port();
+            if (!port.shared() && port.number() != home) {
+                flows.add(
+                        IngressPriority.SEGMENT_CLIENT_ICMP,
+                        Headers.to(IngressFlows.icmpToNode(port, vip.family()), vip),
+                        cookie,
+                        goTo(PipelineTable.ECHO));
+                flows.add(
+                        IngressPriority.SEGMENT_CLIENT,
+                        Headers.to(IngressFlows.toNode(port, vip.family()), vip),
+                        cookie,
+                        Instruction.ApplyActions.of(new Action.SetField(Field.REG14, FROM_SEGMENT, FROM_SEGMENT)),
+                        goTo(PipelineTable.LISTENER));
             }
         }
     }

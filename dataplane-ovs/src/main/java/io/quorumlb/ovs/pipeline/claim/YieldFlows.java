@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.pipeline.claim;
 
+import io.quorumlb.ovs.flow.FlowKey;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
 
 import io.quorumlb.net.IpAddress;
@@ -63,7 +64,7 @@ public final class YieldFlows {
         addComparison(flows);
         segment.vips().forEach((vip, ownership) -> {
             if (ownership.owner()) {
-                addVip(port, vip, ownership.revision(), flows);
+                flows.addForVip(vip, () -> addVip(port, vip, ownership.revision(), flows));
             }
             if (ownership.owner() && segment.yielded().contains(vip)) {
                 // The learned flow is part of the desired state, so that no repair removes it.
@@ -75,6 +76,10 @@ public final class YieldFlows {
     /** Returns the VIPs for which the switch has yielded its present ownership. */
     public static SortedSet<IpAddress> yielded(SortedMap<IpAddress, SegmentVip> vips, SwitchSnapshot snapshot) {
         SortedSet<IpAddress> yielded = new TreeSet<>();
+        FlowKey first = IngressPriority.YIELDED.key(Match.of());
+        if (snapshot.shared().withPriority(first.table(), first.priority()).isEmpty()) {
+            return yielded;
+        }
         vips.forEach((vip, ownership) -> {
             if (ownership.owner()) {
                 Action.Learn learn = learn(vip, ownership.revision());

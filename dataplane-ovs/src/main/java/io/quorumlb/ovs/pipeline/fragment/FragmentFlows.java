@@ -163,11 +163,11 @@ public final class FragmentFlows {
                 pool.members().forEach(this::addReplies);
             } else if (pool.forwarding() != Forwarding.SOURCE_NAT) {
                 // These replies are only routed, which needs no ports.
-                dedicated.forEach(port -> flows.add(
+                flows.addForVip(vip, () -> dedicated.forEach(port -> flows.add(
                         IngressPriority.ROUTED_FRAGMENT,
                         Headers.from(fragments(port, vip), vip),
                         Cookie.of(Cookie.Kind.DIRECT_REPLY, 0, 0),
-                        goTo(PipelineTable.RETURN_EGRESS)));
+                        goTo(PipelineTable.RETURN_EGRESS))));
             }
         });
     }

@@ -52,8 +52,10 @@ public final class IngressFlows {
                 .values()
                 .forEach(segment -> vips.removeAll(segment.vips().keySet()));
         for (IpAddress vip : vips) {
+            flows.addForVip(vip, () -> {
             ResponderFlows.addForAddress(uplink, vip, ResponderFlows.NeighbourRole.HOST, intent, flows);
             ingress.addVip(uplink, vip);
+            });
         }
         intent.segments().values().forEach(segment -> ingress.addSegment(intent, segment));
         intent.links().idle().forEach(ingress::addLocal);
@@ -65,7 +67,7 @@ public final class IngressFlows {
      * datapath.
      */
     public static List<Flow> localFlows(Port port) {
-        var flows = new FlowList();
+        var flows = new FlowList(false);
         new IngressFlows(flows).addLocal(port);
         return flows.flows();
     }
@@ -153,14 +155,14 @@ public final class IngressFlows {
                 dropOtherTraffic(port, source);
             }
         }
-        segment.vips().forEach((vip, ownership) -> {
+        segment.vips().forEach((vip, ownership) -> flows.addForVip(vip, () -> {
             if (ownership.owner()) {
                 ResponderFlows.addForAddress(port, vip, ResponderFlows.NeighbourRole.HOST, intent, flows);
             } else {
                 ResponderFlows.dropEchoRequest(port, vip, flows);
             }
             addVip(port, vip);
-        });
+        }));
         for (IpFamily family : IpFamily.values()) {
             dropFragments(toNode(port, family));
             flows.add(IngressPriority.REPLY, toNode(port, family), COOKIE, goTo(PipelineTable.UN_DNAT));

@@ -49,6 +49,7 @@ import java.util.TreeSet;
  * @param tunnels the tunnels to members and from other clusters; empty if there are none
  * @param replication how the connection table is replicated; empty for a switch without that table, on which no pool can have a handover or a shared member port
  * @param links VLAN handling, ports without a segment and the routes to clients
+ * @param vipCookies whether each VIP's flows have their own cookies; otherwise they share them, as the released flows do
  */
 @RecordBuilder
 public record SwitchIntent(
@@ -67,7 +68,8 @@ public record SwitchIntent(
         Optional<VipProbes> probes,
         Optional<Tunnels> tunnels,
         Optional<Replication> replication,
-        Links links)
+        Links links,
+        boolean vipCookies)
         implements SwitchIntentBuilder.With {
     public SwitchIntent {
         fragments = Collections.unmodifiableSortedSet(new TreeSet<>(fragments));
@@ -104,7 +106,8 @@ public record SwitchIntent(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Links.NONE);
+                Links.NONE,
+                false);
     }
 
     /** Returns this intent with other conntrack zones. */

@@ -1,10 +1,13 @@
 package io.quorumlb.ovs.pipeline.layout;
 
+import java.nio.ByteBuffer;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.flow.PoolFlows;
 import java.util.Optional;
 
 /**
- * The layout of our cookies: owner (16 bits), kind (8), pool (16, 0 for none), object (24: slot, member or listener).
+ * The layout of our cookies: owner (16 bits), kind (8), pool (16, 0 for none), object (24: slot, member, listener or
+ * VIP).
  */
 public final class Cookie {
     /** The owner bits of all our flows. */
@@ -194,6 +197,18 @@ public final class Cookie {
      */
     public static long ofPool(int pool) {
         return OWNER | (long) pool << OBJECT_BITS;
+    }
+
+    /**
+     * Returns the cookie of a VIP's flow. A cookie with neither pool nor object gets the last 24 bits of the address as
+     * its object. VIPs that end alike share their cookies, which is harmless: only dumps select by them.
+     */
+    public static long ofVip(long cookie, IpAddress vip) {
+        if (pool(cookie) != 0 || object(cookie) != 0) {
+            return cookie;
+        }
+        byte[] bytes = vip.bytes();
+        return cookie | (ByteBuffer.wrap(bytes).getInt(bytes.length - Integer.BYTES) & OBJECT_MAX);
     }
 
     /** Returns true if the cookie has the given kind. */

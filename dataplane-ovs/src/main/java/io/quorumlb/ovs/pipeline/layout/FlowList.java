@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.pipeline.layout;
 
+import java.util.Optional;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.FlowSet;
@@ -23,6 +25,20 @@ public final class FlowList {
     private final SortedMap<Integer, SlotFlows> slots = new TreeMap<>();
     private final BitSet usedTables = new BitSet();
     private PrefixFlows prefixes = PrefixFlows.NONE;
+    private final boolean vipCookies;
+    private Optional<IpAddress> currentVip = Optional.empty();
+
+    /** Creates an empty list. See {@code SwitchIntent.vipCookies} for the argument. */
+    public FlowList(boolean vipCookies) {
+        this.vipCookies = vipCookies;
+    }
+
+    /** Runs a builder whose flows all belong to one VIP, and gives them {@linkplain Cookie#ofVip its cookies}. */
+    public void addForVip(IpAddress vip, Runnable builder) {
+        currentVip = vipCookies ? Optional.of(vip) : Optional.empty();
+        builder.run();
+        currentVip = Optional.empty();
+    }
 
     /**
      * Adds a flow and ignores a duplicate. Two listeners may need the same flow, and a member that was deleted and
@@ -32,7 +48,8 @@ public final class FlowList {
      *     lost
      */
     public void add(Priority priority, Match match, long cookie, Instruction... instructions) {
-        add(new Flow(priority.key(match), cookie, List.of(instructions)));
+        long own = currentVip.isEmpty() ? cookie : Cookie.ofVip(cookie, currentVip.get());
+        add(new Flow(priority.key(match), own, List.of(instructions)));
     }
 
     /** Adds a flow whose key comes from {@link Priority#key}, with the same rule for duplicates. */

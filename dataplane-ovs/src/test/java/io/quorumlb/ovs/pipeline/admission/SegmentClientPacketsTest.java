@@ -129,7 +129,7 @@ public class SegmentClientPacketsTest {
                 released.probes(),
                 Optional.empty(),
                 Optional.empty(),
-                Links.NONE);
+                Links.NONE, true);
     }
 
     private static String call(Namespace from, String kind, IpAddress source, IpAddress vip, int port) {

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
@@ -78,7 +79,7 @@ final class LinkIntents {
         Collection<IpAddress> defaults = link.equals(step.settings().uplink())
                 ? AttachmentCheck.nextHops(step.settings(), model).values()
                 : List.of();
-        SortedMap<InterfacePrefix, MacAddress> installed = ReadBack.routeMacs(snapshot.sharedFlows(), port.number());
+        SortedMap<InterfacePrefix, MacAddress> installed = ReadBack.routeMacs(snapshot.sharedFlows(PipelineTable.RETURN_EGRESS.id()), port.number());
         List<ClientRoute> routes = new ArrayList<>();
         Optional<InterfacePrefix> outermost = Optional.empty();
         for (var route : all.entrySet()) {

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpFamily;
@@ -35,7 +36,7 @@ final class SourceNatIntent {
                     .flatMap(router -> step.neighbours()
                             .mac(attachment.interfaceName(), router)
                             .or(() -> Optional.ofNullable(ReadBack.replyRouterMacs(
-                                            snapshot.sharedFlows(), port.port().number())
+                                            snapshot.sharedFlows(PipelineTable.CLIENT_HOP.id()), port.port().number())
                                     .get(family))))
                     .ifPresent(mac -> routers.put(family, mac));
         }

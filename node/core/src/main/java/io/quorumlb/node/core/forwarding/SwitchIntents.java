@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.consensus.model.Affinity;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Listener;
@@ -53,6 +54,9 @@ import java.util.stream.Stream;
 public final class SwitchIntents {
     /** Below this feature level the flows stay the released ones, which drop requests from segments. */
     private static final int SEGMENT_CLIENTS_LEVEL = 2;
+
+    /** Below this feature level the VIPs keep the released cookies, so neither an upgrade nor a rollback rewrites them. */
+    private static final int VIP_COOKIES_LEVEL = 3;
 
     private SwitchIntents() {}
 
@@ -247,7 +251,7 @@ public final class SwitchIntents {
                 .or(() -> step.datapath().compared().flatMap(intent -> intent.nextHop(family)))
                 .or(() -> step.datapath().verified().flatMap(intent -> intent.nextHop(family)))
                 .or(() -> Optional.ofNullable(
-                        ReadBack.nextHopMacs(snapshot.sharedFlows()).get(family)))
+                        ReadBack.nextHopMacs(snapshot.sharedFlows(PipelineTable.RETURN_EGRESS.id())).get(family)))
                 .ifPresent(mac -> nextHops.put(family, mac)));
         List<ServedListener> listeners = updateListeners(step);
         return Optional.of(new SwitchIntent(
@@ -269,7 +273,8 @@ public final class SwitchIntents {
                 VipProbePaths.desired(step, snapshot, segments),
                 TunnelIntents.desired(step, snapshot, segments),
                 ReplicationPaths.desired(step, segments, listeners),
-                LinkIntents.desired(step, snapshot, nextHops)));
+                LinkIntents.desired(step, snapshot, nextHops),
+ step.log().cluster().featureLevel() >= VIP_COOKIES_LEVEL));
     }
 
     /** Includes listeners whose pool cannot be served yet: it may still forward with the flows found in the switch. */

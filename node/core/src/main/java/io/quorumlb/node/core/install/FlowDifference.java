@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.install;
 
+import io.quorumlb.ovs.pipeline.ComparisonScope;
 import io.quorumlb.node.core.install.state.SwitchComparison;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.FlowDelta;
@@ -18,15 +19,17 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * The difference between a switch and an intent. Only the pools that may differ are compared, one batch at a time.
+ * The difference between a switch and an intent. Only the flows that may differ are compared, and independent pools one
+ * batch at a time.
  *
- * @param scope the pools that may differ, with 0 for the flows of no pool; empty if any flow may
+ * @param scope the flows that may differ; empty if any flow may
  * @param batch the pools that were compared; empty if that is the whole scope
- * @param affected the pools that the delta changes; empty if it may change how any pool forwards
+ * @param affected the pools that the delta changes, with 0 for the flows of no pool; empty if it may change how any pool
+ *     forwards
  * @param complete all flows of the intent, if they were built
  */
 record FlowDifference(
-        Optional<SortedSet<Integer>> scope,
+        Optional<ComparisonScope> scope,
         Optional<SortedSet<Integer>> batch,
         FlowDelta delta,
         Optional<SortedSet<Integer>> affected,
@@ -35,43 +38,51 @@ record FlowDifference(
     static final int POOLS_MAX = 32;
 
     static FlowDifference between(StepContext step, SwitchSnapshot snapshot, SwitchIntent intent) {
-        Optional<SortedSet<Integer>> scope = everythingServed(step)
-                ? step.datapath().comparison().basis().flatMap(basis -> basis.scope(intent))
-                : Optional.empty();
-        FlowDifference difference = within(scope, step, snapshot, intent);
-        // Only a comparison of all flows detects that two pools need a flow with the same key.
-        boolean exceedsScope = scope.isPresent()
-                && difference.affected.filter(scope.get()::containsAll).isEmpty();
-        return exceedsScope ? within(Optional.empty(), step, snapshot, intent) : difference;
+        return step.datapath()
+                .comparison()
+                .basis()
+                .filter(_ -> everythingServed(step))
+                .flatMap(basis ->
+                        basis.scope(intent, snapshot.own()).flatMap(scope -> within(scope, basis, snapshot, intent)))
+                .orElseGet(() -> ofAllFlows(step, snapshot, intent));
     }
 
-    private static FlowDifference within(
-            Optional<SortedSet<Integer>> scope, StepContext step, SwitchSnapshot snapshot, SwitchIntent intent) {
-        // Shared flows and flows that move between pools must change in one bundle.
-        boolean independent = scope.filter(pools -> !pools.contains(0)).isPresent();
-        Optional<SortedSet<Integer>> batch = scope.filter(pools -> independent && pools.size() > POOLS_MAX)
-                .flatMap(pools -> step.datapath().comparison().basis().map(basis -> basis.next(pools, POOLS_MAX)));
-        Optional<SortedSet<Integer>> compared = batch.or(() -> scope);
-        FlowSet held = compared.map(snapshot.own()::only).orElse(snapshot.own());
+    /** Returns empty if the change exceeds the scope: only a comparison of all flows detects two flows with one key. */
+    private static Optional<FlowDifference> within(
+            ComparisonScope scope, SwitchComparison.Basis basis, SwitchSnapshot snapshot, SwitchIntent intent) {
+        boolean independent = scope.patch().isEmpty();
+        Optional<SortedSet<Integer>> batch = Optional.of(scope.pools())
+                .filter(pools -> independent && pools.size() > POOLS_MAX)
+                .map(pools -> basis.next(pools, POOLS_MAX));
+        ComparisonScope compared = batch.map(ComparisonScope::of).orElse(scope);
+        SortedSet<Integer> pools = compared.touchedPools();
+        FlowDelta flows = FlowDelta.between(compared.select(snapshot.own()), compared.desired(intent))
+                .withGroups(groupsOf(pools, snapshot), SlotFunctions.groups(intent, pools::contains));
+        FlowDelta delta = flows.withMeters(snapshot.meters(), ConnectionRateFlows.meters(intent));
+        FlowSet replaceable = independent || delta.isEmpty() ? snapshot.own().only(scope.pools()) : snapshot.own();
+        // A listener's meter changes together with its flows.
+        return ReadBack.affectedPools(independent ? delta : flows, replaceable)
+                .filter(scope.touchedPools()::containsAll)
+                .map(affected ->
+                        new FlowDifference(Optional.of(scope), batch, delta, Optional.of(affected), Optional.empty()));
+    }
+
+    private static FlowDifference ofAllFlows(StepContext step, SwitchSnapshot snapshot, SwitchIntent intent) {
         RetainedFlows retained = step.datapath().quarantine().retained();
-        Optional<FlowSet> complete = compared.isPresent() ? Optional.empty() : Optional.of(allFlows(step, intent));
-        FlowSet desired = complete.map(all -> retained.merge(all, held))
-                .orElseGet(() -> Pipeline.flowSet(intent, compared.orElseThrow()));
-        SortedMap<Integer, Group> groups = compared.map(pools -> SlotFunctions.groups(intent, pools::contains))
-                .orElseGet(() -> retained.mergeGroups(SlotFunctions.groups(intent), snapshot.groups()));
-        FlowDelta delta = FlowDelta.between(held, desired)
-                .withGroups(compared.map(pools -> groupsOf(pools, snapshot)).orElse(snapshot.groups()), groups)
+        FlowSet complete = allFlows(step, intent);
+        FlowSet desired = retained.merge(complete, snapshot.own());
+        FlowDelta delta = FlowDelta.between(snapshot.own(), desired)
+                .withGroups(snapshot.groups(), retained.mergeGroups(SlotFunctions.groups(intent), snapshot.groups()))
                 .withMeters(
                         snapshot.meters(),
                         retained.mergeMeters(ConnectionRateFlows.meters(intent), snapshot.meters(), desired));
-        FlowSet replaceable =
-                independent || delta.isEmpty() ? scope.map(snapshot.own()::only).orElse(FlowSet.EMPTY) : snapshot.own();
         return new FlowDifference(
-                scope,
-                batch,
+                Optional.empty(),
+                Optional.empty(),
                 delta,
-                ReadBack.affectedPools(delta, replaceable).filter(pools -> scope.isPresent() || !pools.contains(0)),
-                complete);
+                ReadBack.affectedPools(delta, delta.isEmpty() ? FlowSet.EMPTY : snapshot.own())
+                        .filter(pools -> !pools.contains(0)),
+                Optional.of(complete));
     }
 
     /** The verification of a change needs the same flows as the change itself. */

@@ -430,7 +430,7 @@ public final class FlowReconciler {
         if (difference.batch().isPresent()) {
             SortedSet<Integer> batch = difference.batch().get();
             step.setDatapath(step.datapath().withInstalled(InstalledDigests.changed(step, snapshot, batch)));
-            SortedSet<Integer> left = new TreeSet<>(difference.scope().orElseThrow());
+            SortedSet<Integer> left = new TreeSet<>(difference.scope().orElseThrow().pools());
             left.removeAll(batch);
             step.setDatapath(step.datapath().matched(intent, batch, left));
             step.continueAtOnce();
@@ -442,7 +442,7 @@ public final class FlowReconciler {
             step.setDatapath(step.datapath()
                     .withInstalled(difference
                             .scope()
-                            .map(pools -> InstalledDigests.changed(step, snapshot, pools))
+                            .map(scope -> InstalledDigests.changed(step, snapshot, scope.pools()))
                             .orElseGet(() -> InstalledDigests.of(step, snapshot))));
             step.markDirty();
         }

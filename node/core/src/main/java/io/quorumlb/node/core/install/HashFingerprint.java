@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.install;
 
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.maglev.Digest;
@@ -308,7 +309,7 @@ public final class HashFingerprint {
     }
 
     private static MacAddress router(SwitchSnapshot snapshot) {
-        return ReadBack.nextHopMacs(snapshot.sharedFlows()).values().stream()
+        return ReadBack.nextHopMacs(snapshot.sharedFlows(PipelineTable.RETURN_EGRESS.id())).values().stream()
                 .findFirst()
                 .orElse(PLACEHOLDER_MAC);
     }

@@ -9,7 +9,7 @@ import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
-import io.quorumlb.ovs.pipeline.Pipeline;
+import io.quorumlb.ovs.pipeline.ComparisonScope;
 import io.quorumlb.ovs.pipeline.RetainedFlows;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
@@ -55,10 +55,9 @@ final class QuarantineInstaller {
     private static boolean stillApplies(Quarantine quarantine, SwitchIntent intent) {
         return quarantine
                 .examined()
-                .flatMap(examined -> Pipeline.changedPools(examined, intent))
+                .flatMap(examined -> ComparisonScope.onlyPools(examined, intent))
                 .filter(changed -> changed.stream()
-                        .noneMatch(pool -> pool == 0
-                                || quarantine.excludes(Scope.POOL, pool)
+                        .noneMatch(pool -> quarantine.excludes(Scope.POOL, pool)
                                 || quarantine.retained().listeners().stream()
                                         .anyMatch(listener -> listener.reaches(pool))))
                 .isPresent();

@@ -2,7 +2,7 @@ package io.quorumlb.node.core.install.state;
 
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.flow.FlowSet;
-import io.quorumlb.ovs.pipeline.Pipeline;
+import io.quorumlb.ovs.pipeline.ComparisonScope;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
@@ -36,21 +36,19 @@ public record SwitchComparison(
      * The known contents of the switch. With hundreds of pools, a change to one must not require comparing all.
      *
      * @param intent the intent whose flows the switch holds
-     * @param suspects the pools whose flows may differ from it
+     * @param suspects the flows that may differ from it
      * @param after the ID of the last pool compared; the next batch follows it, so that no pool starves
      * @param current true if a full dump was taken since the last process pause
      */
-    public record Basis(SwitchIntent intent, SortedSet<Integer> suspects, int after, boolean current) {
+    public record Basis(SwitchIntent intent, ComparisonScope suspects, int after, boolean current) {
         /** Returns the basis for a switch that matches the intent exactly. */
         static Basis of(SwitchIntent intent) {
-            return new Basis(intent, new TreeSet<>(), 0, true);
+            return new Basis(intent, ComparisonScope.NOTHING, 0, true);
         }
 
         /** Marks the pools that differ in a new full dump. */
         Basis suspecting(SortedSet<Integer> pools) {
-            SortedSet<Integer> more = new TreeSet<>(suspects);
-            more.addAll(pools);
-            return new Basis(intent, more, after, true);
+            return new Basis(intent, suspects.plus(pools), after, true);
         }
 
         /** Invalidates the basis until the next full dump, because flows may have changed during a pause. */
@@ -58,18 +56,21 @@ public record SwitchComparison(
             return new Basis(intent, suspects, after, false);
         }
 
-        /** Returns the pools that must be compared with an intent; empty if all flows must be. */
-        public Optional<SortedSet<Integer>> scope(SwitchIntent other) {
-            return Pipeline.changedPools(intent, other).map(changed -> {
-                SortedSet<Integer> scope = new TreeSet<>(suspects);
-                scope.addAll(changed);
-                return scope;
-            });
+        /** Returns the flows that must be compared with an intent; empty if all flows must be. */
+        public Optional<ComparisonScope> scope(SwitchIntent other, FlowSet installed) {
+            if (suspects.patch().isPresent()) {
+                // The patch has the desired flows of this intent only.
+                return Optional.of(suspects).filter(_ -> intent.equals(other));
+            }
+            return ComparisonScope.between(intent, other)
+                    .map(changed -> changed.plus(suspects.pools()))
+                    .filter(scope -> scope.appliesTo(installed));
         }
 
         private Basis compared(SwitchIntent other, SortedSet<Integer> part, SortedSet<Integer> remaining) {
             SortedSet<Integer> wrapped = part.headSet(after + 1);
-            return new Basis(other, remaining, wrapped.isEmpty() ? part.last() : wrapped.last(), current);
+            return new Basis(
+                    other, ComparisonScope.of(remaining), wrapped.isEmpty() ? part.last() : wrapped.last(), current);
         }
 
         /** Returns the next batch of the remaining pools. */
@@ -106,9 +107,14 @@ public record SwitchComparison(
         return new SwitchComparison(Optional.empty(), verified, lastMatched, attempt, Optional.empty());
     }
 
-    /** Requires a new comparison after a dump of only the changed pools. */
-    SwitchComparison partlyOutdated() {
-        return new SwitchComparison(Optional.empty(), verified, lastMatched, attempt, basis);
+    /** Requires a new comparison after a dump of only the changed pools; of all flows, if others changed too. */
+    SwitchComparison partlyOutdated(FlowSet before, FlowSet now) {
+        return new SwitchComparison(
+                Optional.empty(),
+                verified,
+                lastMatched,
+                attempt,
+                basis.filter(known -> known.suspects().covers(before, now)));
     }
 
     /** Marks the pools that differ in a new full dump. */
@@ -143,7 +149,7 @@ public record SwitchComparison(
         known.map(Basis::intent)
                 .or(() -> verified)
                 .ifPresent(intent -> intent.pools().forEach(pool -> pools.put(pool.id(), pool)));
-        known.ifPresent(lastMatched -> pools.keySet().removeAll(lastMatched.suspects()));
+        pools.keySet().removeAll(suspects());
         return pools;
     }
 
@@ -195,7 +201,9 @@ public record SwitchComparison(
     }
 
     private SortedSet<Integer> suspects() {
-        return basis.filter(Basis::current).map(Basis::suspects).orElse(Collections.emptySortedSet());
+        return basis.filter(Basis::current)
+                .map(known -> known.suspects().touchedPools())
+                .orElse(Collections.emptySortedSet());
     }
 
     /**
@@ -205,9 +213,9 @@ public record SwitchComparison(
     public Optional<SortedSet<Integer>> poolsDifferingFrom(SwitchIntent intent) {
         return basis.filter(known -> known.current()
                         && attempt.isEmpty()
-                        && !known.suspects().contains(0)
+                        && known.suspects().patch().isEmpty()
                         && known.intent().equals(intent))
-                .map(Basis::suspects);
+                .map(known -> known.suspects().pools());
     }
 
     /** Returns the listeners whose flows are verified, by ID. */
@@ -217,8 +225,8 @@ public record SwitchComparison(
         known.map(Basis::intent)
                 .or(() -> verified)
                 .ifPresent(intent -> intent.listeners().forEach(listener -> listeners.put(listener.id(), listener)));
-        known.ifPresent(lastMatched ->
-                listeners.values().removeIf(listener -> lastMatched.suspects().contains(listener.poolId())));
+        SortedSet<Integer> suspects = suspects();
+        listeners.values().removeIf(listener -> suspects.contains(listener.poolId()));
         return listeners;
     }
 
@@ -239,22 +247,18 @@ public record SwitchComparison(
     /**
      * Records a difference for which a change is in flight.
      *
-     * @param remaining the pools that may differ from the intent, including those of the change
+     * @param remaining the flows that may differ from the intent, including those of the change
      */
-    SwitchComparison changing(Attempt change, Optional<SortedSet<Integer>> remaining) {
+    SwitchComparison changing(Attempt change, Optional<ComparisonScope> remaining) {
         return new SwitchComparison(
                 Optional.of(change.intent()),
                 Optional.empty(),
                 lastMatched.filter(change.intent()::equals),
                 Optional.of(change),
-                change.pools().map(pools -> {
-                    SortedSet<Integer> suspects = new TreeSet<>(pools);
-                    remaining.ifPresent(suspects::addAll);
-                    return new Basis(
+                change.pools().map(pools -> new Basis(
                             change.intent(),
-                            suspects,
+                            remaining.orElseGet(() -> ComparisonScope.of(pools)),
                             basis.map(Basis::after).orElse(0),
-                            basis.map(Basis::current).orElse(true));
-                }));
+                            basis.map(Basis::current).orElse(true))));
     }
 }

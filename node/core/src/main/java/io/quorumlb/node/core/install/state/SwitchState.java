@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.install.state;
 
+import io.quorumlb.ovs.pipeline.ComparisonScope;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.NodeId;
@@ -168,7 +169,7 @@ public record SwitchState(
 
     /** Records a pool dump. The time of the last full dump stays. */
     public SwitchState readPools(SwitchSnapshot now, IdMap<Digest> digests, long flowModsSent) {
-        return read(dump.changed(now, digests, flowModsSent), comparison.partlyOutdated());
+        return read(dump.changed(now, digests, flowModsSent), comparison.partlyOutdated(snapshot().orElseThrow().own(), now.own()));
     }
 
     public SwitchState failed(String reason, MonotonicTime retryAt) {
@@ -193,7 +194,7 @@ public record SwitchState(
         return withQuarantine(quarantine.withUnbuilt(pools));
     }
 
-    public SwitchState changing(Attempt change, Optional<SortedSet<Integer>> left) {
+    public SwitchState changing(Attempt change, Optional<ComparisonScope> left) {
         return with().phase(Phase.CHANGING)
                 .comparison(comparison.changing(change, left))
                 .build();
