@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 public final class NetlinkBatch {
     static final int NLM_F_REQUEST = 0x1;
     public static final int NLM_F_ACK = 0x4;
+    private static final int NLM_F_ECHO = 0x8;
     public static final int NLM_F_REPLACE = 0x100;
     public static final int NLM_F_EXCL = 0x200;
     public static final int NLM_F_DUMP = 0x300;
@@ -21,6 +22,9 @@ public final class NetlinkBatch {
 
     private static final int BYTES_MAX = 1 << 14;
     private static final int NLA_F_NESTED = 0x8000;
+
+    /** The sequence number of a change that its sender reads back. The kernel's notification carries it too. */
+    public static final int VERIFIED_SEQUENCE = 0x116c_6c62;
 
     private final ByteBuffer out = ByteBuffer.allocate(BYTES_MAX).order(ByteOrder.nativeOrder());
     private int messageAt;
@@ -34,6 +38,13 @@ public final class NetlinkBatch {
         out.putInt(0).putShort((short) type).putShort((short) (flags | NLM_F_REQUEST));
         out.putInt(++sequence).putInt(0);
         acknowledgements += (flags & NLM_F_ACK) == 0 ? 0 : 1;
+        return this;
+    }
+
+    /** Makes the kernel return the object that the last message changes, and sets {@link #VERIFIED_SEQUENCE}. */
+    public NetlinkBatch verifiedBySender() {
+        out.putShort(messageAt + 6, (short) (out.getShort(messageAt + 6) | NLM_F_ECHO));
+        out.putInt(messageAt + 8, VERIFIED_SEQUENCE);
         return this;
     }
 

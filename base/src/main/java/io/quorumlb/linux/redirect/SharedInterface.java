@@ -60,10 +60,6 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
         public Redirects {
             addresses = Collections.unmodifiableSortedSet(new TreeSet<>(addresses));
         }
-
-        private static Redirects broken(String problem) {
-            return new Redirects(new TreeSet<>(), false, problem);
-        }
     }
 
     /** Returns the reason why the interface cannot be shared, with the remedy; empty if it can. */
@@ -118,14 +114,19 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
 
     /** Reads the filters back. */
     public Redirects read() throws LinuxException {
+        return readFilters().redirects();
+    }
+
+    /** Reads the filters back, in the form that {@link #update} needs. */
+    public AddressFilters readFilters() throws LinuxException {
         CHANGING.lock();
         try {
             Optional<NetworkDevice> device = NetworkDevice.find(name);
             if (device.isEmpty()) {
-                return Redirects.broken("interface %s is missing".formatted(name));
+                return broken("interface %s is missing".formatted(name));
             }
             if (!veth().exists()) {
-                return Redirects.broken(veth().drift());
+                return broken(veth().drift());
             }
             return read(device.get(), NetworkDevice.read(hostEnd));
         } finally {
@@ -133,9 +134,9 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
         }
     }
 
-    private Redirects read(NetworkDevice device, NetworkDevice end) throws LinuxException {
+    private AddressFilters read(NetworkDevice device, NetworkDevice end) throws LinuxException {
         if (!end.up()) {
-            return Redirects.broken("%s is down".formatted(hostEnd));
+            return broken("%s is down".formatted(hostEnd));
         }
         var onPort = new TrafficControl(NetworkDevice.read(switchEnd));
         RedirectRules rules = rules(device, end, onPort);
@@ -144,7 +145,7 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
         Set<U32Filter> present = new HashSet<>(found);
         if (!present.containsAll(rules.base())
                 || !filters(new TrafficControl(end).filters().own()).equals(rules.fromSwitch())) {
-            return Redirects.broken(obstacle()
+            return broken(obstacle()
                     .orElse("the tc filters between %s and %s are missing or altered".formatted(name, hostEnd)));
         }
         SortedSet<IpAddress> addresses = addresses(found);
@@ -160,7 +161,44 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
                 && present.containsAll(desired)
                 && Set.copyOf(filters(onPort.filters().own())).equals(Set.copyOf(rules.fromPort()))
                 && !MulticastGroups.hasOtherOwn(name, groups(addresses));
-        return new Redirects(addresses, exact, "");
+        return new AddressFilters(new Redirects(addresses, exact, ""), own(all));
+    }
+
+    private static AddressFilters broken(String problem) {
+        return new AddressFilters(new Redirects(new TreeSet<>(), false, problem), List.of());
+    }
+
+    /**
+     * Does the work of {@link #redirect} and {@link #readFilters} for the addresses that differ, without listing the
+     * filters of the others. Its changes cause no {@code NetworkChanges}.
+     *
+     * @param known the last read, which this call updates
+     * @return false if the caller must discard {@code known} and use those two methods; also after an exception
+     */
+    public boolean update(AddressFilters known, Collection<IpAddress> addresses) throws LinuxException {
+        if (!known.redirects().exact()) {
+            return false;
+        }
+        CHANGING.lock();
+        try {
+            SortedSet<IpAddress> safe = new TreeSet<>(addresses);
+            safe.removeAll(InterfaceAddresses.readAll());
+            SortedSet<Ipv6Address> groupsBefore = groups(known.redirects().addresses());
+            NetworkDevice device = NetworkDevice.read(name);
+            RedirectRules rules =
+                    rules(device, NetworkDevice.read(hostEnd), new TrafficControl(NetworkDevice.read(switchEnd)));
+            if (!known.change(new TrafficControl(device), rules, safe)) {
+                return false;
+            }
+            SortedSet<Ipv6Address> groups = groups(safe);
+            if (groups.equals(groupsBefore)) {
+                return true;
+            }
+            MulticastGroups.setOwn(name, groups);
+            return MulticastGroups.joined(name).containsAll(groups);
+        } finally {
+            CHANGING.unlock();
+        }
     }
 
     /**

@@ -215,6 +215,48 @@ record TrafficControl(NetworkDevice device) {
         addRequest(filter).execute(describe("adding a tc filter", filter.chain()));
     }
 
+    /** Adds a filter, and returns it as the kernel reports it; empty if that differs. */
+    Optional<Installed> addVerified(U32Filter filter) throws LinuxException {
+        Chain chain = filter.chain();
+        NetlinkBatch request = addRequest(filter).verifiedBySender();
+        return parse(chain.hook(), NetlinkDump.read(describe("adding a tc filter", chain), request)).own().stream()
+                .filter(found -> found.filter().equals(filter))
+                .findFirst();
+    }
+
+    /** Deletes a filter and checks that it is gone. Returns false, and deletes nothing, if its handle now has another. */
+    boolean deleteVerified(Installed installed) throws LinuxException {
+        if (!find(installed).equals(List.of(installed))) {
+            return false;
+        }
+        Chain chain = installed.filter().chain();
+        var _ = NetlinkDump.read(
+                describe("deleting a tc filter", chain),
+                single(RTM_DELTFILTER, installed).verifiedBySender());
+        return find(installed).isEmpty();
+    }
+
+    private List<Installed> find(Installed installed) throws LinuxException {
+        Chain chain = installed.filter().chain();
+        try {
+            return parse(
+                            chain.hook(),
+                            NetlinkDump.read(describe("reading a tc filter", chain), single(RTM_GETTFILTER, installed)))
+                    .own();
+        } catch (LinuxException e) {
+            if (e.errno() != Errno.ENOENT) {
+                throw e;
+            }
+            return List.of();
+        }
+    }
+
+    private NetlinkBatch single(int type, Installed installed) {
+        Chain chain = installed.filter().chain();
+        return request(type, NetlinkBatch.NLM_F_ACK, installed.handle(), parent(chain.hook()), info(chain))
+                .attribute(TCA_KIND, "u32");
+    }
+
     NetlinkBatch addRequest(U32Filter filter) {
         Chain chain = filter.chain();
         boolean root = filter.table() == 0;

@@ -1,6 +1,5 @@
 package io.quorumlb.ovs.flow;
 
-import java.util.Objects;
 import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -95,7 +95,8 @@ public final class FlowSet extends AbstractMap<FlowKey, InstalledFlow> {
                 keys.stream().map(pool.others()::get).filter(Objects::nonNull).forEach(found::add);
             }
             if (pool.prefixes().size() > 0) {
-                keys.forEach(key -> pool.prefixes().find(key).ifPresent(flow -> found.add(new InstalledFlow(flow, 0, 0))));
+                keys.forEach(
+                        key -> pool.prefixes().find(key).ifPresent(flow -> found.add(new InstalledFlow(flow, 0, 0))));
             }
         }
         return of(found);
@@ -264,16 +265,7 @@ public final class FlowSet extends AbstractMap<FlowKey, InstalledFlow> {
     public @Nullable InstalledFlow get(@Nullable Object key) {
         if (key instanceof FlowKey flowKey) {
             for (PoolFlows pool : pools) {
-                int index = pool.slots().indexOf(flowKey);
-                InstalledFlow found = index < 0
-                        ? pool.others().get(flowKey)
-                        : new InstalledFlow(pool.slots().flow(index), 0, 0);
-                if (found == null) {
-                    found = pool.prefixes()
-                            .find(flowKey)
-                            .map(flow -> new InstalledFlow(flow, 0, 0))
-                            .orElse(null);
-                }
+                InstalledFlow found = pool.find(flowKey);
                 if (found != null) {
                     return found;
                 }

@@ -3,6 +3,7 @@ package io.quorumlb.ovs.flow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The flows whose cookies name one pool.
@@ -25,6 +26,15 @@ public record PoolFlows(int pool, SlotFlows slots, PrefixFlows prefixes, FlowMap
 
     public int size() {
         return slots.size() + prefixes.size() + others.size();
+    }
+
+    /** Returns the flow with a key, or null. Slot and prefix flows have no counters. */
+    public @Nullable InstalledFlow find(FlowKey key) {
+        int index = slots.indexOf(key);
+        InstalledFlow found = index < 0 ? others.get(key) : new InstalledFlow(slots.flow(index), 0, 0);
+        return found != null
+                ? found
+                : prefixes.find(key).map(flow -> new InstalledFlow(flow, 0, 0)).orElse(null);
     }
 
     /** Returns true if both have the same flows, ignoring counters. */

@@ -1,36 +1,39 @@
 package io.quorumlb.ovs.install;
 
-import io.quorumlb.ovs.pipeline.layout.Cookie;
-import io.quorumlb.ovs.flow.InstalledFlow;
-import io.quorumlb.ovs.flow.FlowSet;
-import io.quorumlb.ovs.flow.FlowMap;
 import io.quorumlb.ovs.flow.Flow;
-import java.util.function.Predicate;
-import java.util.HashMap;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
+import io.quorumlb.ovs.flow.FlowMap;
+import io.quorumlb.ovs.flow.FlowSet;
+import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.SlotFlows;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.slot.SlotSets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
 /**
  * Divides a change into OpenFlow bundles. The userspace datapath forwards nothing while the switch commits a bundle, and
  * all nodes commit at the same time, so a long commit ends their BFD sessions.
+ *
+ * @param cleanupMax the number of unreachable slots that one bundle deletes
+ * @param relabelledMax the number of cookies that one bundle replaces
  */
-public final class Bundles {
+public record Bundles(int cleanupMax, int relabelledMax) {
     /** Keeps each commit well below a BFD timeout. */
     static final int CLEANUP_FLOWS_MAX = 4_096;
 
     /** Replacing a flow costs the switch more than deleting one. */
     static final int RELABELLED_FLOWS_MAX = 512;
 
-    private Bundles() {}
+    static final Bundles STANDARD = new Bundles(CLEANUP_FLOWS_MAX, RELABELLED_FLOWS_MAX);
 
     /**
      * Returns the bundles in commit order. The first changes the forwarding atomically. The others change no
@@ -38,7 +41,7 @@ public final class Bundles {
      *
      * @param installed our flows before the change; none if they are unknown
      */
-    public static List<FlowDelta> of(FlowDelta delta, FlowSet installed) {
+    public List<FlowDelta> of(FlowDelta delta, FlowSet installed) {
         Set<FlowKey> unreachable = unreachable(delta, installed);
         Set<FlowKey> relabelled = relabelled(delta, installed);
         if (unreachable.isEmpty() && relabelled.isEmpty()) {
@@ -47,41 +50,47 @@ public final class Bundles {
         List<FlowDelta> bundles = new ArrayList<>();
         bundles.add(new FlowDelta(
                 delta.putGroups(),
-                delta.add().stream().filter(flow -> !relabelled.contains(flow.key())).toList(),
-                delta.delete().stream().filter(key -> !unreachable.contains(key)).toList(),
+                delta.add().stream()
+                        .filter(flow -> !relabelled.contains(flow.key()))
+                        .toList(),
+                delta.delete().stream()
+                        .filter(key -> !unreachable.contains(key))
+                        .toList(),
                 delta.deleteGroups()));
         delta.delete().stream()
                 .filter(unreachable::contains)
-                .gather(Gatherers.windowFixed(CLEANUP_FLOWS_MAX))
+                .gather(Gatherers.windowFixed(cleanupMax))
                 .forEach(keys -> bundles.add(new FlowDelta(List.of(), keys)));
         delta.add().stream()
                 .filter(flow -> relabelled.contains(flow.key()))
-                .gather(Gatherers.windowFixed(RELABELLED_FLOWS_MAX))
+                .gather(Gatherers.windowFixed(relabelledMax))
                 .forEach(flows -> bundles.add(new FlowDelta(flows, List.of())));
         bundles.removeIf(FlowDelta::isEmpty);
         return bundles;
     }
 
     /** A set is removed with its fail-close flow. After an interrupted change, that flow is already gone. */
-    private static Set<FlowKey> unreachable(FlowDelta delta, FlowSet installed) {
-        if (delta.delete().size() <= CLEANUP_FLOWS_MAX) {
+    private Set<FlowKey> unreachable(FlowDelta delta, FlowSet installed) {
+        if (delta.delete().size() <= cleanupMax) {
             return Set.of();
         }
         Set<FlowKey> deleted = new HashSet<>(delta.delete());
         Set<FlowKey> added = delta.add().stream().map(Flow::key).collect(Collectors.toSet());
         Map<FlowKey, Boolean> gone = new HashMap<>();
-        Predicate<FlowKey> goneBefore = key -> !installed.isEmpty() && !installed.containsKey(key) && !added.contains(key);
+        Predicate<FlowKey> goneBefore =
+                key -> !installed.isEmpty() && !installed.containsKey(key) && !added.contains(key);
         return delta.delete().stream()
                 .filter(key -> SlotFlows.setOf(key)
                         .map(SlotSets::failCloseKey)
-                        .filter(failClose -> deleted.contains(failClose) || gone.computeIfAbsent(failClose, goneBefore::test))
+                        .filter(failClose ->
+                                deleted.contains(failClose) || gone.computeIfAbsent(failClose, goneBefore::test))
                         .isPresent())
                 .collect(Collectors.toSet());
     }
 
     /** Returns the keys of the flows of no pool that only get another cookie. */
-    private static Set<FlowKey> relabelled(FlowDelta delta, FlowSet installed) {
-        if (delta.add().size() <= RELABELLED_FLOWS_MAX) {
+    private Set<FlowKey> relabelled(FlowDelta delta, FlowSet installed) {
+        if (delta.add().size() <= relabelledMax) {
             return Set.of();
         }
         FlowMap<InstalledFlow> shared = installed.pool(0).others();

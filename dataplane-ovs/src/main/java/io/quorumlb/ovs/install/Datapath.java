@@ -6,6 +6,7 @@ import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 
 /**
@@ -19,6 +20,16 @@ public interface Datapath extends AutoCloseable {
      * @throws DatapathException if the switch cannot be read in full
      */
     SwitchSnapshot readBack() throws DatapathException;
+
+    /**
+     * Takes one short step of {@link #readBack()}. Returns empty if the caller must call again; it may install and read
+     * back changes in between.
+     *
+     * @throws DatapathException if the switch cannot be read
+     */
+    default Optional<SwitchSnapshot> readBackPart() throws DatapathException {
+        return Optional.of(readBack());
+    }
 
     /**
      * Reads the flows of the given pools, with all ports, groups and meters. Foreign flows are left out. The cost is

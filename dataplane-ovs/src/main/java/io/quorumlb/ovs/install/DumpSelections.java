@@ -1,11 +1,9 @@
 package io.quorumlb.ovs.install;
 
-import java.util.stream.Stream;
-import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.Flow;
+import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowSelection;
 import io.quorumlb.ovs.flow.FlowSet;
-import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.PoolFlows;
 import io.quorumlb.ovs.flow.PrefixFlows;
 import io.quorumlb.ovs.flow.SlotFlows;
@@ -13,11 +11,11 @@ import io.quorumlb.ovs.openflow.FlowFilter;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /**
  * Chooses the requests of a partial flow dump. Open vSwitch indexes flows by table and by exact cookie; a request with a
@@ -47,7 +45,8 @@ final class DumpSelections {
 
     /** Returns the request for one flow. It also lists the more specific flows with the same cookie. */
     static FlowFilter filter(Flow flow) {
-        return new FlowFilter(flow.key().table(), flow.cookie(), EXACT, flow.key().match());
+        return new FlowFilter(
+                flow.key().table(), flow.cookie(), EXACT, flow.key().match());
     }
 
     /** Returns the cheapest selection that includes these cookies: by cookie, by pool or by block of pools. */
@@ -83,33 +82,6 @@ final class DumpSelections {
                 .sum();
         return (long) scan.cookies().size() * (REQUEST_COST + known.size() + written)
                 + Math.max(dumped, written) * DUMPED_FLOW_COST;
-    }
-
-    /** Returns a selection of these tables' flows. It leaves out the slot and prefix flows, whose counters are not used. */
-    static FlowSelection counters(Set<Integer> tables, FlowSet known) {
-        Set<Integer> whole = new HashSet<>(tables);
-        whole.remove(PrefixFlows.TABLE);
-        Set<Long> cookies = new HashSet<>();
-        if (whole.remove(SlotFlows.TABLE)) {
-            known.withoutSlots().stream()
-                    .map(InstalledFlow::flow)
-                    .filter(flow -> flow.key().table() == SlotFlows.TABLE)
-                    .forEach(flow -> cookies.add(flow.cookie()));
-        }
-        return cookies.size() <= REQUESTS_MAX
-                ? new FlowSelection(whole, cookies, EXACT)
-                : new FlowSelection(tables, Set.of(), EXACT);
-    }
-
-    /** Returns one of the blocks of pools that have flows, each in turn. */
-    static FlowSelection block(long turn, FlowSet known) {
-        List<Long> blocks = known.pools().stream()
-                .map(pool -> Cookie.ofPool(pool.pool()) & Cookie.BLOCK_MASK)
-                .distinct()
-                .toList();
-        return blocks.isEmpty()
-                ? FlowSelection.NOTHING
-                : FlowSelection.ofCookies(List.of(blocks.get(Math.floorMod(turn, blocks.size()))), Cookie.BLOCK_MASK);
     }
 
     /** Returns the requests for a selection. */

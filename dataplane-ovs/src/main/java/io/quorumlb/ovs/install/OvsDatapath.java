@@ -1,6 +1,5 @@
 package io.quorumlb.ovs.install;
 
-import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.linux.conntrack.ConntrackSockets;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.ConntrackZones;
@@ -8,6 +7,7 @@ import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
+import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.InstalledMeter;
 import io.quorumlb.ovs.flow.Match;
@@ -142,19 +142,28 @@ public final class OvsDatapath implements Datapath {
 
     @Override
     public SwitchSnapshot readBack() throws DatapathException {
+        Optional<SwitchSnapshot> complete;
+        do {
+            complete = readBackPart();
+        } while (complete.isEmpty());
+        return complete.get();
+    }
+
+    @Override
+    public Optional<SwitchSnapshot> readBackPart() throws DatapathException {
         lock();
         try {
             OpenFlowConnection open = connect();
             // Reset before the request, so that a change after the reply causes a new notification.
             changeNotified.set(false);
             if (reader != null) {
-                return updateMarks(reader.readAll());
+                return reader.readPart().map(this::updateMarks);
             }
             var first = new SwitchReader(open, owner, zoneManager::onFlowDump);
             SwitchSnapshot snapshot = first.readAll();
             zoneManager.onNewConnection(this::control);
             reader = first;
-            return updateMarks(snapshot);
+            return Optional.of(updateMarks(snapshot));
         } catch (OpenFlowException failed) {
             throw failure("read", failed);
         } finally {
@@ -211,7 +220,7 @@ public final class OvsDatapath implements Datapath {
             }
             marks.beforeInstall(delta);
             ConntrackZoneControl.Change zones = zoneManager.begin(delta, this::control, open);
-            for (FlowDelta bundle : Bundles.of(delta, reader == null ? FlowSet.EMPTY : reader.flows())) {
+            for (FlowDelta bundle : Bundles.STANDARD.of(delta, reader == null ? FlowSet.EMPTY : reader.flows())) {
                 open.commit(bundle, owner.value(), owner.mask());
                 committed = true;
             }

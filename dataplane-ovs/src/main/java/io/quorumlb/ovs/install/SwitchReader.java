@@ -1,6 +1,6 @@
 package io.quorumlb.ovs.install;
 
-import java.util.stream.Stream;
+import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.FlowMap;
@@ -9,6 +9,7 @@ import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.flow.Group;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.InstalledMeter;
+import io.quorumlb.ovs.flow.PoolFlows;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.openflow.FlowFilter;
@@ -18,15 +19,20 @@ import io.quorumlb.ovs.openflow.OpenFlowException;
 import io.quorumlb.ovs.openflow.SwitchDump;
 import io.quorumlb.ovs.openflow.TableStatistics;
 import io.quorumlb.ovs.pipeline.affinity.ClientEntries;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reads a switch over one connection. After a full dump it dumps only what can have changed: the flows that this
@@ -37,9 +43,6 @@ import java.util.stream.Collectors;
  * are dumped in turn show no difference. Otherwise the next read is a full dump. Not thread-safe.
  */
 final class SwitchReader {
-    /** One in this many reads of the whole switch also dumps a block of pools, in case the monitor missed a change. */
-    static final int READS_PER_BLOCK = 15;
-
     private static final FlowDelta NO_CHANGE = new FlowDelta(List.of(), List.of());
     private static final SwitchSnapshot EMPTY =
             new SwitchSnapshot(FlowMap.empty(), List.of(), new TreeMap<>(), new TreeMap<>());
@@ -48,22 +51,18 @@ final class SwitchReader {
     private final CookieOwner owner;
     private final Consumer<FlowSet> onFullDump;
 
+    private final AuditPlan audit = new AuditPlan();
+
     private SwitchSnapshot known = EMPTY;
     private boolean valid;
     private long foreignChanges;
-    private long reads;
+    private long dumpedFlows;
 
     /** The last change, until it has been read back. */
     private FlowDelta unread = NO_CHANGE;
 
     /** Whether the switch may hold client entries. */
     private boolean learnsClients = true;
-
-    // The switch counts a lookup just before it counts the packet for the flow, so a table is dumped once more after
-    // its
-    // statistics have settled.
-    private Set<TableStatistics> lastStatistics = Set.of();
-    private Set<TableStatistics> earlierStatistics = Set.of();
 
     /**
      * Creates a reader that knows nothing of the switch.
@@ -88,6 +87,11 @@ final class SwitchReader {
         return known.own();
     }
 
+    /** Returns the number of flows that the switch has listed for this reader. */
+    long dumpedFlows() {
+        return dumpedFlows;
+    }
+
     /** Makes the next read of the whole switch a full dump. */
     void invalidate() {
         valid = false;
@@ -95,16 +99,28 @@ final class SwitchReader {
 
     /** Returns all flows with current counters, and the ports, groups and meters. */
     SwitchSnapshot readAll() throws OpenFlowException {
-        if (isValid()) {
+        Optional<SwitchSnapshot> complete;
+        do {
+            complete = readPart();
+        } while (complete.isEmpty());
+        return complete.get();
+    }
+
+    /** Takes one step of {@link #readAll}. Returns empty if more are needed; changes may come in between. */
+    Optional<SwitchSnapshot> readPart() throws OpenFlowException {
+        if (isValid() && (!audit.isRunning() || !unread.isEmpty())) {
             List<TableStatistics> tables = readChange(known.own());
-            if (isValid()) {
-                audit(tables);
+            if (isValid() && !audit.isRunning()) {
+                audit.start(tables, known.own());
             }
+        }
+        if (isValid()) {
+            auditPart();
         }
         if (!isValid()) {
             dumpAll();
         }
-        return known;
+        return audit.isRunning() ? Optional.empty() : Optional.of(known);
     }
 
     /** Returns the flows of some pools. Whatever the last change did not write may date from an earlier read. */
@@ -158,38 +174,57 @@ final class SwitchReader {
                         .map(DumpSelections::filter)
                         .distinct()
                         .toList());
+        dumpedFlows += query.flows().size();
         if (!keys.isEmpty()) {
             // Two requests can list the same flow.
-            FlowMap<InstalledFlow> dumped = FlowMap.of(query.flows(), installed -> installed.flow().key())
+            FlowMap<InstalledFlow> dumped = FlowMap.of(
+                            query.flows(), installed -> installed.flow().key())
                     .filtered(installed -> keys.contains(installed.flow().key()));
             setFlows(known.own().replace(old, dumped.values()), known.foreign());
         }
         return query;
     }
 
-    private void audit(List<TableStatistics> tables) throws OpenFlowException {
-        FlowSet before = known.own();
-        Set<Integer> active = tables.stream()
-                .filter(table -> !lastStatistics.contains(table) || !earlierStatistics.contains(table))
-                .map(TableStatistics::table)
-                .collect(Collectors.toSet());
-        readWithPorts(DumpSelections.counters(active, before));
-        earlierStatistics = lastStatistics;
-        lastStatistics = Set.copyOf(tables);
-        if (++reads % READS_PER_BLOCK == 0) {
-            FlowSelection block = DumpSelections.block(reads / READS_PER_BLOCK, before);
-            // A cookie mask would also select the client entries.
-            List<FlowFilter> filters = tables.stream()
-                    .flatMap(table ->
-                            block.cookies().stream().map(cookie -> new FlowFilter(table.table(), cookie, block.mask())))
-                    .toList();
-            replace(block, connection.query(filters).flows());
+    private void auditPart() throws OpenFlowException {
+        List<FlowFilter> filters = audit.nextPart();
+        // A part that fails must not be skipped.
+        valid = false;
+        if (audit.isRunning()) {
+            valid = updateCounters(connection.query(filters).flows());
+        } else {
+            SwitchDump dump = connection.read(filters);
+            replacePorts(dump, connection.readMeters());
+            valid = updateCounters(dump.flows());
         }
-        valid &= known.own().changedSince(before).isEmpty();
+    }
+
+    /** Returns false if a dumped flow is not a known one. A missing flow shows in the flow count. */
+    private boolean updateCounters(List<InstalledFlow> dumped) {
+        dumpedFlows += dumped.size();
+        Map<FlowKey, InstalledFlow> counted = new HashMap<>();
+        Set<Flow> foreign = known.foreign().stream().map(InstalledFlow::flow).collect(Collectors.toSet());
+        for (InstalledFlow installed : dumped) {
+            Flow flow = installed.flow();
+            PoolFlows pool = known.own().pool(Cookie.pool(flow.cookie()));
+            InstalledFlow old = pool.find(flow.key());
+            if (old == null || !old.flow().equals(flow)) {
+                if (!foreign.contains(flow)) {
+                    return false;
+                }
+            } else if ((old.packets() != installed.packets() || old.bytes() != installed.bytes())
+                    && pool.others().containsKey(flow.key())) {
+                counted.put(flow.key(), new InstalledFlow(old.flow(), installed.packets(), installed.bytes()));
+            }
+        }
+        if (!counted.isEmpty()) {
+            setFlows(known.own().replace(FlowSet.EMPTY, counted.values()), known.foreign());
+        }
+        return true;
     }
 
     private void dumpAll() throws OpenFlowException {
         valid = false;
+        audit.cancel();
         foreignChanges = connection.foreignChanges();
         // One request is cheaper than one per table, but would list every client entry.
         SwitchDump dump = connection.read(learnsClients ? FlowFilter.WITHOUT_CLIENTS : List.of(FlowFilter.ANY));
@@ -208,6 +243,7 @@ final class SwitchReader {
     }
 
     private void replace(FlowSelection selection, List<InstalledFlow> dumped) {
+        dumpedFlows += dumped.size();
         List<InstalledFlow> ours = new ArrayList<>(dumped.size());
         List<InstalledFlow> foreign = new ArrayList<>(known.foreign());
         foreign.removeIf(selection::contains);

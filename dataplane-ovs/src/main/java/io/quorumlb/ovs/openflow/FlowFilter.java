@@ -1,7 +1,7 @@
 package io.quorumlb.ovs.openflow;
 
-import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.FlowKey;
+import io.quorumlb.ovs.flow.Match;
 import java.util.List;
 import java.util.stream.IntStream;
 

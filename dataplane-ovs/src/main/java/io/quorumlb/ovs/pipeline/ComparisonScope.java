@@ -65,7 +65,8 @@ public record ComparisonScope(SortedSet<Integer> pools, Optional<FlowPatch> patc
         FlowSet before = Pipeline.build(vips.before(), patched::contains).toSet();
         FlowSet after = Pipeline.build(vips.after(), patched::contains).toSet();
         patched.stream()
-                .filter(pool -> !before.pool(pool).slots().equals(after.pool(pool).slots()))
+                .filter(pool ->
+                        !before.pool(pool).slots().equals(after.pool(pool).slots()))
                 .forEach(whole::add);
         patched.removeAll(whole);
         patched.add(0);
@@ -78,11 +79,13 @@ public record ComparisonScope(SortedSet<Integer> pools, Optional<FlowPatch> patc
                 && before.nextHops().equals(after.nextHops())
                 && before.segments().keySet().equals(after.segments().keySet())
                 && before.segments().entrySet().stream()
-                        .allMatch(segment -> Optional.ofNullable(after.segments().get(segment.getKey()))
-                                .map(ComparisonScope::withoutVips)
-                                .equals(Optional.of(withoutVips(segment.getValue()))))
+                        .allMatch(
+                                segment -> Optional.ofNullable(after.segments().get(segment.getKey()))
+                                        .map(ComparisonScope::withoutVips)
+                                        .equals(Optional.of(withoutVips(segment.getValue()))))
                 && before.routers().equals(after.routers())
                 && before.slotFunction() == after.slotFunction()
+                && before.vipCookies() == after.vipCookies()
                 && before.zones().equals(after.zones())
                 && before.tunnels().equals(after.tunnels())
                 && before.segmentClients() == after.segmentClients()
@@ -120,7 +123,9 @@ public record ComparisonScope(SortedSet<Integer> pools, Optional<FlowPatch> patc
 
     /** Returns those of the given flows that are in this scope. */
     public FlowSet select(FlowSet flows) {
-        return patch.map(part -> flows.withKeys(part.keys())).orElse(FlowSet.EMPTY).with(pools, flows);
+        return patch.map(part -> flows.withKeys(part.keys()))
+                .orElse(FlowSet.EMPTY)
+                .with(pools, flows);
     }
 
     /** Returns the flows in this scope of the intent to which it leads. */

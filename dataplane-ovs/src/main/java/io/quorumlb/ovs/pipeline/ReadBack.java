@@ -64,9 +64,9 @@ public final class ReadBack {
         // Another program may have given a slot a flow of another form, such as a higher priority.
         for (InstalledFlow installed : flows.inTable(PipelineTable.SLOTS.id())) {
             Flow flow = installed.flow();
-                matched(flow, Field.REG0)
-                        .ifPresent(set -> matched(flow, Field.REG1)
-                                .ifPresent(slot -> setOwner(owners, set, slot, flow.instructions())));
+            matched(flow, Field.REG0)
+                    .ifPresent(set -> matched(flow, Field.REG1)
+                            .ifPresent(slot -> setOwner(owners, set, slot, flow.instructions())));
         }
         SortedMap<Integer, SlotTable> tables = new TreeMap<>();
         definitions.forEach((set, definition) -> {

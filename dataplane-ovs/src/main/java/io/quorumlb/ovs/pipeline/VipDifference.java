@@ -47,8 +47,8 @@ final class VipDifference {
         this.after = after;
         findChangedListeners(changedPools.modeChanged());
         before.segments()
-                .forEach((name, segment) ->
-                        findChangedOwners(segment, Objects.requireNonNull(after.segments().get(name))));
+                .forEach((name, segment) -> findChangedOwners(
+                        segment, Objects.requireNonNull(after.segments().get(name))));
         List<SortedMap<Integer, List<ServedListener>>> sharing = List.of(sharingPorts(before), sharingPorts(after));
         findPools(sharing);
         keptVips.addAll(vips);
@@ -149,10 +149,12 @@ final class VipDifference {
             }
         }
         // A segment with any VIP has the tables for claims.
-        after.segments().values().forEach(segment -> segment.vips().keySet().stream()
-                .filter(vip -> !vips.contains(vip))
-                .findFirst()
-                .ifPresent(keptVips::add));
+        after.segments()
+                .values()
+                .forEach(segment -> segment.vips().keySet().stream()
+                        .filter(vip -> !vips.contains(vip))
+                        .findFirst()
+                        .ifPresent(keptVips::add));
     }
 
     private void keep(ServedListener listener) {

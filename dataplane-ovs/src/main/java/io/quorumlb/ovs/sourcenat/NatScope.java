@@ -168,14 +168,13 @@ final class NatScope {
     /** Returns the members that have lost connections since earlier rules. */
     SortedSet<Integer> membersLostSince(NatScope earlier) {
         SortedSet<Integer> lost = new TreeSet<>();
-        boolean sameListeners = intent.listeners().equals(earlier.intent.listeners());
         Map<Integer, ServedListener> current = new HashMap<>();
         intent.listeners().forEach(listener -> current.put(listener.id(), listener));
         for (ServedListener before : earlier.intent.listeners()) {
             for (int id : earlier.translates(before) ? before.pools() : List.<Integer>of()) {
                 earlier.intent
                         .pool(id)
-                        .filter(pool -> !sameListeners
+                        .filter(pool -> !before.equals(current.get(before.id()))
                                 || intent.pool(id)
                                         .filter(now -> keepsAlike(pool, now))
                                         .isEmpty())

@@ -1,19 +1,19 @@
 package io.quorumlb.ovs.install;
 
-import io.quorumlb.ovs.flow.Instruction;
-import io.quorumlb.ovs.flow.InstalledFlow;
-import io.quorumlb.ovs.flow.FlowSet;
-import io.quorumlb.ovs.flow.Flow;
-import io.quorumlb.ovs.pipeline.layout.Cookie;
-import java.util.ArrayList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
+import io.quorumlb.ovs.flow.FlowSet;
+import io.quorumlb.ovs.flow.InstalledFlow;
+import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.SlotFlows;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.slot.SlotSets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -33,14 +33,15 @@ final class BundlesTest {
                         new FlowDelta(List.of(), List.of(), atomic, List.of(7)),
                         new FlowDelta(List.of(), removed.subList(0, MAX)),
                         new FlowDelta(List.of(), removed.subList(MAX, MAX + 1))),
-                Bundles.of(new FlowDelta(List.of(), List.of(), concat(removed, atomic), List.of(7)), FlowSet.EMPTY));
+                Bundles.STANDARD.of(
+                        new FlowDelta(List.of(), List.of(), concat(removed, atomic), List.of(7)), FlowSet.EMPTY));
     }
 
     @Test
     void aSmallPoolIsDeletedInOneBundle() {
         var delta = new FlowDelta(List.of(), concat(slots(1, 1_024), List.of(SlotSets.failCloseKey(1))));
 
-        assertEquals(List.of(delta), Bundles.of(delta, FlowSet.EMPTY));
+        assertEquals(List.of(delta), Bundles.STANDARD.of(delta, FlowSet.EMPTY));
     }
 
     @Test
@@ -49,8 +50,10 @@ final class BundlesTest {
         FlowSet installed = flows(left, Cookie.ofPool(1));
 
         assertEquals(
-                List.of(new FlowDelta(List.of(), left.subList(0, MAX)), new FlowDelta(List.of(), left.subList(MAX, MAX + 1))),
-                Bundles.of(new FlowDelta(List.of(), left), installed));
+                List.of(
+                        new FlowDelta(List.of(), left.subList(0, MAX)),
+                        new FlowDelta(List.of(), left.subList(MAX, MAX + 1))),
+                Bundles.STANDARD.of(new FlowDelta(List.of(), left), installed));
     }
 
     @Test
@@ -59,7 +62,9 @@ final class BundlesTest {
         List<FlowKey> keys = IntStream.rangeClosed(0, max + 1)
                 .mapToObj(port -> new FlowKey(0, 100, Match.of().with(Field.IN_PORT, port)))
                 .toList();
-        List<Flow> add = new ArrayList<>(keys.stream().map(key -> new Flow(key, Cookie.OWNER | 1, List.of())).toList());
+        List<Flow> add = new ArrayList<>(keys.stream()
+                .map(key -> new Flow(key, Cookie.OWNER | 1, List.of()))
+                .toList());
         add.set(max + 1, new Flow(keys.getLast(), Cookie.OWNER | 1, List.of(new Instruction.GotoTable(8))));
 
         assertEquals(
@@ -67,7 +72,7 @@ final class BundlesTest {
                         new FlowDelta(List.of(add.getLast()), List.of()),
                         new FlowDelta(add.subList(0, max), List.of()),
                         new FlowDelta(add.subList(max, max + 1), List.of())),
-                Bundles.of(new FlowDelta(add, List.of()), flows(keys, Cookie.OWNER)));
+                Bundles.STANDARD.of(new FlowDelta(add, List.of()), flows(keys, Cookie.OWNER)));
     }
 
     private static FlowSet flows(List<FlowKey> keys, long cookie) {

@@ -3,6 +3,7 @@ package io.quorumlb.ovs.install;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
@@ -11,6 +12,7 @@ import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.flow.RandomFlows;
 import io.quorumlb.ovs.flow.SlotFlows;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
@@ -18,11 +20,17 @@ import io.quorumlb.ovs.openflow.OpenFlowClient;
 import io.quorumlb.ovs.openflow.OpenFlowConnection;
 import io.quorumlb.ovs.openflow.OpenFlowException;
 import io.quorumlb.ovs.openflow.SwitchWatcher;
+import io.quorumlb.ovs.pipeline.ComparisonScope;
+import io.quorumlb.ovs.pipeline.LabIntent;
+import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.ReadBack;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.slot.SlotFunctions;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -31,12 +39,14 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks on a real Open vSwitch that partial dumps give the result of a full one, and when a full one is taken. */
@@ -109,6 +119,88 @@ class SwitchReaderTest {
         assertEquals(1, fullDumps);
     }
 
+    /** Installs an intent and reads it back, as the core does. */
+    private void change(SwitchIntent before, SwitchIntent after) throws OpenFlowException {
+        ComparisonScope scope = ComparisonScope.between(before, after).orElseThrow();
+        install(FlowDelta.between(scope.select(reader.flows()), scope.desired(after)));
+        var _ = reader.read(scope.touchedPools());
+        assertTrue(FlowDelta.between(reader.flows(), Pipeline.flowSet(after)).isEmpty());
+    }
+
+    private void installAll(SwitchIntent intent) throws OpenFlowException {
+        for (Meter meter : Pipeline.meters()) {
+            connection.putMeter(meter);
+        }
+        SwitchSnapshot installed = reader.readAll();
+        install(FlowDelta.between(installed.own(), Pipeline.flowSet(intent))
+                .withGroups(installed.groups(), SlotFunctions.groups(intent)));
+        var _ = reader.readAll();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SOURCE_NAT", "DIRECT"})
+    void aVipIsReadBackWithoutTheFlowsOfOthers(Forwarding mode) throws OpenFlowException {
+        List<Long> dumped = new ArrayList<>();
+        for (int vips : List.of(100, 1_000)) {
+            SwitchIntent before = LabIntent.withVips(vips, mode);
+            SwitchIntent after = LabIntent.withVips(vips + 1, mode);
+            installAll(before);
+            long start = reader.dumpedFlows();
+
+            change(before, after);
+            dumped.add(reader.dumpedFlows() - start);
+            change(after, before);
+
+            assertEquals(
+                    Pipeline.flowSet(after).size() - Pipeline.flowSet(before).size(), reader.dumpedFlows() - start);
+        }
+        assertEquals(dumped.getFirst(), dumped.getLast());
+        assertEquals(1, fullDumps);
+    }
+
+    @Test
+    void anAuditOfLargeTablesComesInPartsAndAllowsChangesInBetween() throws OpenFlowException {
+        SwitchIntent before = LabIntent.withVips(1_000, Forwarding.DIRECT);
+        SwitchIntent after = LabIntent.withVips(1_001, Forwarding.DIRECT);
+        installAll(before);
+
+        assertEquals(Optional.empty(), reader.readPart());
+        change(before, after);
+        for (int audits = 0; audits <= AuditPlan.AUDITS_PER_BLOCK; ) {
+            long start = reader.dumpedFlows();
+            audits += reader.readPart().isPresent() ? 1 : 0;
+            assertTrue(reader.dumpedFlows() - start <= 2 * AuditPlan.PART_FLOWS);
+        }
+        assertEquals(1, fullDumps);
+    }
+
+    @Test
+    void dropsOfEveryVipAreCountedAlthoughTheirFlowsAreDumpedInTurn() throws OpenFlowException {
+        List<Flow> drops = IntStream.rangeClosed(1, 3 * AuditPlan.PART_FLOWS)
+                .mapToObj(vip -> new Flow(
+                        new FlowKey(0, 50, Match.of().with(Field.ETH_DST, vip)), Cookie.OWNER | vip, List.of()))
+                .toList();
+        install(new FlowDelta(drops, List.of()));
+        for (int read = 0; read < 8; read++) {
+            var _ = reader.readAll();
+        }
+
+        for (int vip = 1; vip <= 4; vip++) {
+            ovs.ofctl(
+                    "packet-out",
+                    "in_port=controller packet=00000000000%d0200000000021234 actions=table".formatted(vip));
+        }
+        for (int read = 0; read < 4; read++) {
+            var _ = reader.readAll();
+        }
+
+        assertEquals(
+                4,
+                reader.flows().withoutSlots().stream()
+                        .mapToLong(InstalledFlow::packets)
+                        .sum());
+    }
+
     @Test
     void changeThatTheSwitchDoesNotHoldIsNotReported() throws OpenFlowException {
         install(adding(slot(1, 1)));
@@ -138,7 +230,7 @@ class SwitchReaderTest {
         install(adding(slot(1, 1), slot(40, 1)));
         var _ = reader.readAll();
         commitUnnoticed(adding(slot(pool, 2)));
-        for (int read = 0; read < 2 * SwitchReader.READS_PER_BLOCK; read++) {
+        for (int read = 0; read < 2 * AuditPlan.AUDITS_PER_BLOCK; read++) {
             var _ = reader.readAll();
         }
         assertTrue(reader.readAll().flows().contains(slot(pool, 2)));

@@ -5,6 +5,7 @@ import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
@@ -64,6 +65,18 @@ public final class LabIntent {
                 List.of(TestIntents.listener(1, POOL, VIP, Traffic.port(Protocol.TCP, 80))),
                 List.of(TestIntents.pool(POOL, 7, table.digest(), table, members)),
                 new TreeSet<>(List.of(address(10, 1))));
+    }
+
+    /** Returns the first node's intent with further VIPs, each with one listener. All share the pool. */
+    public static SwitchIntent withVips(int count, Forwarding mode) {
+        SwitchIntent lab = allUp(1);
+        List<SwitchIntent.ServedListener> listeners = new ArrayList<>();
+        for (int id = 1; id <= count; id++) {
+            listeners.add(
+                    TestIntents.listener(id, POOL, new Ipv4Address(0x0a63_0000 + id), Traffic.port(Protocol.TCP, 80))
+                            .with(mode));
+        }
+        return lab.with(listeners, List.of(lab.pools().getFirst().with(mode))).withVipCookies(true);
     }
 
     static SwitchIntent allUp(int node) {

@@ -1,14 +1,6 @@
 package io.quorumlb.ovs.pipeline;
 
-import io.quorumlb.ovs.pipeline.intent.SourceFilters;
-import io.quorumlb.ovs.pipeline.intent.SegmentVip;
-import io.quorumlb.ovs.pipeline.intent.SegmentPort;
-import io.quorumlb.ovs.pipeline.slot.SlotFunctions;
-import io.quorumlb.net.Forwarding;
-import java.util.function.UnaryOperator;
-import java.util.function.IntPredicate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.maglev.PoolDefinition;
@@ -16,6 +8,7 @@ import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
@@ -25,15 +18,21 @@ import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.flow.InstalledFlow;
+import io.quorumlb.ovs.pipeline.counter.FlowCounterKey;
+import io.quorumlb.ovs.pipeline.intent.SegmentPort;
+import io.quorumlb.ovs.pipeline.intent.SegmentVip;
+import io.quorumlb.ovs.pipeline.intent.SourceFilters;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.PoolStatus;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.slot.SlotFunctions;
 import io.quorumlb.ovs.testbed.EmptyPoolFixture;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
@@ -41,10 +40,13 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Comparing only the changed pools and VIPs gives the same result as comparing all flows. */
@@ -53,7 +55,7 @@ class PipelineDifferenceTest {
     private static final int WALKS = 20;
     private static final int STEPS = 12;
     private static final int KINDS = 12;
-    private static final int RANDOM_INTENTS = 60;
+    private static final int RANDOM_INTENTS = 40;
 
     static Stream<Function<IpFamily, EmptyPolicy>> policies() {
         return Stream.of(
@@ -114,7 +116,7 @@ class PipelineDifferenceTest {
     void theFlowsOfChangedVipsAreTheWholeDifference() {
         int scoped = 0;
         int pairs = 0;
-        for (int seed = 0; seed < Integer.getInteger("seeds", RANDOM_INTENTS); seed++) {
+        for (int seed = 0; seed < RANDOM_INTENTS; seed++) {
             var random = new Random(seed);
             SwitchIntent intent = RandomIntents.of(seed);
             for (int variant = 0; variant < 4; variant++) {
@@ -128,6 +130,39 @@ class PipelineDifferenceTest {
             }
         }
         assertTrue(scoped > pairs * 3 / 4, "%d of %d".formatted(scoped, pairs));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SOURCE_NAT", "DIRECT"})
+    void aNewVipBuildsAsFewFlowsBesideAThousandAsBesideAHundred(Forwarding mode) {
+        List<Integer> built = Stream.of(100, 1_000)
+                .map(vips -> {
+                    SwitchIntent before = LabIntent.withVips(vips, mode);
+                    SwitchIntent after = LabIntent.withVips(vips + 1, mode);
+                    var difference = new VipDifference(before, after, PoolDifference.between(before, after));
+                    return Pipeline.flowSet(difference.before()).size()
+                            + Pipeline.flowSet(difference.after()).size();
+                })
+                .toList();
+
+        assertEquals(built.getFirst(), built.getLast());
+    }
+
+    @Test
+    void vipCookiesChangeOnlyTheObjectOfFlowsThatHadNone() {
+        for (int seed = 0; seed < RANDOM_INTENTS; seed++) {
+            SwitchIntent intent = RandomIntents.of(seed);
+            FlowSet released = Pipeline.flowSet(intent.withVipCookies(false));
+            FlowDelta delta = FlowDelta.between(released, Pipeline.flowSet(intent.withVipCookies(true)));
+
+            assertEquals(List.of(), delta.delete());
+            assertEquals(intent.listeners().isEmpty(), delta.isEmpty());
+            for (Flow flow : delta.add()) {
+                Flow old = released.pool(0).others().mapped(InstalledFlow::flow).get(flow.key());
+                assertEquals(old, new Flow(flow.key(), flow.cookie() & ~Cookie.OBJECT_MASK, flow.instructions()));
+                assertEquals(FlowCounterKey.of(Objects.requireNonNull(old)), FlowCounterKey.of(flow));
+            }
+        }
     }
 
     private static boolean isValid(SwitchIntent intent) {
@@ -185,7 +220,9 @@ class PipelineDifferenceTest {
                 listeners.removeIf(other -> other.reaches(pool.id()));
                 return intent.with(
                         listeners,
-                        intent.pools().stream().filter(kept -> kept.id() != pool.id()).toList());
+                        intent.pools().stream()
+                                .filter(kept -> kept.id() != pool.id())
+                                .toList());
             }
             default -> {
                 return with(

@@ -113,7 +113,7 @@ final class RandomIntents {
                 tunnels(),
                 Optional.of(replication()),
                 new Links(oneIn(2), oneIn(4) ? List.of(port(4)) : List.of(), routes()),
- oneIn(2));
+                oneIn(2));
     }
 
     private Port port(int network) {

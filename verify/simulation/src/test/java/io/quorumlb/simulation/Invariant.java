@@ -42,6 +42,8 @@ enum Invariant {
     WRITES_KEEP_THEIR_ORDER,
     /** A packet whose slot keeps its owner goes to the same member before and after a change. */
     UNMOVED_SLOTS_KEEP_THEIR_MEMBER,
+    /** The later bundles of a split change affect no packet, so a crash between them is safe. */
+    FIRST_BUNDLE_CHANGES_ALL_FORWARDING,
     /** An established connection keeps its member and stays reachable, except for a reason in {@link Exclusions}. */
     ESTABLISHED_CONNECTIONS_SURVIVE,
     /** While no node has a fault, every switch has each lasting source NAT connection, and no node reports otherwise. */

@@ -9,6 +9,9 @@ import java.util.List;
 
 /** Starts and ends faults, several at a time and in any order. */
 final class Nemesis {
+    /** The name under which a result counts these crashes. */
+    static final String CRASH_BETWEEN_BUNDLES = "crash-between-bundles";
+
     private static final Duration FOR_GOOD = Duration.ofHours(1);
 
     private final World world;
@@ -42,11 +45,25 @@ final class Nemesis {
             put(Duration.ofMillis(at), drawn.any(), length());
         }
         maintenance(faults);
+        crashBetweenBundles(drawn);
         if (world.settings.syncMax().isPositive()) {
             for (long count = dice.between(1, 2); count > 0; count--) {
                 world.scheduler.after(dice.between(Duration.ZERO, faults), () -> losePowerDuringWrite(drawn));
             }
         }
+    }
+
+    /** A split change takes milliseconds, which a crash at a random time rarely hits. */
+    private void crashBetweenBundles(FaultGenerator faults) {
+        var drawn = new SeededRandom(world.settings.seed()).fork("bundles");
+        world.crashesBetweenBundles = node -> {
+            boolean crashes = !over && drawn.percent(30);
+            if (crashes) {
+                world.count(CRASH_BETWEEN_BUNDLES);
+                put(Duration.ZERO, faults.kills(node), drawn.millis(200, 5_000));
+            }
+            return crashes;
+        };
     }
 
     /** A write is unsynced for milliseconds, which a crash at a random time rarely hits. */

@@ -13,12 +13,15 @@ import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
+import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Meter;
+import io.quorumlb.ovs.flow.SlotFlows;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.ovs.hash.Tuple;
+import io.quorumlb.ovs.install.Bundles;
 import io.quorumlb.ovs.install.ConnectionTable;
 import io.quorumlb.ovs.install.CookieOwner;
 import io.quorumlb.ovs.install.DatapathException;
@@ -41,6 +44,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** A node's simulated switch, with call latency and injectable faults. */
 final class SimSwitch {
@@ -56,15 +60,20 @@ final class SimSwitch {
 
     private static final ConntrackZones ZONES = new ConntrackZones.Unconfigured();
 
+    /** Small enough to split the changes of a simulated cluster. */
+    private static final Bundles BUNDLES = new Bundles(100, 2);
+
     /** Packets to send through it. */
     final PacketCorpus corpus;
 
     private final World world;
     private final SimNode node;
     private final SeededRandom dice;
+    private final SeededRandom parts;
     private final SimulatedSwitch model;
     private final List<Flow> foreign = new ArrayList<>();
     private SortedSet<IpAddress> redirected = new TreeSet<>();
+    private final SortedSet<Integer> removedSets = new TreeSet<>();
     private Duration slowness = Duration.ZERO;
     private int cuts;
     private int stops;
@@ -88,6 +97,7 @@ final class SimSwitch {
         this.world = world;
         this.node = node;
         this.dice = dice;
+        this.parts = dice.fork("parts");
         this.corpus = new PacketCorpus(world, node);
         this.model = new SimulatedSwitch(
                 new CookieOwner(Cookie.OWNER, Cookie.OWNER_MASK),
@@ -101,6 +111,11 @@ final class SimSwitch {
 
     /** Reads the switch after a while; the answer comes after another. */
     void read(Consumer<NodeEvent> answer) {
+        // A large switch is read in parts.
+        if (parts.percent(10)) {
+            call(answer, () -> NodeEvent.SwitchPartlyRead::new);
+            return;
+        }
         call(answer, () -> {
             try {
                 SwitchSnapshot snapshot = model.readBack();
@@ -147,7 +162,7 @@ final class SimSwitch {
                 SwitchChecks.Change before = world.checks.switches.before(node);
                 long version = model.version();
                 try {
-                    model.install(world.mischief.bundle(delta));
+                    install(world.mischief.bundle(delta));
                 } finally {
                     if (model.version() != version) {
                         world.checks.switches.changed(node, before, touched);
@@ -159,6 +174,33 @@ final class SimSwitch {
                 return () -> new NodeEvent.ChangeUnconfirmed(e.getMessage());
             }
         });
+    }
+
+    /** Commits the bundles of a change one by one. The controller may crash between them. */
+    private void install(FlowDelta delta) throws DatapathException {
+        FlowSet known =
+                node.state().datapath().snapshot().map(SwitchSnapshot::own).orElse(FlowSet.EMPTY);
+        List<FlowDelta> bundles = delta.changesMeters() ? List.of(delta) : BUNDLES.of(delta, known);
+        model.install(bundles.getFirst());
+        for (FlowDelta bundle : bundles.subList(1, bundles.size())) {
+            bundle.delete().forEach(key -> SlotFlows.setOf(key).ifPresent(removedSets::add));
+        }
+        for (FlowDelta bundle : bundles.subList(1, bundles.size())) {
+            if (world.crashesBetweenBundles.test(node)) {
+                throw new DatapathException(DatapathException.Outcome.UNKNOWN, "the controller has crashed");
+            }
+            List<PacketCorpus.Fate> before = fates();
+            model.install(bundle);
+            if (!touched && !before.equals(fates())) {
+                throw new InvariantViolation(
+                        Invariant.FIRST_BUNDLE_CHANGES_ALL_FORWARDING,
+                        "a later bundle of a change on %s has changed its forwarding".formatted(node.id));
+            }
+        }
+    }
+
+    private List<PacketCorpus.Fate> fates() {
+        return IntStream.range(0, PacketCorpus.SIZE).mapToObj(corpus::fate).toList();
     }
 
     /** Returns the connection table, whose calls take no time. */
@@ -258,7 +300,12 @@ final class SimSwitch {
     SortedMap<Integer, List<Integer>> owners() {
         if (ownersVersion != model.version()) {
             ownersVersion = model.version();
-            owners = SlotOwners.of(model.flows());
+            List<Flow> flows = model.flows();
+            owners = new TreeMap<>(SlotOwners.of(flows));
+            // The rest of a removed set is no table, until the set is installed again.
+            removedSets.removeIf(set -> !owners.containsKey(set)
+                    || flows.stream().map(Flow::key).anyMatch(SlotSets.failCloseKey(set)::equals));
+            owners.keySet().removeAll(removedSets);
         }
         return owners;
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** All parts of one run: nodes, network, Raft log, hosts, operators, faults and checks. */
@@ -45,6 +46,9 @@ final class World {
     private final Deque<Stall> stalls = new ArrayDeque<>();
     private final SortedMap<String, Integer> logged = new TreeMap<>();
     private final SortedMap<NodeId, SimNode> nodes = new TreeMap<>();
+
+    /** Decides whether a node's controller crashes before the next bundle of a split change. */
+    Predicate<SimNode> crashesBetweenBundles = _ -> false;
 
     World(WorldSettings settings, PlantedBug planted, Transcript transcript) {
         var dice = new SeededRandom(settings.seed());
@@ -160,13 +164,18 @@ final class World {
         transcript.add(now(), "", what);
     }
 
+    /** Counts an occurrence for {@link #logged}. */
+    void count(String name) {
+        logged.merge(name, 1, Integer::sum);
+    }
+
     void noteEvents(SimNode node, List<NodeEvent> events) {
         transcript.events(now(), node, events);
     }
 
     void noteEffect(SimNode node, NodeEffect effect) {
         if (effect instanceof NodeEffect.LogEvent event) {
-            logged.merge(event.code(), 1, Integer::sum);
+            count(event.code());
         }
         load.count(node, effect);
         transcript.effect(now(), node, effect);

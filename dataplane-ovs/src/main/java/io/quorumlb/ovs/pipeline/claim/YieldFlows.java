@@ -1,6 +1,5 @@
 package io.quorumlb.ovs.pipeline.claim;
 
-import io.quorumlb.ovs.flow.FlowKey;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
 
 import io.quorumlb.net.IpAddress;
@@ -10,6 +9,7 @@ import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;

@@ -16,6 +16,7 @@ import io.quorumlb.ovs.pipeline.tracking.CopyFlows;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,6 +24,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,8 +84,13 @@ public final class FlowCounters {
         Map<FlowCounterKey, PacketCount> increases = new HashMap<>();
         Map<FlowCounterKey, PacketCount> relayed = new HashMap<>();
         Set<FlowCounterKey> unfed = new HashSet<>(withoutFlow);
-        flows.only(pools).withoutSlots().forEach(last -> before.put(last.flow().key(), last));
-        for (InstalledFlow installed : snapshot.own().only(pools).withoutSlots()) {
+        // Successive dumps share their unchanged flows, which add nothing.
+        Set<InstalledFlow> earlier = Collections.newSetFromMap(new IdentityHashMap<>());
+        earlier.addAll(flows.only(pools).withoutSlots());
+        Map<Boolean, List<InstalledFlow>> unchanged =
+                snapshot.own().only(pools).withoutSlots().stream().collect(Collectors.partitioningBy(earlier::remove));
+        earlier.forEach(last -> before.put(last.flow().key(), last));
+        for (InstalledFlow installed : unchanged.getOrDefault(false, List.of())) {
             InstalledFlow last = before.get(installed.flow().key());
             PacketCount increase = increase(counted(last), counted(installed));
             FlowCounterKey.of(installed.flow()).forEach(key -> increases.merge(key, increase, PacketCount::plus));
@@ -95,6 +102,11 @@ public final class FlowCounters {
         relayed.forEach((key, count) -> increases.computeIfPresent(key, (_, all) -> all.minus(count)));
         before.values().forEach(gone -> unfed.addAll(FlowCounterKey.of(gone.flow())));
         unfed.removeIf(increases::containsKey);
+        if (!before.isEmpty()) {
+            unchanged
+                    .getOrDefault(true, List.of())
+                    .forEach(kept -> FlowCounterKey.of(kept.flow()).forEach(unfed::remove));
+        }
         Map<FlowCounterKey, PacketCount> meterDrops = new HashMap<>();
         addMeterDrops(snapshot, meterDrops);
         unfed.addAll(meterDrops.keySet());

@@ -40,11 +40,13 @@ public final class DirectFlows {
         for (ServedListener listener : intent.listeners()) {
             if (intent.returnsDirectly(listener)) {
                 Match fromVip = Headers.from(Headers.ip(listener.vip().family()), listener.vip());
-                flows.addForVip(listener.vip(), () -> dedicated.forEach(port -> flows.add(
-                        UnDnatPriority.DIRECT_REPLY,
-                        fromVip.with(Field.IN_PORT, port.number()),
-                        Cookie.of(Cookie.Kind.DIRECT_REPLY, 0, 0),
-                        goTo(PipelineTable.RETURN_EGRESS))));
+                flows.addForVip(
+                        listener.vip(),
+                        () -> dedicated.forEach(port -> flows.add(
+                                UnDnatPriority.DIRECT_REPLY,
+                                fromVip.with(Field.IN_PORT, port.number()),
+                                Cookie.of(Cookie.Kind.DIRECT_REPLY, 0, 0),
+                                goTo(PipelineTable.RETURN_EGRESS))));
             }
         }
     }

@@ -163,11 +163,13 @@ public final class FragmentFlows {
                 pool.members().forEach(this::addReplies);
             } else if (pool.forwarding() != Forwarding.SOURCE_NAT) {
                 // These replies are only routed, which needs no ports.
-                flows.addForVip(vip, () -> dedicated.forEach(port -> flows.add(
-                        IngressPriority.ROUTED_FRAGMENT,
-                        Headers.from(fragments(port, vip), vip),
-                        Cookie.of(Cookie.Kind.DIRECT_REPLY, 0, 0),
-                        goTo(PipelineTable.RETURN_EGRESS))));
+                flows.addForVip(
+                        vip,
+                        () -> dedicated.forEach(port -> flows.add(
+                                IngressPriority.ROUTED_FRAGMENT,
+                                Headers.from(fragments(port, vip), vip),
+                                Cookie.of(Cookie.Kind.DIRECT_REPLY, 0, 0),
+                                goTo(PipelineTable.RETURN_EGRESS))));
             }
         });
     }

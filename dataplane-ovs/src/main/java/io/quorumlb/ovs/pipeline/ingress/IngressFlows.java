@@ -53,8 +53,8 @@ public final class IngressFlows {
                 .forEach(segment -> vips.removeAll(segment.vips().keySet()));
         for (IpAddress vip : vips) {
             flows.addForVip(vip, () -> {
-            ResponderFlows.addForAddress(uplink, vip, ResponderFlows.NeighbourRole.HOST, intent, flows);
-            ingress.addVip(uplink, vip);
+                ResponderFlows.addForAddress(uplink, vip, ResponderFlows.NeighbourRole.HOST, intent, flows);
+                ingress.addVip(uplink, vip);
             });
         }
         intent.segments().values().forEach(segment -> ingress.addSegment(intent, segment));
@@ -155,14 +155,15 @@ public final class IngressFlows {
                 dropOtherTraffic(port, source);
             }
         }
-        segment.vips().forEach((vip, ownership) -> flows.addForVip(vip, () -> {
-            if (ownership.owner()) {
-                ResponderFlows.addForAddress(port, vip, ResponderFlows.NeighbourRole.HOST, intent, flows);
-            } else {
-                ResponderFlows.dropEchoRequest(port, vip, flows);
-            }
-            addVip(port, vip);
-        }));
+        segment.vips()
+                .forEach((vip, ownership) -> flows.addForVip(vip, () -> {
+                    if (ownership.owner()) {
+                        ResponderFlows.addForAddress(port, vip, ResponderFlows.NeighbourRole.HOST, intent, flows);
+                    } else {
+                        ResponderFlows.dropEchoRequest(port, vip, flows);
+                    }
+                    addVip(port, vip);
+                }));
         for (IpFamily family : IpFamily.values()) {
             dropFragments(toNode(port, family));
             flows.add(IngressPriority.REPLY, toNode(port, family), COOKIE, goTo(PipelineTable.UN_DNAT));

@@ -1,8 +1,8 @@
 package io.quorumlb.ovs.pipeline.layout;
 
-import java.nio.ByteBuffer;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.flow.PoolFlows;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
@@ -18,6 +18,9 @@ public final class Cookie {
 
     /** The bits that hold the owner and the pool. */
     public static final long POOL_MASK = OWNER_MASK | 0xffffL << 24;
+
+    /** The bits that hold the object. */
+    public static final long OBJECT_MASK = 0xff_ffffL;
 
     /** Number of consecutive pool IDs in a block, which one cookie filter can dump. */
     public static final int POOL_BLOCK = 32;

@@ -1,6 +1,5 @@
 package io.quorumlb.ovs.pipeline.layout;
 
-import java.util.Optional;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowKey;
@@ -15,6 +14,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

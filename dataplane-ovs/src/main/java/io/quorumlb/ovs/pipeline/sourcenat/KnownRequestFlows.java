@@ -131,11 +131,14 @@ final class KnownRequestFlows {
                                 .cloned()
                         : lookUp;
                 for (Match error : ResponderFlows.errors(listener.vip().family())) {
-                    flows.addForVip(listener.vip(), () -> flows.add(
-                            EchoPriority.SOURCE_NAT_ERROR,
-                            Stage.NONE.of(Headers.to(error, listener.vip())),
-                            COOKIE,
-                            Instruction.ApplyActions.of(limited, Stage.LOOKED_UP.set(), call(PipelineTable.ECHO))));
+                    flows.addForVip(
+                            listener.vip(),
+                            () -> flows.add(
+                                    EchoPriority.SOURCE_NAT_ERROR,
+                                    Stage.NONE.of(Headers.to(error, listener.vip())),
+                                    COOKIE,
+                                    Instruction.ApplyActions.of(
+                                            limited, Stage.LOOKED_UP.set(), call(PipelineTable.ECHO))));
                 }
             }
         }

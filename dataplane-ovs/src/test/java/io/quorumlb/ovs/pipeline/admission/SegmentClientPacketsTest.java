@@ -129,7 +129,8 @@ public class SegmentClientPacketsTest {
                 released.probes(),
                 Optional.empty(),
                 Optional.empty(),
-                Links.NONE, true);
+                Links.NONE,
+                true);
     }
 
     private static String call(Namespace from, String kind, IpAddress source, IpAddress vip, int port) {

@@ -140,6 +140,7 @@ public final class NodeCore {
                 FlowReconciler.onSwitchRead(step, snapshot, flowMods);
                 PrimaryLease.onSwitchRead(step);
             }
+            case NodeEvent.SwitchPartlyRead _ -> FlowReconciler.onSwitchPartlyRead(step);
             case NodeEvent.PoolsRead(var pools, var part, long flowMods) ->
                 FlowReconciler.onPoolsRead(step, pools, part, flowMods);
             case NodeEvent.SwitchChanged _ -> FlowReconciler.onChangeApplied(step);

@@ -350,7 +350,9 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
     }
 
     private void readSwitch() {
-        callSwitch(datapath -> new NodeEvent.SwitchRead(datapath.readBack(), datapath.flowModsSent()));
+        callSwitch(datapath -> datapath.readBackPart()
+                .<NodeEvent>map(snapshot -> new NodeEvent.SwitchRead(snapshot, datapath.flowModsSent()))
+                .orElseGet(NodeEvent.SwitchPartlyRead::new));
     }
 
     private void readPools(SortedSet<Integer> pools) {

@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.forwarding;
 
-import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
@@ -16,6 +15,7 @@ import io.quorumlb.ovs.pipeline.ReadBack;
 import io.quorumlb.ovs.pipeline.intent.ClientRoute;
 import io.quorumlb.ovs.pipeline.intent.Links;
 import io.quorumlb.ovs.pipeline.intent.Port;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -79,7 +79,8 @@ final class LinkIntents {
         Collection<IpAddress> defaults = link.equals(step.settings().uplink())
                 ? AttachmentCheck.nextHops(step.settings(), model).values()
                 : List.of();
-        SortedMap<InterfacePrefix, MacAddress> installed = ReadBack.routeMacs(snapshot.sharedFlows(PipelineTable.RETURN_EGRESS.id()), port.number());
+        SortedMap<InterfacePrefix, MacAddress> installed =
+                ReadBack.routeMacs(snapshot.sharedFlows(PipelineTable.RETURN_EGRESS.id()), port.number());
         List<ClientRoute> routes = new ArrayList<>();
         Optional<InterfacePrefix> outermost = Optional.empty();
         for (var route : all.entrySet()) {

@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.forwarding;
 
-import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpFamily;
@@ -10,6 +9,7 @@ import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.ReadBack;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -36,7 +36,8 @@ final class SourceNatIntent {
                     .flatMap(router -> step.neighbours()
                             .mac(attachment.interfaceName(), router)
                             .or(() -> Optional.ofNullable(ReadBack.replyRouterMacs(
-                                            snapshot.sharedFlows(PipelineTable.CLIENT_HOP.id()), port.port().number())
+                                            snapshot.sharedFlows(PipelineTable.CLIENT_HOP.id()),
+                                            port.port().number())
                                     .get(family))))
                     .ifPresent(mac -> routers.put(family, mac));
         }

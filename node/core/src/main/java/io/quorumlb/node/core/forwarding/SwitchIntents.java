@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.forwarding;
 
-import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.consensus.model.Affinity;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Listener;
@@ -39,6 +38,7 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent.PoolStatus;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -250,8 +250,9 @@ public final class SwitchIntents {
                 .mac(step.settings().uplink().interfaceName(), router)
                 .or(() -> step.datapath().compared().flatMap(intent -> intent.nextHop(family)))
                 .or(() -> step.datapath().verified().flatMap(intent -> intent.nextHop(family)))
-                .or(() -> Optional.ofNullable(
-                        ReadBack.nextHopMacs(snapshot.sharedFlows(PipelineTable.RETURN_EGRESS.id())).get(family)))
+                .or(() ->
+                        Optional.ofNullable(ReadBack.nextHopMacs(snapshot.sharedFlows(PipelineTable.RETURN_EGRESS.id()))
+                                .get(family)))
                 .ifPresent(mac -> nextHops.put(family, mac)));
         List<ServedListener> listeners = updateListeners(step);
         return Optional.of(new SwitchIntent(
@@ -274,7 +275,7 @@ public final class SwitchIntents {
                 TunnelIntents.desired(step, snapshot, segments),
                 ReplicationPaths.desired(step, segments, listeners),
                 LinkIntents.desired(step, snapshot, nextHops),
- step.log().cluster().featureLevel() >= VIP_COOKIES_LEVEL));
+                step.log().cluster().featureLevel() >= VIP_COOKIES_LEVEL));
     }
 
     /** Includes listeners whose pool cannot be served yet: it may still forward with the flows found in the switch. */

@@ -1,12 +1,12 @@
 package io.quorumlb.node.core.install;
 
-import io.quorumlb.ovs.pipeline.ComparisonScope;
 import io.quorumlb.node.core.install.state.SwitchComparison;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.flow.Group;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
+import io.quorumlb.ovs.pipeline.ComparisonScope;
 import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.ReadBack;
 import io.quorumlb.ovs.pipeline.RetainedFlows;

@@ -85,6 +85,20 @@ public final class FlowReconciler {
         }
     }
 
+    /** Continues a dump. If it is only an audit, a change that has been waiting for it goes first. */
+    public static void onSwitchPartlyRead(StepContext step) {
+        SwitchState state = step.datapath();
+        boolean audit = state.phase() == Phase.READING
+                && state.verified().isPresent()
+                && state.comparison().attempt().isEmpty();
+        if (audit && !state.reconciledInputs().equals(Optional.of(inputs(step)))) {
+            step.setDatapath(state.withPhase(Phase.IDLE).readAgain(step.now));
+            step.continueAtOnce();
+        } else {
+            step.emit(new NodeEffect.ReadSwitch());
+        }
+    }
+
     /**
      * Processes a dump of the changed pools. Other flows are assumed unchanged: the flow monitor and the audit detect
      * external changes.
@@ -430,7 +444,8 @@ public final class FlowReconciler {
         if (difference.batch().isPresent()) {
             SortedSet<Integer> batch = difference.batch().get();
             step.setDatapath(step.datapath().withInstalled(InstalledDigests.changed(step, snapshot, batch)));
-            SortedSet<Integer> left = new TreeSet<>(difference.scope().orElseThrow().pools());
+            SortedSet<Integer> left =
+                    new TreeSet<>(difference.scope().orElseThrow().pools());
             left.removeAll(batch);
             step.setDatapath(step.datapath().matched(intent, batch, left));
             step.continueAtOnce();

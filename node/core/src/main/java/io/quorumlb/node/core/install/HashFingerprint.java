@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.install;
 
-import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.maglev.Digest;
@@ -23,6 +22,7 @@ import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.ovs.pipeline.ReadBack;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.slot.SlotFunctions;
 import java.time.Duration;
 import java.util.Collection;

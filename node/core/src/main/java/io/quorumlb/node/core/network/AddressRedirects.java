@@ -19,6 +19,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -96,6 +97,20 @@ public final class AddressRedirects {
                     .forEach(addresses::add);
         }
         return addresses;
+    }
+
+    /** Returns true if an address is one of the {@link #required} ones. */
+    static boolean isRequired(NodeSettings settings, Model model, Attachment attachment, IpAddress address) {
+        Predicate<Segment> attached =
+                segment -> attachment.equals(settings.segments().get(segment.name()));
+        Segment home = model.ownedVips().get(address);
+        return (home != null && attached.test(home))
+                || (settings.bgp()
+                        && !model.listenersOn(address).isEmpty()
+                        && attachmentOf(settings, model, address).equals(Optional.of(attachment)))
+                || model.segments().values().stream()
+                        .anyMatch(segment ->
+                                attached.test(segment) && segment.allSources().contains(address));
     }
 
     /**

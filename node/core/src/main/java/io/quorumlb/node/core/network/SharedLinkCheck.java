@@ -31,9 +31,32 @@ public final class SharedLinkCheck {
     public record Status(
             String interfaceName, int redirected, int missing, SortedSet<IpAddress> conflicts, String problem) {}
 
+    /** The parts of a {@link Status} that need no counting. */
+    public record Problems(String interfaceName, SortedSet<IpAddress> conflicts, String problem) {}
+
     /** Returns the state of each shared link that has been read. */
     public static List<Status> of(NodeState state) {
         return of(state.settings(), state.cluster().model(), state.network().view());
+    }
+
+    /** Returns the problems of each shared link that has been read. The cost does not depend on the number of VIPs. */
+    public static List<Problems> problems(NodeSettings settings, Model model, Optional<NetworkView> view) {
+        List<Problems> all = new ArrayList<>();
+        for (Attachment attachment : settings.attachments()) {
+            AddressRedirects.link(view, attachment)
+                    .ifPresent(link -> all.add(new Problems(
+                            attachment.interfaceName(),
+                            conflicts(settings, model, attachment, link),
+                            describe(attachment, link))));
+        }
+        return all;
+    }
+
+    private static SortedSet<IpAddress> conflicts(
+            NodeSettings settings, Model model, Attachment attachment, SharedLinkView link) {
+        SortedSet<IpAddress> conflicts = new TreeSet<>(link.hostAddresses());
+        conflicts.removeIf(address -> !AddressRedirects.isRequired(settings, model, attachment, address));
+        return conflicts;
     }
 
     private static List<Status> of(NodeSettings settings, Model model, Optional<NetworkView> view) {
@@ -41,15 +64,13 @@ public final class SharedLinkCheck {
         for (Attachment attachment : settings.attachments()) {
             AddressRedirects.link(view, attachment).ifPresent(link -> {
                 SortedSet<IpAddress> required = AddressRedirects.required(settings, model, attachment);
-                SortedSet<IpAddress> conflicts = new TreeSet<>(link.hostAddresses());
-                conflicts.retainAll(required);
                 int redirected = (int)
                         required.stream().filter(link.redirected()::contains).count();
                 all.add(new Status(
                         attachment.interfaceName(),
                         redirected,
                         required.size() - redirected,
-                        conflicts,
+                        conflicts(settings, model, attachment, link),
                         describe(attachment, link)));
             });
         }
@@ -106,12 +127,12 @@ public final class SharedLinkCheck {
             return;
         }
         Model model = step.log().cluster().model();
-        List<Status> old = of(step.settings(), model, before);
-        for (Status status : of(step.settings(), model, Optional.of(after))) {
-            Optional<Status> previous = old.stream()
+        List<Problems> old = problems(step.settings(), model, before);
+        for (Problems status : problems(step.settings(), model, Optional.of(after))) {
+            Optional<Problems> previous = old.stream()
                     .filter(other -> other.interfaceName().equals(status.interfaceName()))
                     .findFirst();
-            if (!status.problem().equals(previous.map(Status::problem).orElse(""))) {
+            if (!status.problem().equals(previous.map(Problems::problem).orElse(""))) {
                 if (status.problem().isEmpty()) {
                     step.logEvent(
                             Severity.INFO,

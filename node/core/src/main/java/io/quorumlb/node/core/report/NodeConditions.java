@@ -167,7 +167,8 @@ public final class NodeConditions {
                         .about(Kind.SEGMENT, segment.name()));
             }
         }
-        for (SharedLinkCheck.Status link : SharedLinkCheck.of(state)) {
+        for (SharedLinkCheck.Problems link : SharedLinkCheck.problems(
+                state.settings(), state.cluster().model(), state.network().view())) {
             addIfSet(FindingCode.SHARED_LINK_BROKEN, "", link.problem());
             link.conflicts()
                     .forEach(address ->

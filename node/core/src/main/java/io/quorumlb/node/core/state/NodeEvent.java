@@ -88,6 +88,9 @@ public sealed interface NodeEvent {
      */
     record SwitchRead(SwitchSnapshot snapshot, long flowModsSent) implements NodeEvent {}
 
+    /** A part of a large switch was read. The next {@link NodeEffect.ReadSwitch} continues with the rest. */
+    record SwitchPartlyRead() implements NodeEvent {}
+
     /**
      * A flow dump of some pools finished, from the same switch process as the previous dump.
      *

@@ -5,6 +5,7 @@ import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.gateway.NodeFailure;
 import io.quorumlb.node.core.gateway.NodeRatings;
+import io.quorumlb.node.core.gateway.state.VipScan.VipService;
 import io.quorumlb.node.core.gossip.state.EntryContent;
 import io.quorumlb.node.core.gossip.state.EntryKey;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
@@ -13,6 +14,7 @@ import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.VipReport;
 import io.quorumlb.node.core.state.StepContext;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -70,5 +72,18 @@ record VipCandidate(Optional<NodeFailure> failure, boolean gone, boolean heard, 
     boolean serves(IpAddress vip, VipOwner owner) {
         return vips().answers(vip, owner)
                 && report.filter(last -> last.announces(vip)).isPresent();
+    }
+
+    /** Returns every input of {@link #serves}, with the node's failure and lease. */
+    VipService service() {
+        return new VipService(
+                vips().verifiedRevision(),
+                List.of(
+                        failure.isPresent(),
+                        lacksLease(),
+                        vips().withdrawn(),
+                        vips().yielded(),
+                        report.map(NodeReport::announced),
+                        report.map(NodeReport::routes)));
     }
 }

@@ -11,6 +11,8 @@ import io.quorumlb.node.core.forwarding.VipWithdrawal;
 import io.quorumlb.node.core.gateway.NodeRatings;
 import io.quorumlb.node.core.gateway.state.VipFailoverState;
 import io.quorumlb.node.core.gateway.state.VipFailoverState.Unanswered;
+import io.quorumlb.node.core.gateway.state.VipScan;
+import io.quorumlb.node.core.gateway.state.VipScan.VipService;
 import io.quorumlb.node.core.memo.CheckTimer;
 import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.proposal.Proposals;
@@ -24,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -56,6 +59,7 @@ public final class VipFailover {
     private final SortedMap<NodeId, VipCandidate> candidates;
     private final SortedMap<IpAddress, Unanswered> timers = new TreeMap<>();
     private final SortedMap<IpAddress, NodeId> renewals = new TreeMap<>();
+    private final SortedSet<IpAddress> unserved = new TreeSet<>();
     private final SortedSet<String> reasons = new TreeSet<>();
 
     private VipFailover(StepContext step) {
@@ -108,11 +112,19 @@ public final class VipFailover {
         if (before.unanswered().isEmpty() && inputs.isSameAs(before.plannedInputs())) {
             return;
         }
-        Optional<Command> assignment = planAssignment();
+        SortedMap<NodeId, VipService> services = new TreeMap<>();
+        candidates.forEach((node, candidate) -> services.put(node, candidate.service()));
+        var committed = DecisionInputs.of(cluster.model().ownedVips(), cluster.ownership());
+        Optional<Command> assignment = planAssignment(before.scan()
+                .filter(last -> last.holdsFor(committed, services))
+                .<Set<IpAddress>>map(VipScan::unserved)
+                .orElseGet(cluster.model().ownedVips()::keySet));
         // A node without a committed link cannot own a VIP, but a failover does not wait for one.
         Optional<Command> command = assignment.or(() -> LinkRegistration.change(cluster, candidates));
-        var next =
-                before.with().unanswered(timers).plannedInputs(command.isPresent() ? DecisionInputs.NOTHING : inputs);
+        var next = before.with()
+                .scan(Optional.of(new VipScan(committed, services, unserved)))
+                .unanswered(timers)
+                .plannedInputs(command.isPresent() ? DecisionInputs.NOTHING : inputs);
         command.ifPresent(proposal -> {
             next.proposedFrom(Optional.of(cluster.ownership()));
             Proposals.propose(step, KEY, proposal);
@@ -129,12 +141,13 @@ public final class VipFailover {
         return new DecisionInputs(inputs);
     }
 
-    private Optional<Command> planAssignment() {
+    private Optional<Command> planAssignment(Set<IpAddress> vips) {
         var plan = new VipPlan(cluster, candidates);
         SortedSet<NodeId> lost = new TreeSet<>();
-        for (IpAddress vip : cluster.model().ownedVips().keySet()) {
+        for (IpAddress vip : vips) {
             Optional<VipOwner> owner = cluster.ownership().owner(vip);
             Optional<String> reason = owner.isPresent() ? reasonToMove(plan, vip, owner.get()) : Optional.of("new VIP");
+            reason.ifPresent(_ -> unserved.add(vip));
             if (reason.isPresent() && plan.moveAway(vip)) {
                 reasons.add(reason.get());
                 owner.map(VipOwner::node).filter(node -> candidate(node).gone()).ifPresent(lost::add);
@@ -176,8 +189,11 @@ public final class VipFailover {
             return Optional.of(node + " has no gateway address in the segment");
         }
         boolean lacksLease = plan.lacksLease(node, vip);
-        if ((candidate.serves(vip, owner) && !lacksLease)
-                || VipWithdrawal.reason(cluster, vip).isPresent()) {
+        if (candidate.serves(vip, owner) && !lacksLease) {
+            return Optional.empty();
+        }
+        unserved.add(vip);
+        if (VipWithdrawal.reason(cluster, vip).isPresent()) {
             return Optional.empty();
         }
         // A new owner gets the full time.

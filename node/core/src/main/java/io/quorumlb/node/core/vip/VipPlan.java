@@ -35,11 +35,19 @@ public final class VipPlan {
 
     private final SortedMap<NodeId, Integer> totals = new TreeMap<>();
     private final SortedMap<IpAddress, NodeId> moved = new TreeMap<>();
+    private boolean placed;
 
     VipPlan(ClusterState cluster, SortedMap<NodeId, VipCandidate> candidates) {
         this.cluster = cluster;
         this.candidates = candidates;
-        cluster.vipOwners().forEach((vip, owner) -> add(vip, owner.node()));
+    }
+
+    /** Most plans move nothing, and never need the placement. */
+    private void place() {
+        if (!placed) {
+            placed = true;
+            cluster.vipOwners().forEach((vip, owner) -> add(vip, owner.node()));
+        }
     }
 
     /** Returns an empty plan, based on one node's view of the cluster. */
@@ -125,6 +133,7 @@ public final class VipPlan {
 
     /** Moves VIPs from the fullest to the emptiest nodes until no single move improves the balance. */
     public void rebalance() {
+        place();
         boolean improved = true;
         while (improved) {
             improved = false;
@@ -157,6 +166,7 @@ public final class VipPlan {
 
     /** Returns the nodes with the fewest VIPs first. Ties keep the order of their IDs. */
     private List<NodeId> byLoad(int segment) {
+        place();
         return candidates.keySet().stream()
                 .sorted(Comparator.comparingInt(
                                 (NodeId node) -> vips(segment, node).size())

@@ -18,13 +18,15 @@ import java.util.TreeMap;
  * @param plannedInputs the inputs of the last plan that found nothing to do
  * @param unanswered the VIPs that their owner should answer for and does not
  * @param proposedFrom the ownership from which the last proposal was planned
+ * @param scan the result of the last check
  */
 @RecordBuilder
 public record VipFailoverState(
         CheckTimer nextCheck,
         DecisionInputs plannedInputs,
         SortedMap<IpAddress, Unanswered> unanswered,
-        Optional<Ownership> proposedFrom)
+        Optional<Ownership> proposedFrom,
+        Optional<VipScan> scan)
         implements VipFailoverStateBuilder.With {
     /** The time since which a VIP has been unanswered at one ownership revision. */
     public record Unanswered(long revision, MonotonicTime since) {}
@@ -34,6 +36,7 @@ public record VipFailoverState(
     }
 
     public static VipFailoverState initial(MonotonicTime now) {
-        return new VipFailoverState(CheckTimer.at(now), DecisionInputs.NOTHING, new TreeMap<>(), Optional.empty());
+        return new VipFailoverState(
+                CheckTimer.at(now), DecisionInputs.NOTHING, new TreeMap<>(), Optional.empty(), Optional.empty());
     }
 }

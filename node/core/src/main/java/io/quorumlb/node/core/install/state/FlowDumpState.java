@@ -4,6 +4,7 @@ import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.flow.InstalledFlow;
+import io.quorumlb.ovs.flow.SlotFlows;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -46,7 +47,7 @@ public record FlowDumpState(
     }
 
     private static long failClosed(SwitchSnapshot snapshot) {
-        return snapshot.own().withoutSlots().stream()
+        return snapshot.own().inTable(SlotFlows.TABLE).stream()
                 .filter(flow -> Cookie.isKind(flow.flow().cookie(), Cookie.Kind.FAIL_CLOSE))
                 .mapToLong(InstalledFlow::packets)
                 .sum();

@@ -255,10 +255,11 @@ public record SwitchComparison(
                 Optional.empty(),
                 lastMatched.filter(change.intent()::equals),
                 Optional.of(change),
-                change.pools().map(pools -> new Basis(
-                            change.intent(),
-                            remaining.orElseGet(() -> ComparisonScope.of(pools)),
-                            basis.map(Basis::after).orElse(0),
-                            basis.map(Basis::current).orElse(true))));
+                change.pools()
+                        .map(pools -> new Basis(
+                                change.intent(),
+                                remaining.orElseGet(() -> ComparisonScope.of(pools)),
+                                basis.map(Basis::after).orElse(0),
+                                basis.map(Basis::current).orElse(true))));
     }
 }

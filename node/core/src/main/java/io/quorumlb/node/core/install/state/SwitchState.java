@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.install.state;
 
-import io.quorumlb.ovs.pipeline.ComparisonScope;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.NodeId;
@@ -11,6 +10,7 @@ import io.quorumlb.node.core.report.state.Defect;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.flow.FlowDifference;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
+import io.quorumlb.ovs.pipeline.ComparisonScope;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -169,7 +169,9 @@ public record SwitchState(
 
     /** Records a pool dump. The time of the last full dump stays. */
     public SwitchState readPools(SwitchSnapshot now, IdMap<Digest> digests, long flowModsSent) {
-        return read(dump.changed(now, digests, flowModsSent), comparison.partlyOutdated(snapshot().orElseThrow().own(), now.own()));
+        return read(
+                dump.changed(now, digests, flowModsSent),
+                comparison.partlyOutdated(snapshot().orElseThrow().own(), now.own()));
     }
 
     public SwitchState failed(String reason, MonotonicTime retryAt) {

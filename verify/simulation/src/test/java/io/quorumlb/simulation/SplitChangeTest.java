@@ -1,0 +1,33 @@
+package io.quorumlb.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A controller that crashes between the bundles of a change leaves a safe switch, which converges afterwards. */
+@Tag("slow")
+@Tag("simulation")
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
+class SplitChangeTest {
+    private static final int SEEDS_MAX = 60;
+    private static final int RUNS_WITH_CRASH = 2;
+
+    @Test
+    void crashBetweenBundlesViolatesNoInvariant() {
+        int runs = 0;
+        for (int seed = 1; seed <= SEEDS_MAX && runs < RUNS_WITH_CRASH; seed++) {
+            WorldSettings settings = WorldSettings.drawn(seed, 3);
+            if (settings.kind() == WorldSettings.Kind.ANYTHING) {
+                Simulation.Result result = Simulation.run(settings, PlantedBug.NOTHING, Transcript.none());
+                assertTrue(result.violation().isEmpty(), () -> FailureReport.line(result));
+                runs += result.logged().containsKey(Nemesis.CRASH_BETWEEN_BUNDLES) ? 1 : 0;
+                System.out.println("TMP seed " + seed + " upgrading " + settings.upgrading() + " crashes "
+                        + result.logged().get(Nemesis.CRASH_BETWEEN_BUNDLES));
+            }
+        }
+        assertTrue(runs == RUNS_WITH_CRASH, "too few seeds crash between bundles");
+    }
+}
