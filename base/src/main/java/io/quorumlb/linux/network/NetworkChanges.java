@@ -46,6 +46,7 @@ public final class NetworkChanges implements AutoCloseable {
     private static final int RTM_DELROUTE = 25;
     private static final int RTM_NEWACTION = 48;
     private static final int FLAGS_AT = 6;
+    private static final int SEQUENCE_AT = 8;
     /** The position of the interface index in ifinfomsg, ifaddrmsg, ndmsg and tcmsg. */
     private static final int INDEX_AT = Netlink.HEADER_BYTES + 4;
 
@@ -194,7 +195,9 @@ public final class NetworkChanges implements AutoCloseable {
             case ROUTES -> (type != RTM_NEWROUTE && type != RTM_DELROUTE) || mayUseInterfaces(message);
             case NEIGHBOURS -> indexes.contains(index);
             // Actions and shared blocks name no interface.
-            case FILTERS -> type >= RTM_NEWACTION || index == TCM_IFINDEX_MAGIC_BLOCK || indexes.contains(index);
+            case FILTERS ->
+                message.get(JAVA_INT_UNALIGNED, SEQUENCE_AT) != NetlinkBatch.VERIFIED_SEQUENCE
+                        && (type >= RTM_NEWACTION || index == TCM_IFINDEX_MAGIC_BLOCK || indexes.contains(index));
             case INGRESS_RULES -> family == NFPROTO_NETDEV;
         };
         if (relevant) {

@@ -28,6 +28,7 @@ import java.util.Optional;
 record TrafficControl(NetworkDevice device) {
     private static final int OWNER = 0x716c_6c62;
 
+    private static final int EINVAL = 22;
     private static final int RTM_NEWQDISC = 36;
     private static final int RTM_GETQDISC = 38;
     private static final int RTM_NEWTFILTER = 44;
@@ -244,7 +245,8 @@ record TrafficControl(NetworkDevice device) {
                             NetlinkDump.read(describe("reading a tc filter", chain), single(RTM_GETTFILTER, installed)))
                     .own();
         } catch (LinuxException e) {
-            if (e.errno() != Errno.ENOENT) {
+            // The kernel returns EINVAL if the whole chain is gone.
+            if (e.errno() != Errno.ENOENT && e.errno() != EINVAL) {
                 throw e;
             }
             return List.of();

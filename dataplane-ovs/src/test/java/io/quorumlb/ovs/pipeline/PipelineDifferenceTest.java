@@ -230,7 +230,8 @@ class PipelineDifferenceTest {
                         intent.pools().indexOf(pool),
                         random.nextBoolean()
                                 ? pool.with(pool.members().stream().skip(1).toList())
-                                : pool.with(List.of(Forwarding.values()).get(random.nextInt(Forwarding.values().length))));
+                                : pool.with(
+                                        List.of(Forwarding.values()).get(random.nextInt(Forwarding.values().length))));
             }
         }
         return intent.withListeners(listeners);

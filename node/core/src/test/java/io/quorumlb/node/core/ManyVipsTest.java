@@ -91,7 +91,7 @@ class ManyVipsTest {
 
     @Tag("slow")
     @ParameterizedTest
-    @EnumSource(names = {"SOURCE_NAT"})
+    @EnumSource(names = {"SOURCE_NAT", "DIRECT"})
     void creatingMovingAndDeletingAVipComparesOnlyItsFlows(Forwarding mode) {
         List<List<Integer>> work = workBeside(100, mode);
 

@@ -164,11 +164,16 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>>, AutoClosea
 
     private SortedMap<String, SharedLinkView> sharedLinks(Set<Part> changed) throws LinuxException {
         if (changed.contains(Part.FILTERS)) {
-            return filters.read();
+            filters.forget();
         }
-        return changed.contains(Part.HOST_ADDRESSES)
-                ? SharedLinkFilters.withHostAddresses(last.sharedLinks())
+        return changed.contains(Part.FILTERS) || changed.contains(Part.HOST_ADDRESSES)
+                ? filters.read()
                 : last.sharedLinks();
+    }
+
+    /** Returns how often all tc filters of a link were read. */
+    long filterListings() {
+        return filters.listings();
     }
 
     /**
@@ -233,8 +238,8 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>>, AutoClosea
         try {
             filters.redirect(desired);
         } finally {
-            // A failed change causes no notification.
-            changes.mark(Part.FILTERS);
+            // Neither a verified nor a failed change causes a notification. This part renews the links' views.
+            changes.mark(Part.HOST_ADDRESSES);
         }
     }
 

@@ -2,6 +2,7 @@ package io.quorumlb.node.runtime;
 
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.network.InterfaceAddresses;
+import io.quorumlb.linux.redirect.AddressFilters;
 import io.quorumlb.linux.redirect.SharedInterface;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.network.state.SharedLinkView;
@@ -23,6 +24,11 @@ final class SharedLinkFilters {
     /** The error of the last change, by interface name. */
     private final Map<String, String> errors = new HashMap<>();
 
+    /** The filters as last read back, by interface name. */
+    private final Map<String, AddressFilters> known = new HashMap<>();
+
+    private long listings;
+
     /**
      * Creates the filters.
      *
@@ -38,11 +44,22 @@ final class SharedLinkFilters {
         return devices.stream().anyMatch(device -> device.name().equals(interfaceName));
     }
 
-    /** Returns the state of each link, by interface name. */
+    /** Makes the next {@link #read} list the filters again, because another program may have changed them. */
+    synchronized void forget() {
+        known.clear();
+    }
+
+    /** Returns the state of each link, by interface name, with the host's current addresses. */
     synchronized SortedMap<String, SharedLinkView> read() throws LinuxException {
         SortedMap<String, SharedLinkView> views = new TreeMap<>();
         for (SharedInterface device : devices) {
-            SharedInterface.Redirects found = device.read();
+            AddressFilters filters = known.get(device.name());
+            if (filters == null) {
+                filters = device.readFilters();
+                known.put(device.name(), filters);
+                listings++;
+            }
+            SharedInterface.Redirects found = filters.redirects();
             views.put(
                     device.name(),
                     new SharedLinkView(
@@ -55,14 +72,9 @@ final class SharedLinkFilters {
         return views;
     }
 
-    /** Returns earlier views with the host's current addresses, without reading the filters again. */
-    static SortedMap<String, SharedLinkView> withHostAddresses(SortedMap<String, SharedLinkView> earlier)
-            throws LinuxException {
-        SortedSet<IpAddress> host = hostAddresses();
-        SortedMap<String, SharedLinkView> views = new TreeMap<>(earlier);
-        views.replaceAll(
-                (_, link) -> new SharedLinkView(link.redirected(), link.exact(), link.problem(), link.error(), host));
-        return views;
+    /** Returns how often all filters of a link were read. */
+    synchronized long listings() {
+        return listings;
     }
 
     private static SortedSet<IpAddress> hostAddresses() throws LinuxException {
@@ -76,7 +88,12 @@ final class SharedLinkFilters {
         for (SharedInterface device : devices) {
             if (device.name().equals(desired.interfaceName())) {
                 try {
-                    device.redirect(desired.addresses());
+                    AddressFilters filters = known.remove(device.name());
+                    if (filters != null && device.update(filters, desired.addresses())) {
+                        known.put(device.name(), filters);
+                    } else {
+                        device.redirect(desired.addresses());
+                    }
                     errors.remove(device.name());
                 } catch (LinuxException e) {
                     // The read-back already names a missing interface.

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.linux.redirect.SharedInterface;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.network.state.SharedLinkView;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -21,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads real tc filters through {@link KernelNetwork}, which reads them only after a notification. */
 @Tag("slow")
@@ -82,6 +86,43 @@ class SharedLinkFiltersTest {
     @Test
     void ownChangeIsReadAtOnceAlthoughTheCountIsTheSame() {
         assertEquals(redirect(2), read().redirected());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 1_000})
+    void oneAddressChangesWithoutListingTheFiltersOfTheOthers(int others) {
+        SortedSet<IpAddress> addresses = IntStream.rangeClosed(1, others)
+                .mapToObj(number -> new Ipv4Address(0x0a63_0000 + number))
+                .collect(Collectors.toCollection(TreeSet::new));
+        redirect(addresses);
+        // Leaving the IPv6 groups has changed the interface.
+        IntStream.range(0, 3).forEach(_ -> view());
+        long listings = kernel.filterListings();
+
+        for (int number = 1; number <= 5; number++) {
+            addresses.removeFirst();
+            addresses.add(IpAddress.parse("10.98.0." + number));
+            redirect(addresses);
+            assertEquals(addresses, read().redirected());
+        }
+
+        // The safety read may fall into this time.
+        assertTrue(kernel.filterListings() - listings <= 1);
+        assertEquals(new SharedInterface.Redirects(addresses, true, ""), host.call(link.device()::read));
+    }
+
+    @Test
+    void changeRepairsFiltersThatWereDeletedSinceTheLastRead() {
+        host.run("tc", "filter", "delete", "dev", "eth0", "ingress");
+        SortedSet<IpAddress> addresses = redirect(2);
+        assertEquals(addresses, read().redirected());
+    }
+
+    private void redirect(SortedSet<IpAddress> addresses) {
+        host.call(() -> {
+            kernel.redirect(new NodeEffect.RedirectAddresses("eth0", addresses));
+            return addresses;
+        });
     }
 
     @Test

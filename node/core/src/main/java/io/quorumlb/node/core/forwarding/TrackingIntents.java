@@ -7,10 +7,12 @@ import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolHandover;
 import io.quorumlb.consensus.pool.SlotMappingChange;
 import io.quorumlb.maglev.HashFields;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.ovs.connection.ClientAffinity;
 import io.quorumlb.ovs.connection.ListenerHandover;
 import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -37,7 +39,7 @@ final class TrackingIntents {
                         learning,
                         lostTcp,
                         lostUdp)
-                .withListenerOrder(cluster.listenerOrder(poolId));
+                .withListenerOrder(listenerOrder(cluster, poolId));
         return cluster.model()
                 .pools()
                 .find(poolId)
@@ -45,6 +47,18 @@ final class TrackingIntents {
                 .filter(_ -> !awaitsSourceHash(cluster, poolId))
                 .map(timeout -> tracking.with(new ClientAffinity(timeout, keepingClients(cluster, generation))))
                 .orElse(tracking);
+    }
+
+    /**
+     * Returns the order of a {@code nat} pool's listeners, unless it is that of their IDs. Otherwise a new listener would
+     * change its pool, whose flows would all be compared.
+     */
+    private static List<Integer> listenerOrder(ClusterState cluster, int poolId) {
+        return cluster.handovers()
+                .listenerOrders()
+                .find(poolId)
+                .filter(_ -> cluster.model().forwardingOf(poolId) == Forwarding.NAT)
+                .orElse(List.of());
     }
 
     /** Affinity begins in step 2, because until then the nodes could record different members for one client. */
