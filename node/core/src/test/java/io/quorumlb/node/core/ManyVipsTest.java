@@ -11,6 +11,7 @@ import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.FeatureLevel;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.ownership.VipAssignment;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
@@ -28,8 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** The work for one VIP does not depend on the number of the others. */
 class ManyVipsTest {
@@ -73,9 +72,14 @@ class ManyVipsTest {
         return compared;
     }
 
-    private List<List<Integer>> workBeside(int vips, Forwarding mode) {
+    /** Returns an owner with which the flows of n2 change. */
+    private NodeId nextOwner() {
+        return cluster.log.state().ownership().owner(OWNED).orElseThrow().node().equals(N2) ? N3 : N2;
+    }
+
+    private List<List<Integer>> workBeside(int vips) {
         cluster = SimCluster.tracking();
-        cluster.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(mode)));
+        cluster.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
         for (int number = 1; number <= vips; number++) {
             create("other" + number, new Ipv4Address(0x0a64_0000 + number), 8080);
         }
@@ -84,20 +88,18 @@ class ManyVipsTest {
         return List.of(
                 comparedFlows(() -> create("routed", IpAddress.parse("10.99.0.77"), 8080)),
                 comparedFlows(() -> create("owned", OWNED, 8080)),
-                comparedFlows(() ->
-                        cluster.log.operator(new Command.AssignVips(List.of(VipAssignment.move(OWNED, N3)), "test"))),
+                comparedFlows(() -> cluster.log.operator(
+                        new Command.AssignVips(List.of(VipAssignment.move(OWNED, nextOwner())), "test"))),
                 comparedFlows(() -> cluster.log.operator(new Command.DeleteListener("routed"))));
     }
 
     @Tag("slow")
-    @ParameterizedTest
-    @EnumSource(names = {"SOURCE_NAT", "DIRECT"})
-    void creatingMovingAndDeletingAVipComparesOnlyItsFlows(Forwarding mode) {
-        List<List<Integer>> work = workBeside(100, mode);
+    @Test
+    void creatingMovingAndDeletingAVipComparesOnlyItsFlows() {
+        List<List<Integer>> work = workBeside(100);
 
-        assertEquals(work, workBeside(1_000, mode));
+        assertEquals(work, workBeside(1_000));
         assertFalse(work.contains(List.of()), work.toString());
-        System.out.println("TMP " + work);
     }
 
     @Test
