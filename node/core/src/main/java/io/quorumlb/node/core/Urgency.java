@@ -61,6 +61,7 @@ enum Urgency {
                 message.deltas().stream().map(delta -> of(state, delta)).reduce(CONFIRMATION, Urgency::max);
             case NodeEvent.NeighbourUpdates updates -> hasNewMac(state, updates) ? CHANGE : CONFIRMATION;
             case NodeEvent.SwitchRead _,
+                    NodeEvent.SwitchPartlyRead _,
                     NodeEvent.NetworkRead _,
                     NodeEvent.ConnectionsCounted _,
                     NodeEvent.AnnouncementRead _,
