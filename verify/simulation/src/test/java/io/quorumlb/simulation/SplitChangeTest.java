@@ -24,8 +24,6 @@ class SplitChangeTest {
                 Simulation.Result result = Simulation.run(settings, PlantedBug.NOTHING, Transcript.none());
                 assertTrue(result.violation().isEmpty(), () -> FailureReport.line(result));
                 runs += result.logged().containsKey(Nemesis.CRASH_BETWEEN_BUNDLES) ? 1 : 0;
-                System.out.println("TMP seed " + seed + " upgrading " + settings.upgrading() + " crashes "
-                        + result.logged().get(Nemesis.CRASH_BETWEEN_BUNDLES));
             }
         }
         assertTrue(runs == RUNS_WITH_CRASH, "too few seeds crash between bundles");

@@ -93,7 +93,7 @@ public final class FlowReconciler {
                 && state.comparison().attempt().isEmpty();
         if (audit && !state.reconciledInputs().equals(Optional.of(inputs(step)))) {
             step.setDatapath(state.withPhase(Phase.IDLE).readAgain(step.now));
-            step.continueAtOnce();
+            step.markDirty();
         } else {
             step.emit(new NodeEffect.ReadSwitch());
         }
