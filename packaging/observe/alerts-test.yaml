@@ -247,6 +247,23 @@ tests:
               summary: "The ownership of VIP 192.0.2.51 changed 6 times in 15 minutes."
               runbook_url: https://wiki.example.com/lb/runbook#quorumlbvipflapping
 
+  - name: lasting load shedding raises an alert, and a burst does not
+    external_labels: {quorumlb_runbook: "https://wiki.example.com/lb/runbook"}
+    interval: 15s
+    input_series:
+      - {series: 'quorumlb_node_identity{job="quorumlb",instance="a",node="n1"}', values: "1+0x40"}
+      - {series: 'quorumlb_api_shed_total{job="quorumlb",instance="a",class="write"}', values: "0+30x40"}
+      - {series: 'quorumlb_api_shed_total{job="quorumlb",instance="b",class="write"}', values: "0+30x4 120+0x35"}
+    alert_rule_test:
+      - {eval_time: 4m30s, alertname: QuorumlbApiOverloaded}
+      - eval_time: 6m30s
+        alertname: QuorumlbApiOverloaded
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlb, instance: a}
+            exp_annotations:
+              summary: "Node n1 is overloaded and rejects API calls. Its log names a caller in event=api-overloaded."
+              runbook_url: https://wiki.example.com/lb/runbook#quorumlbapioverloaded
+
   - name: only a node that forwards with an incomplete connection table raises its alert
     external_labels: {quorumlb_runbook: "https://wiki.example.com/lb/runbook"}
     interval: 15s

@@ -251,6 +251,16 @@ groups:
             has {{ humanize1024 $value }}B free on the file system of {{ $labels.path }}. The node stops when the disk is full.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbdisknearlyfull'
 
+      - alert: QuorumlbApiOverloaded
+        expr: sum by (job, instance) (rate(quorumlb_api_shed_total[2m])) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Node {{ with printf "quorumlb_node_identity{job=%q,instance=%q}" $labels.job $labels.instance | query }}{{ . | first | label "node" }}{{ else }}{{ $labels.instance }}{{ end }}
+            is overloaded and rejects API calls. Its log names a caller in event=api-overloaded.
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbapioverloaded'
+
       # Compares with the median of the nodes' clocks, because Prometheus' own clock may be wrong.
       - alert: QuorumlbClockOff
         expr: |

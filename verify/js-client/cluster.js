@@ -30,6 +30,18 @@ const schema = grpc.loadPackageDefinition(
   }),
 );
 
+/** Returns the milliseconds for which an overloaded node asks the client to wait; undefined for any other error. */
+export function retryHint(refusal) {
+  const [hint] = refusal.metadata?.get('grpc-retry-pushback-ms') ?? [];
+  return hint === undefined ? undefined : Number(hint);
+}
+
+/** Returns the pause before a retry. Jitter keeps the clients of an overloaded node from returning together. */
+export function pauseAfter(refusal) {
+  const hint = retryHint(refusal);
+  return hint === undefined ? PAUSE_MILLIS : hint * (1 + Math.random() / 4);
+}
+
 function credentialsOf({ ca, cert, key }) {
   return ca === undefined
     ? grpc.credentials.createInsecure()
@@ -53,8 +65,22 @@ export class Cluster {
     }
   }
 
-  /** Makes one call and resolves to its response. Rejects with an error whose code is one of `status`. */
-  call(method, request = {}, millis = CALL_MILLIS) {
+  /** Makes one call, and repeats it as long as an overloaded node's retry hint fits into the time. */
+  async call(method, request = {}, millis = CALL_MILLIS) {
+    for (const end = Date.now() + millis; ; ) {
+      try {
+        return await this.attempt(method, request, millis);
+      } catch (refusal) {
+        if (retryHint(refusal) === undefined || Date.now() + retryHint(refusal) > end) {
+          throw refusal;
+        }
+        await pause(pauseAfter(refusal));
+      }
+    }
+  }
+
+  /** Makes one attempt and resolves to its response. Rejects with an error whose code is one of `status`. */
+  attempt(method, request = {}, millis = CALL_MILLIS) {
     return new Promise((resolve, reject) => {
       const options = { deadline: Date.now() + millis };
       this.#service[method](request, this.#metadata, options, (refusal, answer) => {
@@ -90,12 +116,12 @@ export class Cluster {
     const end = Date.now() + WRITE_MILLIS;
     for (;;) {
       try {
-        return await this.call(method, asked, millis);
+        return await this.attempt(method, asked, millis);
       } catch (refusal) {
         if (!IN_DOUBT.includes(refusal.code) || Date.now() > end) {
           throw refusal;
         }
-        await pause(PAUSE_MILLIS);
+        await pause(pauseAfter(refusal));
       }
     }
   }
@@ -156,7 +182,7 @@ export class Cluster {
         }
         breaks++;
         if (IN_DOUBT.includes(refusal.code) || refusal.code === status.CANCELLED) {
-          setTimeout(() => ended || follow(), PAUSE_MILLIS);
+          setTimeout(() => ended || follow(), pauseAfter(refusal));
         } else {
           fail(refusal);
         }

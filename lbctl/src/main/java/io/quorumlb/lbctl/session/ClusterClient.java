@@ -72,7 +72,8 @@ final class ClusterClient implements AutoCloseable {
                 .timeout(budget.limit().multipliedBy(endpoints))
                 .onRetry(failure -> {
                     failed.add(address(failure.endpoint()));
-                    console.printMessage(StatusMessages.describe(failure) + "; trying the next node");
+                    console.printMessage(StatusMessages.describe(failure)
+                            + (endpoints > 1 ? "; trying the next node" : "; waiting"));
                 });
         try {
             client = builder.build();

@@ -94,7 +94,8 @@ public final class ClientBuilder {
     }
 
     /**
-     * Limits how often one request tries each endpoint. By default it retries with backoff until the timeout.
+     * Limits how often one request tries each endpoint. By default it retries with backoff until the timeout. An
+     * attempt that an overloaded node rejects with a retry hint does not count.
      *
      * @throws IllegalArgumentException if the number is below 1
      */

@@ -6,9 +6,12 @@ import io.grpc.Status;
 import io.quorumlb.client.EndpointFailure.Kind;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -25,6 +28,9 @@ final class Failover implements AutoCloseable {
 
     /** The cluster remembers a request ID for ten minutes; a later retry could apply the write again. */
     private static final Duration WRITE_TIMEOUT_MAX = Duration.ofMinutes(9);
+
+    /** No retry at an overloaded node starts with less time, because a timeout would leave its outcome unknown. */
+    private static final Duration SHED_RETRY_MIN = Duration.ofSeconds(3);
 
     private static final long BACKOFF_STEP_MILLIS = 100;
     private static final long BACKOFF_MAX_MILLIS = 2_000;
@@ -116,8 +122,13 @@ final class Failover implements AutoCloseable {
         private final Limits limits;
         private final Optional<String> bearer = token.map(Supplier::get);
         private final SequencedMap<Endpoint, EndpointFailure> failures = new LinkedHashMap<>();
+
+        /** The retry hints of the nodes that shed the request in the current round. */
+        private final Map<NodeClient, Duration> hints = new HashMap<>();
+
         private Deadline deadline;
         private boolean mayBeExecuted;
+        private boolean shed;
 
         Call(Request request, Limits limits) {
             this.request = request;
@@ -135,7 +146,12 @@ final class Failover implements AutoCloseable {
                 if (response.isPresent() && !Thread.currentThread().isInterrupted()) {
                     return response.get();
                 }
-                if (round == rounds || isOver() || failures.values().stream().noneMatch(EndpointFailure::isTransient)) {
+                Optional<Duration> hint = shortestHint();
+                if (hint.isPresent()) {
+                    awaitHint(hint.get());
+                    continue;
+                }
+                if (round >= rounds || isOver() || failures.values().stream().noneMatch(EndpointFailure::isTransient)) {
                     throw failure();
                 }
                 listener.accept(failures.sequencedValues().getLast());
@@ -144,14 +160,25 @@ final class Failover implements AutoCloseable {
         }
 
         private Optional<ByteString> tryAll(int round) {
-            List<NodeClient> ordered = nodes();
+            // An attempt that a node has shed does not count.
+            List<NodeClient> ordered = nodes().stream()
+                    .filter(node -> round <= rounds || hints.containsKey(node))
+                    .toList();
+            hints.clear();
             for (int i = 0; i < ordered.size() && !isOver(); i++) {
-                if (i > 0) {
-                    listener.accept(failures.sequencedValues().getLast());
-                }
                 NodeClient node = ordered.get(i);
                 // While another round may follow, the last node must not use up the time either.
                 int shares = Math.max(ordered.size() - i, round < rounds ? 2 : 1);
+                if (shed) {
+                    long affordable = Deadlines.remaining(deadline).dividedBy(SHED_RETRY_MIN);
+                    if (affordable == 0 && !hints.isEmpty()) {
+                        break;
+                    }
+                    shares = Math.clamp(affordable, 1, shares);
+                }
+                if (i > 0) {
+                    listener.accept(failures.sequencedValues().getLast());
+                }
                 switch (attempt(node, round, shares)) {
                     case CallAttempt.Responded(ByteString response) -> {
                         prefer(node);
@@ -163,6 +190,11 @@ final class Failover implements AutoCloseable {
                         throw rejection(node, error);
                     }
                     case CallAttempt.Failed(EndpointFailure failure) -> record(failure);
+                    case CallAttempt.Shed(EndpointFailure failure, Duration retryAfter) -> {
+                        record(failure);
+                        hints.put(node, retryAfter);
+                        shed = true;
+                    }
                 }
             }
             return Optional.empty();
@@ -230,7 +262,25 @@ final class Failover implements AutoCloseable {
             List<EndpointFailure> all = List.copyOf(failures.values());
             return mayBeExecuted && request.requestId().isPresent()
                     ? new UnknownOutcomeException(request.requestId().get(), all)
-                    : new UnavailableException(all);
+                    : new UnavailableException(all, shortestHint());
+        }
+
+        private Optional<Duration> shortestHint() {
+            return hints.values().stream().min(Comparator.naturalOrder());
+        }
+
+        /** Waits for up to a quarter longer than the hint, so that clients do not return together. */
+        private void awaitHint(Duration hint) {
+            long millis = Math.max(hint.toMillis(), BACKOFF_STEP_MILLIS);
+            Duration pause = Duration.ofMillis(ThreadLocalRandom.current().nextLong(millis, millis + millis / 4 + 1));
+            if (isOver() || Deadlines.remaining(deadline).compareTo(pause.plus(SHED_RETRY_MIN)) < 0) {
+                throw failure();
+            }
+            listener.accept(failures.sequencedValues().getLast());
+            sleep(pause);
+            if (isOver()) {
+                throw failure();
+            }
         }
 
         private boolean isOver() {
@@ -241,10 +291,13 @@ final class Failover implements AutoCloseable {
 
         private void backOff(int round) {
             long limit = Math.min(BACKOFF_MAX_MILLIS, BACKOFF_STEP_MILLIS * round);
-            Duration jittered = Duration.ofMillis(ThreadLocalRandom.current().nextLong(limit / 2, limit + 1));
+            sleep(Duration.ofMillis(ThreadLocalRandom.current().nextLong(limit / 2, limit + 1)));
+        }
+
+        private void sleep(Duration pause) {
             try {
                 var _ = closed.await(
-                        Deadlines.min(jittered, Deadlines.remaining(deadline)).toNanos(), TimeUnit.NANOSECONDS);
+                        Deadlines.min(pause, Deadlines.remaining(deadline)).toNanos(), TimeUnit.NANOSECONDS);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }

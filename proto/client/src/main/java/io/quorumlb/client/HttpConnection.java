@@ -210,15 +210,20 @@ final class HttpConnection implements AutoCloseable {
                     Kind.UNKNOWN_OUTCOME, "responded with HTTP %d and an unreadable body".formatted(head.status()));
         }
         return switch (error.code()) {
-            case UNAVAILABLE -> nodeError(Kind.UNAVAILABLE, error);
-            case UNKNOWN, DEADLINE_EXCEEDED -> nodeError(Kind.UNKNOWN_OUTCOME, error);
+            case UNAVAILABLE -> {
+                EndpointFailure failure = nodeError(Kind.UNAVAILABLE, error);
+                yield error.retryAfter()
+                        .<CallAttempt>map(delay -> new CallAttempt.Shed(failure, delay))
+                        .orElseGet(() -> new CallAttempt.Failed(failure));
+            }
+            case UNKNOWN, DEADLINE_EXCEEDED -> new CallAttempt.Failed(nodeError(Kind.UNKNOWN_OUTCOME, error));
             default -> new CallAttempt.Rejected(error);
         };
     }
 
-    private CallAttempt nodeError(Kind kind, RejectedException error) {
+    private EndpointFailure nodeError(Kind kind, RejectedException error) {
         String firstLine = error.getMessage().strip().lines().findFirst().orElseThrow();
-        return new CallAttempt.Failed(new EndpointFailure(endpoint, kind, firstLine, Optional.of(error.code())));
+        return new EndpointFailure(endpoint, kind, firstLine, Optional.of(error.code()));
     }
 
     private CallAttempt unexpectedStatus(int status) {

@@ -4,8 +4,10 @@ import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.BadRequest;
 import com.google.rpc.ErrorInfo;
+import com.google.rpc.RetryInfo;
 import io.grpc.Status;
 import io.quorumlb.legacy.LegacyTexts;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +17,8 @@ import java.util.Set;
 public final class RejectedException extends QuorumlbException {
     private static final long serialVersionUID = 1L;
 
+    private static final long RETRY_SECONDS_MAX = 60;
+
     private static final Set<Status.Code> WITH_DETAILS =
             Set.of(Status.Code.NOT_FOUND, Status.Code.ALREADY_EXISTS, Status.Code.FAILED_PRECONDITION);
 
@@ -22,14 +26,17 @@ public final class RejectedException extends QuorumlbException {
     private final ErrorInfo info;
     private final transient List<FieldError> fieldErrors;
     private final transient Optional<String> certificateProblem;
+    private final transient Optional<Duration> retryAfter;
 
     private RejectedException(
             String message,
             Status.Code code,
             ErrorInfo info,
             List<FieldError> fieldErrors,
-            Optional<String> certificateProblem) {
+            Optional<String> certificateProblem,
+            Optional<Duration> retryAfter) {
         super(message, null);
+        this.retryAfter = retryAfter;
         this.code = code;
         this.info = info;
         this.fieldErrors = fieldErrors;
@@ -42,9 +49,14 @@ public final class RejectedException extends QuorumlbException {
         String message = status.getMessage().isBlank() ? code.name() : status.getMessage();
         ErrorInfo info = ErrorInfo.getDefaultInstance();
         List<FieldError> errors = List.of();
+        Optional<Duration> retryAfter = Optional.empty();
         for (Any detail : status.getDetailsList()) {
             if (detail.is(ErrorInfo.class)) {
                 info = detail.unpack(ErrorInfo.class);
+            } else if (detail.is(RetryInfo.class)) {
+                var delay = detail.unpack(RetryInfo.class).getRetryDelay();
+                retryAfter = Optional.of(Duration.ofSeconds(
+                        Math.clamp(delay.getSeconds(), 0, RETRY_SECONDS_MAX), Math.max(0, delay.getNanos())));
             } else if (detail.is(BadRequest.class)) {
                 errors = detail.unpack(BadRequest.class).getFieldViolationsList().stream()
                         .map(violation -> new FieldError(violation.getField(), violation.getDescription()))
@@ -63,7 +75,13 @@ public final class RejectedException extends QuorumlbException {
                 code,
                 info,
                 errors.isEmpty() ? List.of(only) : errors,
-                certificateProblem.filter(_ -> code == Status.Code.UNAUTHENTICATED));
+                certificateProblem.filter(_ -> code == Status.Code.UNAUTHENTICATED),
+                retryAfter);
+    }
+
+    /** Returns the delay of the {@code google.rpc.RetryInfo}; empty if there is none. */
+    Optional<Duration> retryAfter() {
+        return retryAfter;
     }
 
     /** Returns the gRPC status code. */

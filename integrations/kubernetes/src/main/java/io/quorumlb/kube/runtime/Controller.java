@@ -65,6 +65,7 @@ public final class Controller {
     private final long startedNanos = System.nanoTime();
     private volatile long lastTurnNanos = System.nanoTime();
     private long lastReadyNanos = System.nanoTime();
+    private long writesResumeNanos = System.nanoTime();
 
     /** Uses clients that the caller closes. */
     public Controller(
@@ -182,6 +183,10 @@ public final class Controller {
             fail(key, "Unavailable", "lbkube cannot read quorumlb: see its log");
             return;
         }
+        if (writesResumeNanos - System.nanoTime() > 0) {
+            queue.addAt(key, writesResumeNanos);
+            return;
+        }
         if (step instanceof Step.Prune ? !mayDelete(key) : !isLeading()) {
             metrics.conflicts.increment();
             queue.retry(key, System.nanoTime());
@@ -231,6 +236,13 @@ public final class Controller {
             }
             fail(key, Reconciler.REJECTED, "quorumlb rejected the change: " + e.getMessage());
         } catch (UnavailableException | UnknownOutcomeException e) {
+            if (e instanceof UnavailableException unavailable
+                    && unavailable.retryAfter().isPresent()) {
+                // The cluster is overloaded. A new snapshot, or the writes of other keys, would add to the load.
+                writesResumeNanos =
+                        System.nanoTime() + unavailable.retryAfter().get().toNanos();
+                throw e;
+            }
             // A snapshot needs a quorum, so further writes fail at once until there is one.
             feed.resync();
             throw e;

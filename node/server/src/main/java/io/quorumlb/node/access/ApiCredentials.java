@@ -2,9 +2,9 @@ package io.quorumlb.node.access;
 
 import io.grpc.Metadata;
 import io.grpc.ServerCredentials;
-import io.grpc.TlsServerCredentials;
 import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.net.PlainText;
+import io.quorumlb.node.connection.ClientTls;
 import io.quorumlb.node.tls.CertificateSubject;
 import io.quorumlb.node.tls.FilePoller;
 import io.quorumlb.node.tls.IdentityFiles;
@@ -85,11 +85,7 @@ final class ApiCredentials implements CallerAuthenticator, AutoCloseable {
 
     /** Returns the gRPC server credentials. A client certificate is optional. */
     ServerCredentials grpc() {
-        return TlsServerCredentials.newBuilder()
-                .keyManager(identity.key())
-                .trustManager(trust)
-                .clientAuth(TlsServerCredentials.ClientAuth.OPTIONAL)
-                .build();
+        return ClientTls.grpc(identity.key(), trust);
     }
 
     /** Returns the server's TLS context. */

@@ -27,9 +27,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -86,9 +88,19 @@ public final class ApiServer implements AutoCloseable {
      * @param services the control service and reflection, wrapped in access control if it is enabled
      * @param credentials TLS or plaintext
      * @param bindScope the addresses to listen on
+     * @param handshakeInterval the time between two TLS handshakes; empty to start all at once
      */
     public record ClientConfig(
-            List<ServerServiceDefinition> services, ServerCredentials credentials, BindScope bindScope) {}
+            List<ServerServiceDefinition> services,
+            ServerCredentials credentials,
+            BindScope bindScope,
+            Optional<Supplier<Duration>> handshakeInterval) {
+        /** Creates the configuration of a port that does not pace its handshakes. */
+        public ClientConfig(
+                List<ServerServiceDefinition> services, ServerCredentials credentials, BindScope bindScope) {
+            this(services, credentials, bindScope, Optional.empty());
+        }
+    }
 
     /**
      * The configuration of the peer port.
@@ -162,7 +174,7 @@ public final class ApiServer implements AutoCloseable {
                     addresses.api(),
                     clients.credentials(),
                     builder -> clientLoops
-                            .bootstrap(builder, CLIENTS, STREAM_BYTES_MAX)
+                            .bootstrap(builder, CLIENTS, STREAM_BYTES_MAX, clients.handshakeInterval())
                             .executor(calls)
                             .flowControlWindow(UNREAD_BYTES_MAX)
                             .keepAliveTime(30, TimeUnit.SECONDS)

@@ -6,7 +6,9 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** The I/O threads of one group of ports, so that load on one group does not delay another. */
 public final class EventLoops implements AutoCloseable {
@@ -31,18 +33,33 @@ public final class EventLoops implements AutoCloseable {
      * @param streamBytes the memory limit for incomplete requests, see {@link OpenStreams}
      */
     public NettyServerBuilder bootstrap(NettyServerBuilder port, ConnectionLimits limits, long streamBytes) {
+        return bootstrap(port, limits, streamBytes, Optional.empty());
+    }
+
+    /**
+     * The same for a port that may pace its TLS handshakes.
+     *
+     * @param handshakeInterval the time between two new connections; empty to start all at once
+     */
+    public NettyServerBuilder bootstrap(
+            NettyServerBuilder port,
+            ConnectionLimits limits,
+            long streamBytes,
+            Optional<Supplier<Duration>> handshakeInterval) {
         var connections = new OpenConnections(limits);
         return port.bossEventLoopGroup(group)
                 .workerEventLoopGroup(group)
-                .channelFactory(() -> new CountedServerChannel(connections))
+                .channelFactory(() -> new CountedServerChannel(connections, limits, handshakeInterval))
                 .addTransportFilter(connections)
                 .addStreamTracerFactory(new OpenStreams(streamBytes));
     }
 
     /** Returns a bootstrap for a TCP port on these threads, with its own limits. */
-    public ServerBootstrap bootstrap(ConnectionLimits limits) {
+    public ServerBootstrap bootstrap(ConnectionLimits limits, Optional<Supplier<Duration>> handshakeInterval) {
         var connections = new OpenConnections(limits);
-        return new ServerBootstrap().group(group).channelFactory(() -> new CountedServerChannel(connections));
+        return new ServerBootstrap()
+                .group(group)
+                .channelFactory(() -> new CountedServerChannel(connections, limits, handshakeInterval));
     }
 
     /** Returns a bootstrap for a unix socket on these threads. */

@@ -20,10 +20,12 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.node.connection.ClientTls;
 import io.quorumlb.node.connection.EventLoops;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +33,7 @@ import java.util.SortedSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -93,11 +96,27 @@ public final class HttpEndpoint implements AutoCloseable {
             Optional<SSLContext> tls,
             HttpLimits limits)
             throws IOException {
+        return start(addresses, port, handler, tls, limits, Optional.empty());
+    }
+
+    /**
+     * The same for a port that may pace its TLS handshakes.
+     *
+     * @param handshakeInterval the time between two new connections; empty to start all at once
+     */
+    public static HttpEndpoint start(
+            SortedSet<Ipv4Address> addresses,
+            int port,
+            Function<Request, Response> handler,
+            Optional<SSLContext> tls,
+            HttpLimits limits,
+            Optional<Supplier<Duration>> handshakeInterval)
+            throws IOException {
         var endpoint = new HttpEndpoint();
         try {
             for (Ipv4Address address : addresses) {
                 var at = new InetSocketAddress(InetAddress.ofLiteral(address.toString()), port);
-                endpoint.ports.add(open(endpoint.bootstrap(handler, tls, limits), at));
+                endpoint.ports.add(open(endpoint.bootstrap(handler, tls, limits, handshakeInterval), at));
             }
         } catch (IOException e) {
             endpoint.close();
@@ -107,9 +126,12 @@ public final class HttpEndpoint implements AutoCloseable {
     }
 
     private ServerBootstrap bootstrap(
-            Function<Request, Response> handler, Optional<SSLContext> tls, HttpLimits limits) {
+            Function<Request, Response> handler,
+            Optional<SSLContext> tls,
+            HttpLimits limits,
+            Optional<Supplier<Duration>> handshakeInterval) {
         Function<Request, Response> served = tls.isPresent() ? request -> requireTls(request, handler) : handler;
-        return loops.bootstrap(limits.connections())
+        return loops.bootstrap(limits.connections(), handshakeInterval)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 // Read only on demand.
@@ -155,7 +177,8 @@ public final class HttpEndpoint implements AutoCloseable {
                 false,
                 null,
                 // Probes enable RSA key exchange for the whole process. It has no forward secrecy.
-                (_, defaults, _) -> defaults.stream()
+                (_, defaults, supported) -> ClientTls.cheapestFirst(defaults).stream()
+                        .filter(supported::contains)
                         .filter(suite -> !suite.contains("_RSA_WITH_") || suite.contains("DHE_"))
                         .toArray(String[]::new),
                 ApplicationProtocolConfig.DISABLED,

@@ -1,8 +1,10 @@
 package io.quorumlb.node.json;
 
+import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.rpc.Code;
+import com.google.rpc.RetryInfo;
 import io.quorumlb.node.connection.BoundedRequests;
 import io.quorumlb.node.http.Response;
 import java.nio.charset.StandardCharsets;
@@ -120,6 +122,21 @@ enum BodyFormat {
             return response.with("Allow", "POST");
         }
         boolean retryable = error.httpStatus() == BUSY || error.httpStatus() == UNAVAILABLE;
-        return retryable ? response.with("Retry-After", "1") : response;
+        return retryable ? response.with("Retry-After", Long.toString(retrySeconds(error))) : response;
+    }
+
+    /** Returns the error's retry hint, rounded up; 1 if it has none. */
+    private static long retrySeconds(GatewayException error) {
+        try {
+            for (Any detail : error.status().getDetailsList()) {
+                if (detail.is(RetryInfo.class)) {
+                    var delay = detail.unpack(RetryInfo.class).getRetryDelay();
+                    return delay.getSeconds() + Integer.signum(delay.getNanos());
+                }
+            }
+            return 1;
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("this node wrote unreadable error details", e);
+        }
     }
 }

@@ -2,16 +2,20 @@ package io.quorumlb.node.json;
 
 import com.google.protobuf.Message;
 import com.google.rpc.Code;
+import io.grpc.Attributes;
+import io.grpc.Deadline;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.quorumlb.node.connection.CallThreads;
+import io.quorumlb.node.connection.HttpDeadline;
 import io.quorumlb.node.http.Request;
 import io.quorumlb.node.http.Response;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,7 +81,10 @@ public final class JsonGateway implements Function<Request, Response> {
     private <Q extends Message, R extends Message> Message invoke(
             UnaryMethod<Q, R> method, Request request, BodyFormat format, Duration timeout)
             throws GatewayException, InterruptedException {
-        try (OpenCall<Q, R> call = method.open(CallOrigin.headers(request), CallOrigin.attributes(request))) {
+        Attributes attributes = CallOrigin.attributes(request).toBuilder()
+                .set(HttpDeadline.KEY, Deadline.after(timeout.toNanos(), TimeUnit.NANOSECONDS))
+                .build();
+        try (OpenCall<Q, R> call = method.open(CallOrigin.headers(request), attributes)) {
             Message.Builder message = bodyReader.read(request, body -> {
                 Message.Builder read = method.newRequest();
                 if (body.length > 0) {

@@ -167,7 +167,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
                             .map(to -> relay(call, to, command))
                             .orElseGet(() -> CompletableFuture.completedFuture(localOutcome)))
                     .thenAccept(outcome -> {
-                        response.onNext(ProposeCodec.toWire(outcome));
+                        response.onNext(statistics.load().addTo(ProposeCodec.toWire(outcome)));
                         response.onCompleted();
                     });
         });

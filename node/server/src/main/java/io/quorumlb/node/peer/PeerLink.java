@@ -57,6 +57,7 @@ final class PeerLink implements Runnable {
     private final Semaphore returned = new Semaphore(0);
     private final AtomicBoolean awaitsReturn = new AtomicBoolean();
     private final Outbox outbox;
+    private final PeerLoad load;
     private final CopyChannel copies;
     private final PeerLinkLog log;
     private final LongSupplier nanoTime;
@@ -83,6 +84,7 @@ final class PeerLink implements Runnable {
         this.timeouts = timeouts;
         GossipReceipts receipts = statistics.receipts(peer);
         this.outbox = new Outbox(caller, statistics, receipts, nanoTime);
+        this.load = statistics.load();
         this.copies = new CopyChannel(this::newChannel, caller, timeouts.propose());
         this.log = new PeerLinkLog(LoggerFactory.getLogger(PeerLink.class), peer, address, installing, nanoTime);
         this.nanoTime = nanoTime;
@@ -135,7 +137,7 @@ final class PeerLink implements Runnable {
         if (channel.isEmpty()) {
             return CompletableFuture.completedFuture(new ProposeOutcome.NotLeader(Optional.empty()));
         }
-        ProposeCall call = new ProposeCall(peer);
+        ProposeCall call = new ProposeCall(peer, load);
         PeerServiceGrpc.newStub(channel.get())
                 .withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS)
                 .propose(request.setCaller(caller).build(), call);

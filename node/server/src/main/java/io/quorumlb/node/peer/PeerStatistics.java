@@ -22,6 +22,7 @@ public final class PeerStatistics {
 
     private final Map<NodeId, GossipReceipts> receipts = new ConcurrentHashMap<>();
     private final Consumer<RejectedPeer> rejectionListener;
+    private final PeerLoad load;
 
     /**
      * Creates counters at zero.
@@ -29,6 +30,12 @@ public final class PeerStatistics {
      * @param rejectionListener receives each rejected caller; called from many threads, must not block
      */
     public PeerStatistics(Consumer<RejectedPeer> rejectionListener) {
+        this(rejectionListener, new PeerLoad(() -> false, System::nanoTime));
+    }
+
+    /** The same for a node that measures its load. */
+    public PeerStatistics(Consumer<RejectedPeer> rejectionListener, PeerLoad load) {
+        this.load = load;
         this.rejectionListener = rejectionListener;
         for (PeerRejectionReason reason : PeerRejectionReason.values()) {
             rejected.put(reason, new LongAdder());
@@ -50,6 +57,10 @@ public final class PeerStatistics {
         }
         count.increment();
         rejectionListener.accept(peer);
+    }
+
+    PeerLoad load() {
+        return load;
     }
 
     void recordDropped() {

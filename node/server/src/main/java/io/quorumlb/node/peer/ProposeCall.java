@@ -11,9 +11,11 @@ import java.util.concurrent.CompletableFuture;
 /** Collects the outcome of a forwarded proposal. */
 final class ProposeCall implements StreamObserver<ProposeResponse> {
     private final NodeId leader;
+    private final PeerLoad load;
     private final CompletableFuture<ProposeOutcome> outcome = new CompletableFuture<>();
 
-    ProposeCall(NodeId leader) {
+    ProposeCall(NodeId leader, PeerLoad load) {
+        this.load = load;
         this.leader = leader;
     }
 
@@ -23,6 +25,7 @@ final class ProposeCall implements StreamObserver<ProposeResponse> {
 
     @Override
     public void onNext(ProposeResponse response) {
+        load.record(response);
         outcome.complete(ProposeCodec.fromWire(response));
     }
 

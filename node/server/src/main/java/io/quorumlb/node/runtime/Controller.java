@@ -6,6 +6,8 @@ import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.node.access.ClientAccess;
+import io.quorumlb.node.admission.Admission;
+import io.quorumlb.node.admission.StallMonitor;
 import io.quorumlb.node.api.ControlEndpoint;
 import io.quorumlb.node.api.write.AddressProber;
 import io.quorumlb.node.api.write.LinkProbe;
@@ -26,6 +28,7 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.peer.PeerEndpoint;
 import io.quorumlb.node.peer.PeerLinks;
+import io.quorumlb.node.peer.PeerLoad;
 import io.quorumlb.node.peer.PeerStatistics;
 import io.quorumlb.node.peer.SourceNatTable;
 import io.quorumlb.node.peer.TableSender;
@@ -72,6 +75,7 @@ public final class Controller {
     private final StateWatch watch;
     private final PeerStatistics peerStatistics;
     private final LocalTraffic traffic;
+    private final Admission admission;
     /** Empty at first: the performer's prober needs the metrics, which read the performer's counters. */
     private volatile Optional<EffectPerformer> performer = Optional.empty();
 
@@ -100,7 +104,15 @@ public final class Controller {
         this.settings = settings;
         this.nanoTime = nanoTime;
         this.watch = new StateWatch(NodeState.initial(settings, now()));
-        this.peerStatistics = new PeerStatistics(onRejectedPeer);
+        var stalls = new StallMonitor(System::nanoTime);
+        var load = new PeerLoad(stalls::isStarved, System::nanoTime);
+        this.peerStatistics = new PeerStatistics(onRejectedPeer, load);
+        this.admission = new Admission(
+                new Admission.Signals(
+                        stalls::isStarved,
+                        load::isLeaderStarved,
+                        () -> watch.current().leader().isPresent()),
+                System::nanoTime);
         this.traffic = new LocalTraffic(watch::current, this::now, Instant.now(), origin);
     }
 
@@ -122,6 +134,11 @@ public final class Controller {
     /** Returns the counters of node-to-node traffic. */
     public PeerStatistics peerStatistics() {
         return peerStatistics;
+    }
+
+    /** Returns the load shedding for the client API. */
+    public Admission admission() {
+        return admission;
     }
 
     /** Delivers an event to the loop; never blocks. */
@@ -239,6 +256,7 @@ public final class Controller {
                                 () -> performer.map(EffectPerformer::events).orElseGet(TreeMap::new),
                                 adapters.log(),
                                 () -> LastCommit.millis(state().cluster())))
+                .withAdmission(admission)
                 .withWebhooks(() -> state().cluster().webhooks())
                 .withSourceNat(() -> SourceNatProtection.status(state()))
                 .withOpenConnections(() -> SourceNatCounts.of(state()))

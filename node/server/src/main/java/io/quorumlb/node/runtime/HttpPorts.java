@@ -19,6 +19,7 @@ import io.quorumlb.node.peer.PeerAccess;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.node.webui.WebUi;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +48,7 @@ final class HttpPorts implements AutoCloseable {
      * Opens the ports.
      *
      * @param control the API service, wrapped in access control
+     * @param handshakeInterval the time between two TLS handshakes; empty without TLS
      * @param offers the pending join offers for new nodes
      * @param metrics supplies all metrics in the Prometheus text format
      * @throws IOException if a port cannot be opened; all ports are closed then
@@ -56,6 +58,7 @@ final class HttpPorts implements AutoCloseable {
             ClientAccess access,
             PeerAccess peers,
             ServerServiceDefinition control,
+            Optional<Supplier<Duration>> handshakeInterval,
             JoinOffers offers,
             Supplier<String> metrics,
             StateWatch watch)
@@ -66,7 +69,7 @@ final class HttpPorts implements AutoCloseable {
                 access::record);
         var ports = new HttpPorts(configuration, access, metrics);
         try {
-            ports.openApi(control, offers);
+            ports.openApi(control, handshakeInterval, offers);
             ports.openMetrics(() -> notReady(watch.current()), ports.remoteMetricsHint(peers));
         } catch (IOException e) {
             ports.close();
@@ -75,7 +78,9 @@ final class HttpPorts implements AutoCloseable {
         return ports;
     }
 
-    private void openApi(ServerServiceDefinition control, JoinOffers offers) throws IOException {
+    private void openApi(
+            ServerServiceDefinition control, Optional<Supplier<Duration>> handshakeInterval, JoinOffers offers)
+            throws IOException {
         SortedSet<Ipv4Address> addresses = new TreeSet<>(List.of(LOOPBACK));
         if (!access.loopbackOnly()) {
             addresses.add(configuration.address());
@@ -96,7 +101,8 @@ final class HttpPorts implements AutoCloseable {
                 configuration.ports().json(),
                 access.tls().isPresent() ? new AuthenticatedMetrics(metrics, this::rejection, gateway) : gateway,
                 access.tls(),
-                HttpLimits.DEFAULT));
+                HttpLimits.DEFAULT,
+                handshakeInterval));
     }
 
     private Optional<String> rejection(Request request) {

@@ -1,5 +1,9 @@
 package io.quorumlb.node.runtime;
 
+import io.grpc.ServerInterceptors;
+import java.util.function.Supplier;
+import java.util.Optional;
+import java.time.Duration;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.quorumlb.consensus.log.ReplicatedLog;
@@ -40,13 +44,14 @@ final class NodeServer {
             EffectPerformer performer,
             Runnable onStep)
             throws IOException, InterruptedException {
-        ServerServiceDefinition control = access.guarded(endpoints.control());
+        ServerServiceDefinition control = access.guarded(() -> ServerInterceptors.intercept(endpoints.control(), controller.admission()));
+        Optional<Supplier<Duration>> handshakeInterval = access.tls().map(_ -> controller.admission()::handshakeInterval);
         try (var api = ApiServer.start(
                         new ApiServer.Addresses(
                                 InetAddress.ofLiteral(configuration.address().toString()),
                                 configuration.ports().api(),
                                 configuration.ports().peer()),
-                        clients(control, access),
+                        clients(control, access, handshakeInterval),
                         new ApiServer.PeerConfig(endpoints.peer(), peers.serverCredentials()),
                         controller.watch(),
                         NodeState::ready);
@@ -55,6 +60,7 @@ final class NodeServer {
                         access,
                         peers,
                         control,
+                        handshakeInterval,
                         endpoints.control().offers(),
                         meters::scrape,
                         controller.watch());
@@ -72,10 +78,10 @@ final class NodeServer {
         }
     }
 
-    private static ApiServer.ClientConfig clients(ServerServiceDefinition control, ClientAccess access) {
+    private static ApiServer.ClientConfig clients(ServerServiceDefinition control, ClientAccess access, Optional<Supplier<Duration>> handshakeInterval) {
         return new ApiServer.ClientConfig(
                 List.of(control, access.guarded(ProtoReflectionServiceV1.newInstance())),
                 access.grpc(),
-                access.loopbackOnly() ? ApiServer.BindScope.LOOPBACK : ApiServer.BindScope.CONTROL_AND_LOOPBACK);
+                access.loopbackOnly() ? ApiServer.BindScope.LOOPBACK : ApiServer.BindScope.CONTROL_AND_LOOPBACK, handshakeInterval);
     }
 }

@@ -12,6 +12,7 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorumlb.consensus.webhook.Webhooks;
+import io.quorumlb.node.admission.Admission;
 import io.quorumlb.node.core.health.state.ProbeAttempt;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
@@ -102,6 +103,12 @@ public final class NodeMeters implements AutoCloseable {
                 .tag("result", result)
                 .serviceLevelObjectives(PROBE_BUCKETS)
                 .register(registry);
+    }
+
+    /** Adds the metrics of load shedding. */
+    public NodeMeters withAdmission(Admission admission) {
+        AdmissionMeters.register(registry, admission);
+        return this;
     }
 
     /** Adds the metrics of the webhooks. */

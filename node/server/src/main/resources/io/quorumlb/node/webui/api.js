@@ -5,6 +5,15 @@ const SERVICE = '/quorumlb.v1.ControlService/';
 const TIMEOUT_MILLIS = 10_000;
 const UNAUTHORIZED = 401;
 const FORBIDDEN = 403;
+const RETRY_SECONDS_MAX = 10;
+
+/** The time until which the node has asked for no requests, by `performance.now()`. */
+let retryAt = 0;
+
+/** Returns the milliseconds that remain of the node's last `Retry-After`. */
+export function retryMillis() {
+  return Math.max(0, retryAt - performance.now());
+}
 
 /** An error response from the node. */
 export class ApiError extends Error {
@@ -41,6 +50,8 @@ export async function call(method, request) {
     signal: AbortSignal.timeout(TIMEOUT_MILLIS),
   });
   if (response.ok) return response.json();
+  const seconds = Number(response.headers.get('Retry-After'));
+  if (seconds > 0) retryAt = performance.now() + Math.min(seconds, RETRY_SECONDS_MAX) * 1_000;
   throw await toError(response);
 }
 

@@ -1,6 +1,8 @@
+import { retryMillis } from './api.js';
+
 /**
  * Refreshes periodically while the page is visible. A slow refresh lengthens the pause, up to ten seconds, so that polling takes at most
- * a sixth of the time of a busy node or a slow link.
+ * a sixth of the time of a busy node or a slow link. So does the retry hint of an overloaded node.
  */
 const PERIOD_MILLIS = 2_000;
 const PERIOD_MILLIS_MAX = 10_000;
@@ -33,7 +35,7 @@ export class Poll {
     const pause = outcome === 'ok' ? (performance.now() - begin) * PAUSE_FACTOR : 0;
     if (this.pending) this.now();
     else if (outcome !== 'stop') {
-      this.timer = setTimeout(() => this.now(), Math.min(Math.max(pause, PERIOD_MILLIS), PERIOD_MILLIS_MAX));
+      this.timer = setTimeout(() => this.now(), Math.min(Math.max(pause, retryMillis(), PERIOD_MILLIS), PERIOD_MILLIS_MAX));
     }
   }
 }

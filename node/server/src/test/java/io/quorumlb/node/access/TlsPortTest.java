@@ -19,6 +19,7 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -52,6 +53,23 @@ class TlsPortTest {
         HttpResponse<String> answer = site.client.send(plain, HttpResponse.BodyHandlers.ofString());
         assertEquals(426, answer.statusCode());
         assertEquals("this port requires TLS: use https://\n", answer.body());
+    }
+
+    @Test
+    void bothPortsPreferChaCha20AndAcceptAes() throws Exception {
+        for (int port : new int[] {site.node.apiPort(), site.node.jsonPort()}) {
+            assertEquals(
+                    "TLS_CHACHA20_POLY1305_SHA256",
+                    negotiate(port, "TLS_AES_128_GCM_SHA256", "TLS_CHACHA20_POLY1305_SHA256"));
+            assertEquals("TLS_AES_128_GCM_SHA256", negotiate(port, "TLS_AES_128_GCM_SHA256"));
+        }
+    }
+
+    private String negotiate(int port, String... suites) throws Exception {
+        try (var socket = (SSLSocket) site.trusting().getSocketFactory().createSocket("127.0.0.1", port)) {
+            socket.setEnabledCipherSuites(suites);
+            return socket.getSession().getCipherSuite();
+        }
     }
 
     @Test

@@ -154,7 +154,7 @@ public final class SecuredNode implements AutoCloseable {
                 HttpLimits.DEFAULT);
     }
 
-    int apiPort() {
+    public int apiPort() {
         return grpc.apiPort();
     }
 

@@ -13,8 +13,11 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,11 +32,16 @@ class OpenConnectionsTest {
 
     @BeforeEach
     void start() throws IOException {
+        start(Optional.empty());
+    }
+
+    private void start(Optional<Supplier<Duration>> handshakeInterval) throws IOException {
         server = loops.bootstrap(
                         NettyServerBuilder.forAddress(
                                 new InetSocketAddress(HERE, 0), InsecureServerCredentials.create()),
                         new ConnectionLimits(6, 4),
-                        1 << 20)
+                        1 << 20,
+                        handshakeInterval)
                 .build()
                 .start();
     }
@@ -73,6 +81,34 @@ class OpenConnectionsTest {
             throw new AssertionError("still open", e);
         } catch (SocketException _) {
             // Ended by a reset.
+        }
+    }
+
+    @Test
+    void pacedPortServesEveryConnectionOfABurst() throws IOException {
+        server.shutdownNow();
+        start(Optional.of(() -> Duration.ofMillis(20)));
+        for (int i = 0; i < 4; i++) {
+            var _ = connect(2);
+        }
+        for (Socket socket : sockets) {
+            assertEquals(true, served(socket));
+        }
+    }
+
+    @Test
+    void pacedPortHoldsConnectionsBackUntilItCloses() throws IOException {
+        server.shutdownNow();
+        start(Optional.of(() -> Duration.ofDays(1)));
+        assertEquals(true, served(connect(2)));
+        for (int i = 0; i < 4; i++) {
+            var _ = connect(3);
+        }
+        assertEquals(false, served(connect(3)));
+
+        server.shutdownNow();
+        for (Socket waiting : sockets.subList(1, 5)) {
+            assertEquals(false, served(waiting));
         }
     }
 

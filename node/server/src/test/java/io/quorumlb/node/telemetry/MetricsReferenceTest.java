@@ -16,6 +16,7 @@ import io.quorumlb.consensus.webhook.Webhooks;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
+import io.quorumlb.node.admission.Admission;
 import io.quorumlb.node.core.install.state.TrafficView;
 import io.quorumlb.node.core.network.SharedLinkCheck;
 import io.quorumlb.node.core.report.PoolHealth;
@@ -111,6 +112,7 @@ class MetricsReferenceTest {
             var link = new SharedLinkCheck.Status("eth0", 4, 0, new TreeSet<>(), "");
             var limit = new LimitStatus(KernelLimit.OPEN_FILES, 1024, OptionalLong.of(100), 0);
             return node.meters
+                    .withAdmission(new Admission(new Admission.Signals(() -> false, () -> false, () -> true), () -> 0))
                     .withKernelLimits(() -> List.of(limit))
                     .withSourceNat(() -> Optional.of(NatStatus.NONE))
                     .withOpenConnections(() -> Optional.of(OpenConnections.NONE))

@@ -436,6 +436,15 @@ final class PackageTable {
                 "call",
                 "request",
                 "error");
+        shell(
+                        "node.admission",
+                        "node.access",
+                        "node.connection",
+                        "node.api.error",
+                        "consensus.machine",
+                        "consensus.model",
+                        "proto.v1")
+                .with(PROTOBUF, GRPC, SLF4J);
         shell("node.http", "node.connection", "maglev", "net").with("io.netty", SLF4J);
         shell("node.webui", "node.http");
         shell("node.json", "node.connection", "node.http").with(PROTOBUF, "com.google.rpc", GRPC, JACKSON, SLF4J);
@@ -445,6 +454,7 @@ final class PackageTable {
                 .with(SLF4J);
         shell(
                         "node.telemetry",
+                        "node.admission",
                         "node.limits",
                         "consensus.webhook",
                         "node.core",

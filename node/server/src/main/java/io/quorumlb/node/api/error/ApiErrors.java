@@ -5,7 +5,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.BadRequest;
 import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
+import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
+import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.quorumlb.consensus.log.ProposeOutcome;
@@ -26,6 +28,10 @@ public final class ApiErrors {
     static final String HINTED = "hinted";
 
     private static final String DOMAIN = "quorumlb";
+
+    /** The retry hint that gRPC's own retry policies read (gRFC A6). */
+    private static final Metadata.Key<String> RETRY_PUSHBACK =
+            Metadata.Key.of("grpc-retry-pushback-ms", Metadata.ASCII_STRING_MARSHALLER);
 
     private ApiErrors() {}
 
@@ -109,11 +115,38 @@ public final class ApiErrors {
 
     /** Returns the error for a write that waited too long for earlier writes. */
     public static StatusRuntimeException writesQueued(int limit) {
-        return of(
-                Code.UNAVAILABLE,
+        return retryAfter(
+                Duration.ofSeconds(1),
                 "WRITES_QUEUED",
                 "this node has %d writes in flight, which is the limit, and this attempt wrote nothing: retry later, or combine the changes in one Apply"
                         .formatted(limit));
+    }
+
+    /** Returns the error for a call that was shed before its handler ran. */
+    public static StatusRuntimeException overloaded(Duration retryAfter) {
+        return retryAfter(
+                retryAfter,
+                "OVERLOADED",
+                "this node is overloaded and limits the rate of each caller; this attempt changed nothing: retry in %d s"
+                        .formatted(Math.ceilDiv(retryAfter.toMillis(), 1_000)));
+    }
+
+    /** The code is UNAVAILABLE, because released clients retry that, but treat RESOURCE_EXHAUSTED as final. */
+    private static StatusRuntimeException retryAfter(Duration delay, String reason, String message) {
+        ErrorInfo info =
+                ErrorInfo.newBuilder().setReason(reason).setDomain(DOMAIN).build();
+        RetryInfo retry = RetryInfo.newBuilder()
+                .setRetryDelay(com.google.protobuf.Duration.newBuilder()
+                        .setSeconds(delay.toSeconds())
+                        .setNanos(delay.toNanosPart()))
+                .build();
+        var trailers = new Metadata();
+        trailers.put(RETRY_PUSHBACK, Long.toString(delay.toMillis()));
+        return StatusProto.toStatusRuntimeException(
+                status(Code.UNAVAILABLE, message, info)
+                        .addDetails(Any.pack(retry))
+                        .build(),
+                trailers);
     }
 
     /**

@@ -55,7 +55,8 @@ public final class WatchHandler {
             return;
         }
         var watcher = new Watcher(request, response);
-        Thread thread = Thread.ofVirtual().name("watch").unstarted(watcher);
+        // Not a virtual thread: encoding a large change would occupy a carrier thread that probes need.
+        Thread thread = Thread.ofPlatform().daemon().name("watch").unstarted(watcher);
         response.setOnReadyHandler(watcher.ready::release);
         response.setOnCancelHandler(thread::interrupt);
         // The server closes the call when the caller's credentials expire.
