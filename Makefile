@@ -12,7 +12,7 @@ comma := ,
 space := $() $()
 selection = $(if $(TESTS),-Dtest='$(subst $(space),$(comma),$(TESTS))' -Dit.test='$(subst $(space),$(comma),$(TESTS))')
 BENCH := verify/benchmarks
-.PHONY: help build dev package test-package test-kernel test-kubernetes install-client test-client up down status check format docs test test-all test-long fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-core bench-reconcile bench-api bench-node bench-balance bench-vip bench-kubernetes chaos soak storms
+.PHONY: help build dev package test-package test-kernel test-kubernetes install-client test-client up down status check format docs test test-all test-long fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-core bench-reconcile bench-api bench-overload bench-node bench-balance bench-vip bench-kubernetes chaos soak storms
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -112,6 +112,9 @@ bench-reconcile: ## measure the CPU time of the Kubernetes controller per change
 
 bench-api: ## measure the API of the running lab with 10,000 members
 	@$(BENCH)/bench-api
+
+bench-overload: ## check the running lab under API overload, with a quarter of a core per controller (as root, two minutes)
+	@$(BENCH)/bench-overload
 
 bench-node: ## measure idle CPU beside etcd, memory and controller restarts in the running lab (three minutes)
 	@$(BENCH)/bench-node

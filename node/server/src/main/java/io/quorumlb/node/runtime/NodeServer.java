@@ -1,9 +1,6 @@
 package io.quorumlb.node.runtime;
 
 import io.grpc.ServerInterceptors;
-import java.util.function.Supplier;
-import java.util.Optional;
-import java.time.Duration;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.quorumlb.consensus.log.ReplicatedLog;
@@ -16,7 +13,10 @@ import io.quorumlb.node.shell.EffectPerformer;
 import io.quorumlb.node.telemetry.NodeMeters;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,8 +44,10 @@ final class NodeServer {
             EffectPerformer performer,
             Runnable onStep)
             throws IOException, InterruptedException {
-        ServerServiceDefinition control = access.guarded(() -> ServerInterceptors.intercept(endpoints.control(), controller.admission()));
-        Optional<Supplier<Duration>> handshakeInterval = access.tls().map(_ -> controller.admission()::handshakeInterval);
+        ServerServiceDefinition control =
+                access.guarded(() -> ServerInterceptors.intercept(endpoints.control(), controller.admission()));
+        Optional<Supplier<Duration>> handshakeInterval =
+                access.tls().map(_ -> controller.admission()::handshakeInterval);
         try (var api = ApiServer.start(
                         new ApiServer.Addresses(
                                 InetAddress.ofLiteral(configuration.address().toString()),
@@ -78,10 +80,12 @@ final class NodeServer {
         }
     }
 
-    private static ApiServer.ClientConfig clients(ServerServiceDefinition control, ClientAccess access, Optional<Supplier<Duration>> handshakeInterval) {
+    private static ApiServer.ClientConfig clients(
+            ServerServiceDefinition control, ClientAccess access, Optional<Supplier<Duration>> handshakeInterval) {
         return new ApiServer.ClientConfig(
                 List.of(control, access.guarded(ProtoReflectionServiceV1.newInstance())),
                 access.grpc(),
-                access.loopbackOnly() ? ApiServer.BindScope.LOOPBACK : ApiServer.BindScope.CONTROL_AND_LOOPBACK, handshakeInterval);
+                access.loopbackOnly() ? ApiServer.BindScope.LOOPBACK : ApiServer.BindScope.CONTROL_AND_LOOPBACK,
+                handshakeInterval);
     }
 }

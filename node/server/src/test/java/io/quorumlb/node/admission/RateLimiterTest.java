@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.node.admission.RateLimiter.Decision;
-import io.quorumlb.node.admission.RateLimiter.Key;
 import java.time.Duration;
 import java.util.OptionalDouble;
 import java.util.stream.IntStream;
@@ -15,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class RateLimiterTest {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
-    private static final Key FLOOD = new Key("flood", CallClass.WRITE);
+    private static final RateLimiter.Key FLOOD = new RateLimiter.Key("flood", CallClass.WRITE);
     private static final Decision AT_ONCE = new Decision.Admit(Duration.ZERO);
 
     private long now = -7 * SECOND;
@@ -48,10 +47,10 @@ class RateLimiterTest {
         for (int second = 0; second < 20; second++) {
             var _ = offer(1, 100, true);
         }
-        assertInstanceOf(Decision.Reject.class, exhaust(new Key("0", CallClass.WRITE)));
+        assertInstanceOf(Decision.Reject.class, exhaust(new RateLimiter.Key("0", CallClass.WRITE)));
         for (int i = 0; i < RateLimiter.BURST; i++) {
-            assertEquals(AT_ONCE, call(new Key("other", CallClass.WRITE), true));
-            assertEquals(AT_ONCE, call(new Key("0", CallClass.URGENT), true));
+            assertEquals(AT_ONCE, call(new RateLimiter.Key("other", CallClass.WRITE), true));
+            assertEquals(AT_ONCE, call(new RateLimiter.Key("0", CallClass.URGENT), true));
         }
     }
 
@@ -98,13 +97,16 @@ class RateLimiterTest {
         int admitted = 0;
         for (int i = 0; i < calls; i++) {
             now = start + i * SECOND / calls;
-            admitted += call(new Key("" + i % callers, CallClass.WRITE), overloaded) instanceof Decision.Admit ? 1 : 0;
+            admitted +=
+                    call(new RateLimiter.Key("" + i % callers, CallClass.WRITE), overloaded) instanceof Decision.Admit
+                            ? 1
+                            : 0;
         }
         now = start + SECOND;
         return admitted;
     }
 
-    private Decision.Reject exhaust(Key key) {
+    private Decision.Reject exhaust(RateLimiter.Key key) {
         while (true) {
             if (call(key, true) instanceof Decision.Reject rejection) {
                 return rejection;
@@ -112,7 +114,7 @@ class RateLimiterTest {
         }
     }
 
-    private Decision call(Key key, boolean overloaded) {
+    private Decision call(RateLimiter.Key key, boolean overloaded) {
         return limiter.admit(key, 1, RateLimiter.WAIT_MAX, overloaded, now);
     }
 }
