@@ -22,7 +22,7 @@ final class ExactTimers {
     /**
      * Returns the first timer that the tasks have not seen expire, or the next tick if that is earlier.
      *
-     * @param active true if the node is active, which adds the retries of its proposals
+     * @param active true if the node is active, which adds its ARP and ND checks and the retries of its proposals
      */
     static MonotonicTime next(StepContext step, MonotonicTime tasksRanAt, MonotonicTime tick, boolean active) {
         var timers = new ExactTimers(tasksRanAt, tick.min(step.gossip().nextHeartbeat()));
@@ -37,6 +37,11 @@ final class ExactTimers {
         step.datapath().readAgainAt().ifPresent(add);
         step.probeSchedule().backlog().nextBatch().ifPresent(add);
         if (active) {
+            MonotonicTime scan = step.neighbours().nextScan();
+            add.accept(
+                    scan.reached(step.neighbours().due())
+                            ? scan
+                            : step.neighbours().due());
             step.proposals().byKey().values().forEach(proposal -> add.accept(proposal.retryAt()));
         }
         return timers.earliest;

@@ -1,11 +1,13 @@
 package io.quorumlb.node.core.network;
 
+import io.quorumlb.node.core.gossip.state.GossipState;
 import io.quorumlb.node.core.network.state.NetworkState.SendFailure;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.time.PhasedSchedule;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -71,7 +73,10 @@ public final class NetworkPolling {
 
     public static void tick(StepContext step) {
         if (step.now.reached(step.network().nextRead())) {
-            step.setNetwork(step.network().withNextRead(step.now.plus(PERIOD)));
+            // With a heartbeat, so that a quiet node keeps the period.
+            String self = step.settings().self().value();
+            step.setNetwork(step.network()
+                    .withNextRead(PhasedSchedule.nextOnGrid(step.now, self, PERIOD, self, GossipState.PERIOD)));
             step.emit(new NodeEffect.ReadNetwork());
         }
         if (step.network()
