@@ -226,6 +226,8 @@ class FlowReconcilerTest {
         assertEquals(before, n2.web().installed().orElseThrow().toString(), "the previous generation stays");
         assertTrue(n2.report().announced());
         n2.neighbours("p2", macs -> macs.put(Ipv4Address.parse("10.20.0.9"), ClusterFixture.mac(5)));
+        // Before the next poll, the node would leave service.
+        n2.deliver(new NodeEvent.NetworkRead(n2.network));
         cluster.until(() -> n2.web().state() == InstallState.CONVERGED, Duration.ofSeconds(2));
         assertEquals(n2.web().expected(), n2.web().installed());
     }

@@ -100,7 +100,10 @@ class ServiceReadinessTest {
         assertEquals(List.of(), n1.logged("reaches members again"));
 
         blind(n3, false);
-        cluster.until(() -> !n1.report().problems().contains(named), Duration.ofSeconds(10));
+        cluster.until(
+                () -> !n1.report().problems().contains(named)
+                        && !n3.report().problems().contains(named),
+                Duration.ofSeconds(10));
         assertEquals(1, n1.logged("node n3 reaches members again").size());
         assertEquals(1, n3.logged("node n3 reaches members again").size());
     }

@@ -87,8 +87,8 @@ final class TablePeers {
      * starts earlier could miss connections.
      */
     boolean areInStep() {
-        if (Hubs.of(step).isSpoke() && mayBeMore()) {
-            // The records of the other spokes arrive after those of the hubs.
+        if (mayBeMore() && (Hubs.of(step).isSpoke() || hearOtherForwarder())) {
+            // The heartbeats are staggered, and the records of the other spokes arrive after those of the hubs.
             return false;
         }
         return reports.values().stream()
@@ -96,6 +96,19 @@ final class TablePeers {
                         && (status(report) == TableStatus.UNKNOWN
                                 || !report.datapath().connected()
                                 || sendsCopiesHere(report)));
+    }
+
+    /** Returns true if a peer hears a forwarder whose report has not arrived here. */
+    private boolean hearOtherForwarder() {
+        return step.gossip().peers().values().stream()
+                .filter(this::isReachable)
+                .flatMap(record -> record.covering().stream())
+                .flatMap(received -> received.heartbeat().peers().entrySet().stream())
+                .filter(age -> age.getValue().compareTo(REACHABLE_LIMIT) <= 0)
+                .map(Map.Entry::getKey)
+                .anyMatch(node -> step.settings().forwarders().contains(node)
+                        && !node.equals(step.settings().self())
+                        && !reports.containsKey(node));
     }
 
     /** Returns true if this node has no leader, while a peer has one and has applied more. */
