@@ -74,6 +74,24 @@ class SinglePrimaryPlanTest {
         assertEquals(List.of(successor), web.eligible());
     }
 
+    private static Listener listener() {
+        return ListenerBuilder.builder()
+                .name("db")
+                .vip(IpAddress.parse("10.99.0.10"))
+                .traffic(Traffic.port(Protocol.TCP, 5432))
+                .hash(HashFields.FIVE_TUPLE)
+                .affinity(Affinity.SLOT)
+                .whenEmpty(new EmptyPolicy.Drop())
+                .meta(ObjectMeta.NONE)
+                .build();
+    }
+
+    private void createOtherPool() {
+        web.apply(new Command.CreatePool(TestObjects.pool(
+                        0, "other", HashAlgoVersion.V2, 1024, web.pool().monitor())
+                .withForwarding(Forwarding.SOURCE_NAT)));
+    }
+
     private String rejection(Command command) {
         return assertInstanceOf(
                         Outcome.Rejected.class,
@@ -178,18 +196,8 @@ class SinglePrimaryPlanTest {
                 .contains("use forwarding source_nat"));
         assertTrue(rejection(new Command.UpdatePool("web", PoolFields.MIN_ELIGIBLE.to(2)))
                 .contains("set it to 1"));
-        Listener listener = ListenerBuilder.builder()
-                .name("db")
-                .vip(IpAddress.parse("10.99.0.10"))
-                .traffic(Traffic.port(Protocol.TCP, 5432))
-                .hash(HashFields.FIVE_TUPLE)
-                .affinity(Affinity.SLOT)
-                .whenEmpty(new EmptyPolicy.Drop())
-                .meta(ObjectMeta.NONE)
-                .build();
-        web.apply(new Command.CreatePool(TestObjects.pool(
-                        0, "other", HashAlgoVersion.V2, 1024, web.pool().monitor())
-                .withForwarding(Forwarding.SOURCE_NAT)));
+        Listener listener = listener();
+        createOtherPool();
         assertTrue(rejection(new Command.CreateListener("web", listener.withWhenEmpty(new EmptyPolicy.FailOpen())))
                 .contains("use when_empty drop"));
         assertTrue(rejection(new Command.CreateListener(
@@ -200,5 +208,40 @@ class SinglePrimaryPlanTest {
                 .contains("falls back to single-primary pool"));
         web.apply(new Command.CreateListener("web", listener));
         assertTrue(rejection(new Command.SetListener("other", listener)).contains("cannot move from pool 'web'"));
+    }
+
+    @Test
+    void aConversionIsRejectedWhileAFallbackPoolServes() {
+        web.apply(new Command.UpdatePool("web", PoolFields.SINGLE_PRIMARY.to(false)));
+        web.commit();
+        createOtherPool();
+        web.apply(new Command.CreateListener("web", listener().withWhenEmpty(new EmptyPolicy.FallbackPool("other"))));
+        web.see(DOWN, 1, 2, 3);
+        web.commit();
+
+        String message = rejection(new Command.Batch(List.of(
+                new Command.SetListener("web", listener()),
+                new Command.UpdatePool("web", PoolFields.SINGLE_PRIMARY.to(true)))));
+
+        assertTrue(message.contains("is served by its fallback pool"), message);
+    }
+
+    @Test
+    void theWebhookEventNamesAPredecessorThatWasDeleted() {
+        web.apply(new Command.OnWebhooks(
+                new WebhookCommand.Create(TestWebhooks.webhook("ops").withEvents(List.of("pool.primary")), 1)));
+        web.apply(new Command.DeleteMember("web", "be1"));
+        web.commit();
+        web.commit();
+
+        WebhookEvent event = web.state
+                .webhooks()
+                .find("ops")
+                .orElseThrow()
+                .head()
+                .orElseThrow()
+                .events()
+                .getFirst();
+        assertEquals(List.of("10.20.0.1:8080", "be2"), List.of(event.previousOwner(), event.owner()));
     }
 }

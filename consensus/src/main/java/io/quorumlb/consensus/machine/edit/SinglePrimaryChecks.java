@@ -101,14 +101,24 @@ final class SinglePrimaryChecks {
                     pool.name(),
                     pool.expectedHealthy());
         }
-        if (before.isSinglePrimary(pool.id())) {
-            return Optional.empty();
-        }
+        return before.isSinglePrimary(pool.id()) ? Optional.empty() : checkNewSinglePrimary(pool);
+    }
+
+    private Optional<Rejected> checkNewSinglePrimary(Pool pool) {
         if (state.listenerOrder(pool.id()).stream().anyMatch(state.handovers().listeners()::containsKey)) {
             return Optional.of(Rejections.limit(
                     "pool.single_primary",
                     "a listener of pool '%1$s' still has connections from before its last change, which no fence would cut: wait until 'lbctl pool show %1$s' lists no handover"
                             .formatted(pool.name())));
+        }
+        Optional<Listener> fallingBack = before.listenersReaching(pool.id()).stream()
+                .filter(listener -> listener.poolId() == pool.id() && state.servingPool(listener) != pool.id())
+                .findFirst();
+        if (fallingBack.isPresent()) {
+            return Optional.of(Rejections.limit(
+                    "pool.single_primary",
+                    "listener '%s' of pool '%s' is served by its fallback pool, whose connections no fence would cut: first change only its when_empty policy"
+                            .formatted(fallingBack.get().name(), pool.name())));
         }
         int count = Pool.SINGLE_PRIMARY.ids(next.pools()).size();
         if (count > POOLS_MAX) {

@@ -22,8 +22,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Queues a webhook event for each member whose state a command has changed, and for each new primary. The change and its event are one log
- * entry, so no failure can separate them. It visits only the changed members and the pools of new generations.
+ * Queues a webhook event for each member whose state a command has changed, and for each new primary. The change and
+ * its event are one log entry, so no failure can separate them. It visits only the changed members and the pools of new
+ * generations.
  */
 public final class MemberEvents {
     private final Side before;
@@ -101,10 +102,9 @@ public final class MemberEvents {
         }
         String pool = model.pools().find(poolId).map(Pool::name).orElse("");
         String previous = before.state.history().getOrDefault(poolId, List.of()).reversed().stream()
-                .flatMap(earlier -> earlier.primary().stream())
+                .flatMap(earlier -> earlier.primary().flatMap(earlier::member).stream())
                 .findFirst()
-                .flatMap(model.members()::find)
-                .map(Member::name)
+                .map(old -> after.member(old.id()).map(Member::name).orElseGet(old.key()::toString))
                 .orElse("");
         primary.flatMap(model.members()::find)
                 .ifPresent(member -> events.add(new WebhookEvent(
