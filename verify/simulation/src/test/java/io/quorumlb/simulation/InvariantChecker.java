@@ -78,7 +78,11 @@ final class InvariantChecker {
                 && world.forwarders().stream().noneMatch(SimNode::announced);
         boolean withdrawn = world.settings.whenEmpty() instanceof EmptyPolicy.Withdraw
                 && !canon.latest().emptySince().isEmpty();
-        if (withdrawn) {
+        // Without a quorum every lease ends, and the route of a single-primary service with it.
+        boolean unleased = world.forwarders().stream()
+                .anyMatch(
+                        node -> node.acting() && node.state().datapath().lease().expired());
+        if (withdrawn || unleased) {
             withdrawnAt = world.now();
         }
         boolean back = world.now() - withdrawnAt > ROUTES_BACK.toNanos();
