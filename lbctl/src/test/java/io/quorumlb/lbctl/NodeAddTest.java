@@ -1,12 +1,14 @@
 package io.quorumlb.lbctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.AddNodeRequest;
 import io.quorumlb.proto.v1.AddNodeResponse;
 import io.quorumlb.proto.v1.ClusterNode;
+import io.quorumlb.proto.v1.DryRunResponse;
 import io.quorumlb.proto.v1.Gateway;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.JoinOffer;
@@ -19,6 +21,7 @@ import io.quorumlb.proto.v1.Segment;
 import io.quorumlb.text.JoinToken;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -131,7 +134,28 @@ class NodeAddTest {
         assertTrue(Pattern.compile("lbnode join \\S+\n").matcher(replaced.err()).find(), replaced::toString);
     }
 
-    /** Opens what was offered last with the token that was said. */
+    @Test
+    void dryRunsSaveNoCertificateAndOfferNoToken() {
+        Path ca = directory.resolve("ca");
+        CommandResult.line("ca init --ca " + ca).endsWith(ExitCode.SUCCESS);
+        node.answers("ListNodes", ListNodesResponse.newBuilder().addNodes(N1).build())
+                .answers("DryRun", DryRunResponse.getDefaultInstance());
+
+        for (String line : List.of(
+                "add n4 --address 192.0.2.14 --ca " + ca, "replace n4 --address 192.0.2.24 --ca " + ca, "remove n4")) {
+            CommandResult.at(node, "node %s --dry-run".formatted(line)).endsWith(ExitCode.SUCCESS);
+        }
+
+        assertFalse(Files.exists(ca.resolve("n4")));
+        assertEquals(
+                List.of("DryRunRequest", "DryRunRequest", "DryRunRequest"),
+                node.requests().stream()
+                        .map(request -> request.getClass().getSimpleName())
+                        .filter(name -> !name.startsWith("List"))
+                        .toList());
+    }
+
+    /** Decrypts the last offer with the printed token. */
     private JoinOffer offered(CommandResult ran) throws Exception {
         Matcher output = INVITATION.matcher(ran.err());
         assertTrue(output.find(), ran::toString);

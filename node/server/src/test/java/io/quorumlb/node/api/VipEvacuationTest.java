@@ -14,10 +14,14 @@ import io.quorumlb.consensus.ownership.Ownership;
 import io.quorumlb.consensus.ownership.VipAssignment;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.proto.v1.AddNodeRequest;
 import io.quorumlb.proto.v1.ChangeKind;
 import io.quorumlb.proto.v1.ClusterEvent;
 import io.quorumlb.proto.v1.CreateLoadBalancerRequest;
+import io.quorumlb.proto.v1.DryRunRequest;
+import io.quorumlb.proto.v1.DryRunResponse;
 import io.quorumlb.proto.v1.ListChangesRequest;
+import io.quorumlb.proto.v1.ListNodesRequest;
 import io.quorumlb.proto.v1.RemoveNodeRequest;
 import io.quorumlb.proto.v1.ReplaceNodeRequest;
 import java.io.IOException;
@@ -27,6 +31,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -98,5 +103,41 @@ class VipEvacuationTest {
                 .map(event -> event.getVip().getOwner())
                 .toList();
         assertEquals(List.of("n1", "n4", "n1"), owners);
+    }
+
+    @Test
+    void dryRunsOfMembershipChangesDescribeThemAndChangeNothing() {
+        var _ = site.node.commit(new Command.SetFeatureLevel(ClusterNode.WITNESS_SINCE));
+        List<Command> before = site.node.log.proposed();
+
+        var added = dryRun(DryRunRequest.newBuilder()
+                .setAddNode(AddNodeRequest.newBuilder()
+                        .setId("w")
+                        .setAddress("192.0.2.15")
+                        .setWitness(true)));
+        var replaced = dryRun(DryRunRequest.newBuilder()
+                .setReplaceNode(ReplaceNodeRequest.newBuilder().setId("n4").setAddress("192.0.2.24")));
+        var removed = dryRun(DryRunRequest.newBuilder()
+                .setRemoveNode(RemoveNodeRequest.newBuilder().setId("n4")));
+
+        assertEquals(List.of("address=192.0.2.15", "role=joining", "witness=true"), fields(added));
+        assertEquals(List.of("address=192.0.2.24", "disk="), fields(replaced));
+        assertEquals(List.of("address=", "role=", "disk="), fields(removed));
+        assertEquals(before, site.node.log.proposed());
+        assertEquals(
+                List.of("192.0.2.11", "192.0.2.14"),
+                site.api().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList().stream()
+                        .map(node -> node.getAddress())
+                        .toList());
+    }
+
+    private DryRunResponse dryRun(DryRunRequest.Builder request) {
+        return site.api().dryRun(request.build());
+    }
+
+    private static List<String> fields(DryRunResponse response) {
+        return response.getOtherChangesList().stream()
+                .map(change -> change.getField() + "=" + change.getAfter())
+                .toList();
     }
 }

@@ -61,6 +61,7 @@ public final class AuditChanges {
             fields.add(nodeField(
                     before, after, node, "address", one -> one.address().toString()));
             fields.add(nodeField(before, after, node, "role", one -> lowerCaseName(one.role())));
+            fields.add(nodeField(before, after, node, "witness", one -> one.witness() ? "true" : ""));
             fields.add(nodeField(before, after, node, "disk", ClusterNode::disk));
             if (after.nodes().members().containsKey(node)
                     || !before.nodes().members().containsKey(node)) {
