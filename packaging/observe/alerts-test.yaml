@@ -148,6 +148,21 @@ tests:
               summary: "Witness blind cannot check some members: they get no verdict once another node is lost. Run lbctl doctor."
               runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbwitnessblind
 
+  - name: different hashes raise their alert unless an upgrade ends them
+    external_url: http://prometheus.example.com:9090
+    interval: 1m
+    input_series:
+      - {series: 'quorumlb_condition{job="quorumlb",instance="a",code="slot-function",node="n1"}', values: "1+0x20"}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: QuorumlbHashDiffers}
+      - eval_time: 16m
+        alertname: QuorumlbHashDiffers
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlb, node: n1}
+            exp_annotations:
+              summary: "The switch of n1 does not hash like the others: connections that move can break. Run lbctl doctor."
+              runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbhashdiffers
+
   - name: a second primary raises its alert unless a switchover ends it
     external_url: http://prometheus.example.com:9090
     interval: 15s

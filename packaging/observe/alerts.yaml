@@ -157,6 +157,16 @@ groups:
             Witness {{ $labels.node }} cannot check some members: they get no verdict once another node is lost. Run lbctl doctor.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbwitnessblind'
 
+      # Two forwarders that differ both stay in service, so no other alert fires.
+      - alert: QuorumlbHashDiffers
+        expr: max by (job, node) (quorumlb_condition{code="slot-function"}) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The switch of {{ $labels.node }} does not hash like the others: connections that move can break. Run lbctl doctor.
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbhashdiffers'
+
       # A node that stays out of traffic for it, or has no leader, raises another alert.
       - alert: QuorumlbConnectionTableIncomplete
         expr: |

@@ -158,6 +158,7 @@ declare namespace Api {
     verdict: string;
     answeredBy: string;
     leaderlessMillis: string;
+    warnings: string[];
   }
 
   interface Timers {

@@ -15,14 +15,23 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Command.Service;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.InterfacePrefix;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.network.state.HostRoutes;
+import io.quorumlb.node.core.query.AddressInUse;
 import io.quorumlb.node.core.query.GenerationVerification;
 import io.quorumlb.node.core.query.GenerationVerifications;
+import io.quorumlb.node.core.query.NewAddresses;
 import io.quorumlb.node.core.query.RemainingNodes;
 import io.quorumlb.node.core.query.StateFindings;
+import io.quorumlb.node.core.query.VipCheck;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.report.ServiceHealthEvaluator;
@@ -33,6 +42,7 @@ import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.ovs.connection.OpenConnections;
+import io.quorumlb.ovs.hash.Fingerprint;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -108,6 +118,12 @@ class WitnessTest {
 
     private List<String> warnings() {
         return WitnessWarnings.blind(state(N1), cluster.now());
+    }
+
+    private void connectUplink(NodeId node, InterfacePrefix network) {
+        var routes = new TreeMap<>(Map.of(network, Optional.<IpAddress>empty()));
+        NodeDriver driver = cluster.node(node);
+        driver.network = driver.network.withHostRoutes(new HostRoutes(new TreeMap<>(Map.of("uplink", routes)), false));
     }
 
     private Outcome apply(Command command) {
@@ -259,6 +275,79 @@ class WitnessTest {
         cluster.run(SOON);
 
         assertTrue(WitnessWarnings.missing(state(N1).settings()).orElseThrow().contains("--witness"));
+    }
+
+    @Test
+    void loneForwarderWithAWitnessIsToldAboutASecondOne() {
+        cluster.log.operator(new Command.RemoveNode(N2));
+        cluster.run(SOON);
+
+        assertTrue(WitnessWarnings.missing(state(N1).settings()).orElseThrow().contains("add a second forwarder"));
+    }
+
+    @Test
+    void forwardersWithDifferentHashesKeepServingAndBothReportIt() {
+        cluster.node(N2).ovs.fingerprint =
+                new Fingerprint(Fingerprint.digest(List.of(1)), Fingerprint.digest(List.of(2)));
+        cluster.restartControllers(N2);
+        cluster.run(GRACE);
+
+        for (NodeId node : List.of(N1, N2)) {
+            String text = cluster.node(node)
+                    .report()
+                    .condition(FindingCode.SLOT_FUNCTION)
+                    .orElseThrow()
+                    .text();
+            assertTrue(text.contains("install the same Open vSwitch version on both"), text);
+            assertTrue(cluster.log.state().inService(node));
+        }
+
+        cluster.node(N2).ovs.fingerprint = Fingerprint.predicted();
+        cluster.restartControllers(N2);
+        cluster.until(
+                () -> cluster.node(N1)
+                        .report()
+                        .condition(FindingCode.SLOT_FUNCTION)
+                        .isEmpty(),
+                GRACE);
+    }
+
+    @Test
+    void witnessChecksNewVipsAgainstTheForwardersUplinks() {
+        connectUplink(N2, InterfacePrefix.parse("10.10.0.0/24"));
+        cluster.run(SOON);
+        IpAddress vip = IpAddress.parse("10.10.0.99");
+        Listener listener = cluster.log
+                .state()
+                .model()
+                .listeners()
+                .values()
+                .iterator()
+                .next()
+                .withName("new")
+                .withVip(vip);
+
+        assertTrue(VipCheck.conflict(state(N3), IpAddress.parse("10.10.0.1"))
+                .orElseThrow()
+                .contains("the next hop of node 'n1'"));
+        assertEquals(
+                List.of(new NewAddresses.Claim(vip, "", ObjectKind.LISTENER, "new", "vip")),
+                NewAddresses.of(state(N3), new Command.CreateListener("web", listener))
+                        .orElseThrow());
+        assertEquals(List.of(N2, N1), AddressInUse.attachedPeers(state(N3), "", List.of(vip)));
+    }
+
+    @Test
+    void foreignHostOnABgpVipIsReportedAlthoughTheWitnessHasNoUplink() {
+        connectUplink(N2, new InterfacePrefix(ClusterFixture.VIP, 24));
+        cluster.node(N2).hosts.put(ClusterFixture.VIP, List.of(MacAddress.parse("02:00:00:00:77:01")));
+
+        cluster.until(
+                () -> cluster.node(N2)
+                        .report()
+                        .condition(FindingCode.VIP_CONFLICT)
+                        .isPresent(),
+                GRACE);
     }
 
     @Test

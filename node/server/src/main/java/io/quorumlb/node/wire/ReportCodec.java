@@ -8,6 +8,7 @@ import io.quorumlb.consensus.wire.OwnershipCodec;
 import io.quorumlb.consensus.wire.WireEnum;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.SlotTable;
+import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.report.state.CertificateReport;
@@ -83,6 +84,8 @@ public final class ReportCodec {
                 .forEach((segment, address) -> message.addSegmentAddresses(
                         SegmentAddress.newBuilder().setSegment(segment).setAddress(address.toString())));
         report.gateways().uplinkMac().ifPresent(mac -> message.setUplinkMac(mac.toString()));
+        report.gateways().nextHops().forEach(address -> message.addNextHops(address.toString()));
+        report.gateways().uplinkNetworks().forEach(network -> message.addUplinkNetworks(network.toString()));
         message.addAllSegmentLinks(OwnershipCodec.links(report.gateways().links()));
         if (!report.gateways().vips().equals(VipReport.NONE)) {
             message.setVips(VipReportCodec.toWire(report.gateways().vips()));
@@ -173,7 +176,13 @@ public final class ReportCodec {
                 VipReportCodec.fromWire(message.getVips()),
                 Optional.of(message.getUplinkMac())
                         .filter(mac -> !mac.isEmpty())
-                        .map(mac -> WireField.parse("report.uplink_mac", mac, MacAddress::parse)));
+                        .map(mac -> WireField.parse("report.uplink_mac", mac, MacAddress::parse)),
+                new TreeSet<>(message.getNextHopsList().stream()
+                        .map(address -> WireField.parse("report.next_hops", address, IpAddress::parse))
+                        .toList()),
+                message.getUplinkNetworksList().stream()
+                        .map(network -> WireField.parse("report.uplink_networks", network, InterfacePrefix::parse))
+                        .toList());
     }
 
     private static Leadership leadership(io.quorumlb.proto.v1.NodeReport message) {

@@ -5,7 +5,7 @@ import { count, formatInteger } from './format.js';
 import { describeSource, showHeading, showSections } from './layout.js';
 import { loadMembers, showMembers } from './members.js';
 import { showNodes } from './nodes.js';
-import { clusterProblems, problemsOfNodes, serviceProblems, showProblems, vipProblems } from './problems.js';
+import { clusterProblems, clusterWarnings, problemsOfNodes, serviceProblems, showProblems, vipProblems } from './problems.js';
 import { loadServices, showServices, sum } from './services.js';
 import { showSimulated, showTraffic, TrafficHistory } from './traffic.js';
 
@@ -38,6 +38,7 @@ export class OverviewPage {
         problemsOfNodes(status.nodes, status),
         serviceProblems(services.problems, all.down + all.degraded),
         vipProblems(status),
+        clusterWarnings(status),
       );
       showSections({ problems: whole && problems, traffic: whole, services: true, members: Boolean(members?.total), nodes: nodes.length > 0, changes: whole });
       showSimulated(traffic);

@@ -27,6 +27,11 @@ export function clusterProblems({ leaderlessMillis, answeredBy }) {
   return millis > 0 ? [entry('cluster', { tone: 'bad', text: 'no leader' }, 'cluster', [reason])] : [];
 }
 
+/** @param {Api.ClusterStatus} status */
+export function clusterWarnings({ warnings }) {
+  return warnings.length > 0 ? [entry('warnings', { tone: 'warn', text: 'no failover' }, 'cluster', warnings)] : [];
+}
+
 /**
  * @param {Api.Service[]} services
  * @param {number} [total] the number of all services that are down or degraded

@@ -213,6 +213,13 @@ final class StandaloneNode implements AutoCloseable {
         return node;
     }
 
+    /** Returns the leader of two nodes, which cannot reach the other. */
+    static StandaloneNode ofTwo() throws IOException {
+        StandaloneNode node = new StandaloneNode(List.of(N1, N2), new TreeMap<>());
+        node.hear(new Leadership.Leading(1));
+        return node;
+    }
+
     ControlServiceGrpc.ControlServiceBlockingStub api() {
         return ControlServiceGrpc.newBlockingStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS);
     }

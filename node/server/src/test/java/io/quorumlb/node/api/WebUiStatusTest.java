@@ -99,6 +99,14 @@ class WebUiStatusTest extends WebUiFixture {
     }
 
     @Test
+    void warnsThatTwoNodesCannotFailOver() throws IOException {
+        close();
+        start(StandaloneNode.ofTwo());
+        open("/");
+        browser.await("#problems", "no failover\\s+cluster\\s+two nodes cannot fail over.*--witness");
+    }
+
+    @Test
     void showsEachNodesObservation() throws IOException {
         close();
         start(StandaloneNode.ofThree(new Leadership.Leading(1), new TreeMap<>()));

@@ -8,6 +8,7 @@ import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.consensus.pool.Suspicion;
 import io.quorumlb.maglev.Digest;
+import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.gossip.state.EntryContent;
@@ -286,7 +287,9 @@ public final class GossipMessages {
                 new TreeSet<>(List.of(IpAddress.parse("10.10.0." + random.nextInt(1, 255)))),
                 new TreeMap<>(),
                 VipReport.NONE,
-                Optional.of(new MacAddress(0x0200_0000_0001L)));
+                Optional.of(new MacAddress(0x0200_0000_0001L)),
+                new TreeSet<>(List.of(IpAddress.parse("10.10.0.1"))),
+                List.of(InterfacePrefix.parse("10.10.0.0/24")));
     }
 
     private static List<Hold> holds(RandomGenerator random) {

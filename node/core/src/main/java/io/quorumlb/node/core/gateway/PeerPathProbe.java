@@ -160,11 +160,7 @@ public final class PeerPathProbe {
 
     /** Returns the silent nodes whose datapath does not respond to this node; none unless a witness needs them. */
     public static SortedSet<NodeId> unresponsive(NodeState state) {
-        return hasWitness(state.settings()) ? withResult(state, PeerPathState.Result.DEAD) : new TreeSet<>();
-    }
-
-    private static boolean hasWitness(NodeSettings settings) {
-        return settings.forwarders().size() < settings.nodes().size();
+        return state.settings().hasWitness() ? withResult(state, PeerPathState.Result.DEAD) : new TreeSet<>();
     }
 
     private static SortedSet<NodeId> withResult(NodeState state, PeerPathState.Result result) {

@@ -149,9 +149,10 @@ public final class HashFingerprint {
                 && (graceOver
                         || majority(step.state(), step.log().cluster().slotFunction())
                                 .isPresent());
-        String problem = differs.orElse("");
+        String problem = differs.or(() -> graceOver ? tie(step.state()) : Optional.empty())
+                .orElse("");
         if (!problem.equals(step.fingerprint().problem())) {
-            if (differs.isPresent()) {
+            if (!problem.isEmpty()) {
                 step.logEvent(Severity.WARNING, "fingerprint-differs", "%s", problem);
             } else {
                 step.logEvent(
@@ -193,6 +194,25 @@ public final class HashFingerprint {
         });
     }
 
+    /** Describes a difference that no majority decides, as between two forwarders. Neither leaves service for it. */
+    private static Optional<String> tie(NodeState state) {
+        SlotFunction function = state.cluster().slotFunction();
+        return state.fingerprint()
+                .known()
+                .filter(_ -> majority(state, function).isEmpty())
+                .flatMap(own -> of(state, function).entrySet().stream()
+                        .filter(other -> !other.getValue().agrees(own, function))
+                        .findFirst()
+                        .map(other ->
+                                ("fingerprint-differs: slot function %s has fingerprint %s on this node and %s on node %s, and neither has a majority."
+                                                + " Both keep serving, but a connection that moves between them can break: install the same Open vSwitch version on both")
+                                        .formatted(
+                                                function,
+                                                digest(own, function),
+                                                digest(other.getValue(), function),
+                                                other.getKey())));
+    }
+
     private static boolean handsOverFromMarks(ClusterState cluster) {
         return cluster.handovers().listeners().values().stream()
                 .anyMatch(change -> change.uses(SlotFunction.PACKET_MARK));
@@ -202,16 +222,19 @@ public final class HashFingerprint {
         return fingerprint.of(function).orElseThrow();
     }
 
-    /** Returns the fingerprint that a majority of all voters reports for the slot function. */
-    static Optional<Fingerprint> majority(NodeState state, SlotFunction function) {
+    /** Returns the fingerprint that a majority of the voters with a switch reports for the slot function. */
+    private static Optional<Fingerprint> majority(NodeState state, SlotFunction function) {
         SortedMap<NodeId, Fingerprint> voting = of(state, function);
         voting.keySet().retainAll(state.settings().voters());
         Collection<Fingerprint> known = voting.values();
+        long switches = state.settings().voters().stream()
+                .filter(state.settings().forwarders()::contains)
+                .count();
         return known.stream()
                 .filter(one -> known.stream()
                                 .filter(other -> other.agrees(one, function))
                                 .count()
-                        >= state.settings().majority())
+                        > switches / 2)
                 .findFirst();
     }
 

@@ -2,6 +2,7 @@ package io.quorumlb.node.core.query;
 
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.state.NodeState;
 import java.util.Optional;
 
@@ -13,20 +14,18 @@ import java.util.Optional;
 public final class AddedNetworkCheck {
     private AddedNetworkCheck() {}
 
-    /** Returns a network that the change adds to an existing segment and in which this node has no address. */
+    /** Returns a network that the change adds to an existing segment and in which this node has no address. A witness has none. */
     public static Optional<IpPrefix> withoutLocalAddress(NodeState state, Segment desired) {
-        return state.cluster()
-                .model()
-                .segment(desired.name())
-                .flatMap(present -> Optional.ofNullable(
-                                state.settings().segments().get(desired.name()))
-                        .flatMap(attachment -> state.network()
-                                .view()
-                                .map(view -> view.interfaces().get(attachment.interfaceName())))
-                        .flatMap(local -> desired.networks().stream()
-                                .map(Segment.Network::prefix)
-                                .filter(prefix ->
-                                        present.network(prefix.family()).isEmpty() && !local.isIn(prefix))
-                                .findFirst()));
+        Optional<InterfaceAddress> local = Optional.ofNullable(
+                        state.settings().segments().get(desired.name()))
+                .flatMap(attachment ->
+                        state.network().view().map(view -> view.interfaces().get(attachment.interfaceName())));
+        return state.cluster().model().segment(desired.name()).stream()
+                .flatMap(present -> desired.networks().stream()
+                        .map(Segment.Network::prefix)
+                        .filter(prefix -> present.network(prefix.family()).isEmpty()))
+                .filter(prefix -> state.settings().isWitness()
+                        || local.filter(own -> !own.isIn(prefix)).isPresent())
+                .findFirst();
     }
 }

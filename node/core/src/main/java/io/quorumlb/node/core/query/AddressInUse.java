@@ -17,6 +17,7 @@ import io.quorumlb.ovs.packet.NeighbourUpdate;
 import io.quorumlb.ovs.pipeline.Pipeline;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,8 +39,8 @@ public final class AddressInUse {
                 : Optional.ofNullable(state.settings().segments().get(segment));
     }
 
-    /** Returns the other nodes that report a link. */
-    public static List<NodeId> attachedPeers(NodeState state, String segment) {
+    /** Returns the other nodes that report a link. Uplinks can differ, so those with one of the addresses on theirs come first. */
+    public static List<NodeId> attachedPeers(NodeState state, String segment, List<IpAddress> addresses) {
         return state.gossip().peers().entrySet().stream()
                 .filter(peer -> !state.settings().membership().isWitness(peer.getKey()))
                 .filter(peer -> peer.getValue()
@@ -47,6 +48,10 @@ public final class AddressInUse {
                         .filter(report ->
                                 segment.isEmpty() || report.gateways().links().containsKey(segment))
                         .isPresent())
+                .sorted(Comparator.comparing(peer -> peer.getValue()
+                        .report()
+                        .filter(report -> addresses.stream().anyMatch(report.gateways()::isOnUplink))
+                        .isEmpty()))
                 .map(Map.Entry::getKey)
                 .toList();
     }

@@ -12,6 +12,7 @@ import io.quorumlb.node.core.report.state.GatewayReport;
 import io.quorumlb.node.core.state.NodeState;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Finds the host that has an address, as far as this node's kernel and the other nodes' reports show. */
@@ -32,14 +33,10 @@ final class KnownHosts {
                 return Optional.of(node.getKey());
             }
         }
-        for (Map.Entry<NodeId, PeerRecord> node : state.gossip().peers().entrySet()) {
-            if (report(node.getValue())
-                    .anyMatch(report -> report.uplinkAddresses().contains(address)
-                            || report.addresses().containsValue(address))) {
-                return Optional.of(node.getKey());
-            }
-        }
-        return Optional.empty();
+        return peer(
+                state,
+                report -> report.uplinkAddresses().contains(address)
+                        || report.addresses().containsValue(address));
     }
 
     /**
@@ -54,16 +51,38 @@ final class KnownHosts {
                 .filter(mac -> nodeMacs(state).noneMatch(mac::equals));
     }
 
+    /** Returns a node whose next hop has the address. */
+    static Optional<NodeId> routingThrough(NodeState state, IpAddress address) {
+        return state.settings().nextHops().containsValue(address)
+                ? Optional.of(state.settings().self())
+                : peer(state, report -> report.nextHops().contains(address));
+    }
+
+    /** Returns true if the address is on this node's uplink, or for a witness on that of a forwarder. */
+    static boolean isOnUplink(NodeState state, IpAddress address) {
+        if (state.settings().isWitness()) {
+            return peer(state, report -> report.isOnUplink(address)).isPresent();
+        }
+        Attachment uplink = state.settings().uplink();
+        return state.network().view().stream()
+                        .flatMap(view -> view.hostRoutes().networks(uplink.interfaceName()).stream())
+                        .anyMatch(network -> network.contains(address))
+                || neighbour(state, uplink, address).isPresent();
+    }
+
     /** Returns a node whose link to the segment is shared with its host. */
     static Optional<NodeId> sharing(NodeState state, String segment) {
         Attachment own = state.settings().segments().get(segment);
         if (own != null && own.shared()) {
             return Optional.of(state.settings().self());
         }
+        return peer(
+                state, report -> Stream.ofNullable(report.links().get(segment)).anyMatch(NodeLink::shared));
+    }
+
+    private static Optional<NodeId> peer(NodeState state, Predicate<GatewayReport> reports) {
         return state.gossip().peers().entrySet().stream()
-                .filter(peer -> report(peer.getValue())
-                        .flatMap(report -> Stream.ofNullable(report.links().get(segment)))
-                        .anyMatch(NodeLink::shared))
+                .filter(peer -> report(peer.getValue()).anyMatch(reports))
                 .map(Map.Entry::getKey)
                 .findFirst();
     }

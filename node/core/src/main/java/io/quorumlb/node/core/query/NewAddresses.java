@@ -11,7 +11,6 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.NodeState;
 import java.util.Collection;
 import java.util.List;
@@ -140,14 +139,9 @@ public final class NewAddresses {
 
     /** Returns the link as in {@link Claim#segment}; empty for a VIP that only routers lead to. */
     private static Optional<String> link(NodeState state, Model model, IpAddress vip) {
-        Attachment uplink = state.settings().uplink();
+
         return model.segmentOf(vip)
                 .map(Segment::name)
-                .or(() -> state.network()
-                        .view()
-                        .filter(view -> view.hostRoutes().networks(uplink.interfaceName()).stream()
-                                        .anyMatch(network -> network.contains(vip))
-                                || KnownHosts.neighbour(state, uplink, vip).isPresent())
-                        .map(_ -> ""));
+                .or(() -> Optional.of("").filter(_ -> KnownHosts.isOnUplink(state, vip)));
     }
 }

@@ -3,7 +3,6 @@ package io.quorumlb.node.core.query;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.VipRules;
 import java.util.Optional;
@@ -57,10 +56,8 @@ public final class VipCheck {
     }
 
     private static Optional<String> describeOwner(NodeState state, IpAddress address) {
-        NodeSettings settings = state.settings();
-        if (settings.nextHops().containsValue(address)) {
-            return Optional.of("the next hop of node '%s'".formatted(settings.self()));
-        }
-        return KnownHosts.node(state, address).map("node '%s'"::formatted);
+        return KnownHosts.routingThrough(state, address)
+                .map("the next hop of node '%s'"::formatted)
+                .or(() -> KnownHosts.node(state, address).map("node '%s'"::formatted));
     }
 }

@@ -2,6 +2,7 @@ package io.quorumlb.node.core.report;
 
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.ownership.NodeLink;
+import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.state.RouteState;
 import io.quorumlb.node.core.gateway.PeerPathProbe;
@@ -81,7 +82,20 @@ public final class ReportBuilder {
                         .view()
                         .map(view ->
                                 view.interfaces().get(state.settings().uplink().interfaceName()))
-                        .map(InterfaceAddress::mac));
+                        .map(InterfaceAddress::mac),
+                new TreeSet<>(
+                        state.settings().hasWitness()
+                                ? state.settings().nextHops().values()
+                                : List.<IpAddress>of()),
+                state.settings().hasWitness() ? uplinkNetworks(state) : List.of());
+    }
+
+    private static List<InterfacePrefix> uplinkNetworks(NodeState state) {
+        return state.network().view().stream()
+                .flatMap(view ->
+                        view.hostRoutes().networks(state.settings().uplink().interfaceName()).stream())
+                .limit(UPLINK_ADDRESSES_MAX)
+                .toList();
     }
 
     private static SortedMap<String, NodeLink> links(NodeState state) {

@@ -25,9 +25,12 @@ public final class WitnessWarnings {
 
     /** Returns advice for a cluster of two nodes. */
     public static Optional<String> missing(NodeSettings settings) {
-        return settings.nodes().size() == 2 && settings.forwarders().size() == 2
-                ? Optional.of("two nodes cannot fail over, because one alone is no majority: add a witness with"
-                        + " 'lbctl node add ID --address ADDRESS --witness'")
-                : Optional.empty();
+        if (settings.nodes().size() != 2) {
+            return Optional.empty();
+        }
+        return Optional.of("two nodes cannot fail over, because one alone is no majority: "
+                + (settings.hasWitness()
+                        ? "add a second forwarder with 'lbctl node add ID --address ADDRESS'"
+                        : "add a witness with 'lbctl node add ID --address ADDRESS --witness'"));
     }
 }

@@ -137,6 +137,11 @@ public record NodeSettings(
         return membership.forwarders();
     }
 
+    /** Returns true if any node of the cluster is a witness. */
+    public boolean hasWitness() {
+        return forwarders().size() < nodes().size();
+    }
+
     /** Returns true if this node acts as a witness, because its configuration or the membership makes it one. */
     public boolean isWitness() {
         return !hasSwitch() || membership.isWitness(self);

@@ -89,13 +89,13 @@ public final class AddressConflicts {
         }
     }
 
-    /** Every node answers for a VIP that BGP announces, so a response proves nothing while a node's MAC address is unknown. */
+    /** Every forwarder answers for a VIP that BGP announces, so a response proves nothing while a forwarder's MAC address is unknown. */
     private static boolean mayBeNode(StepContext step, NeighbourUpdate update) {
         Model model = step.log().cluster().model();
         return NodeMacs.of(step.log().cluster(), step.gossip(), step.network().view())
                         .anyMatch(update.mac()::equals)
                 || (model.segmentOf(update.address()).isEmpty()
-                        && step.settings().nodes().stream()
+                        && step.settings().forwarders().stream()
                                 .filter(node -> !node.equals(step.settings().self()))
                                 .anyMatch(node -> Optional.ofNullable(
                                                 step.gossip().peers().get(node))

@@ -12,6 +12,7 @@ import io.quorumlb.node.core.report.ClusterView;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.LastCommit;
+import io.quorumlb.node.core.report.WitnessWarnings;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.wire.ObservationCodec;
@@ -42,6 +43,7 @@ public final class ClusterStatusHandler {
                 .setSlotFunction(WireEnums.SLOT_FUNCTION.toWire(state.cluster().slotFunction()))
                 .setFeatureLevel(state.cluster().featureLevel())
                 .setFeatureLevelHeldBy(FeatureLevelUpgrade.heldBy(state, now));
+        WitnessWarnings.missing(state.settings()).ifPresent(response::addWarnings);
         response.addAllVips(VipListing.all(state, now));
         view.nodes().forEach(node -> response.addNodes(toWire(state, node)));
         state.cluster().model().pools().values().forEach(pool -> response.addPools(toWire(state, pool)));

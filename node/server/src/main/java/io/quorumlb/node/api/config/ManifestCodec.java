@@ -96,12 +96,19 @@ public final class ManifestCodec {
             String path = "segments[%s]".formatted(segment.name());
             throw ApiErrors.invalid(
                     path + (prefix.family() == IpFamily.IPV4 ? ".prefix" : ".prefix6"),
-                    "%s: node '%s' has no address in %s and would withdraw all its %s VIPs: give every node an address there first (links in node.yaml)"
-                            .formatted(
-                                    path,
-                                    state.settings().self(),
-                                    prefix,
-                                    prefix.family().label()));
+                    state.settings().isWitness()
+                            ? "%s: witness '%s' cannot check that the nodes have an address in %s: send this change to one of %s"
+                                    .formatted(
+                                            path,
+                                            state.settings().self(),
+                                            prefix,
+                                            state.settings().forwarders())
+                            : "%s: node '%s' has no address in %s and would withdraw all its %s VIPs: give every node an address there first (links in node.yaml)"
+                                    .formatted(
+                                            path,
+                                            state.settings().self(),
+                                            prefix,
+                                            prefix.family().label()));
         });
         return segment;
     }

@@ -107,7 +107,7 @@ public final class ConnectionHandler {
         }
         Semaphore permit = permits.acquire();
         try {
-            return nodes.run(state.settings().self(), state.settings().nodes(), query.get());
+            return nodes.run(state.settings().self(), state.settings().forwarders(), query.get());
         } finally {
             permit.release();
         }

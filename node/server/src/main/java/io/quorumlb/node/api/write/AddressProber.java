@@ -92,7 +92,7 @@ public final class AddressProber {
         Duration timeout = PEER_TIMEOUT.plus(PEER_TIMEOUT_PER_ADDRESS.multipliedBy(addresses.size()));
         var request = PeerRequest.addresses(
                 segment, addresses.stream().map(IpAddress::toString).toList());
-        List<NodeId> peers = AddressInUse.attachedPeers(watch.current(), segment).stream()
+        List<NodeId> peers = AddressInUse.attachedPeers(watch.current(), segment, addresses).stream()
                 .filter(links.connected()::contains)
                 .limit(PEERS_MAX)
                 .toList();

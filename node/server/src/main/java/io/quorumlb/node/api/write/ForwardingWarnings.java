@@ -41,7 +41,7 @@ public final class ForwardingWarnings {
     /** Returns one message for each such change between the node's configuration and the given one. */
     public static List<String> between(NodeState state, ClusterState after) {
         var found = new ForwardingWarnings(state.cluster().model(), after.model());
-        if (!state.settings().bgp()) {
+        if (!state.settings().bgp() && !state.settings().isWitness()) {
             found.findUnannouncedVips(state.settings().self());
         }
         found.warnings.addAll(FilterWarnings.between(found.before, found.after));

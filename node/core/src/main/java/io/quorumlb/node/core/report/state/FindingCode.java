@@ -129,7 +129,7 @@ public enum FindingCode {
             "slot-function",
             Severity.ERROR,
             "The switch does not support the committed slot function, its hash fingerprint differs from"
-                    + " the majority's, or the fingerprint could not be taken.",
+                    + " another node's, or the fingerprint could not be taken.",
             "Use the same Open vSwitch version and datapath as the other nodes, or choose another function with"
                     + " 'lbctl cluster slot-function'."),
     SLOT_RULE(

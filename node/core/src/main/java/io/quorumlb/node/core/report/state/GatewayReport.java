@@ -2,10 +2,12 @@ package io.quorumlb.node.core.report.state;
 
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.ownership.NodeLink;
+import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -23,6 +25,8 @@ import java.util.TreeSet;
  * @param links its links by segment name
  * @param vips the VIPs that it owns, and the conflicts on all addresses that it answers for
  * @param uplinkMac its MAC address on the uplink; empty if its version does not report it
+ * @param nextHops its next hops; reported only for the witnesses
+ * @param uplinkNetworks the networks that are directly connected to its uplink; reported only for the witnesses
  */
 @RecordBuilder
 public record GatewayReport(
@@ -33,7 +37,9 @@ public record GatewayReport(
         SortedSet<IpAddress> uplinkAddresses,
         SortedMap<String, NodeLink> links,
         VipReport vips,
-        Optional<MacAddress> uplinkMac)
+        Optional<MacAddress> uplinkMac,
+        SortedSet<IpAddress> nextHops,
+        List<InterfacePrefix> uplinkNetworks)
         implements GatewayReportBuilder.With {
     /** The empty report. */
     public static final GatewayReport NONE =
@@ -46,6 +52,8 @@ public record GatewayReport(
         servedGateways = Collections.unmodifiableSortedSet(new TreeSet<>(servedGateways));
         uplinkAddresses = Collections.unmodifiableSortedSet(new TreeSet<>(uplinkAddresses));
         links = Collections.unmodifiableSortedMap(new TreeMap<>(links));
+        nextHops = Collections.unmodifiableSortedSet(new TreeSet<>(nextHops));
+        uplinkNetworks = List.copyOf(uplinkNetworks);
     }
 
     /** Creates the report of a version that reports neither links nor owned VIPs. */
@@ -62,6 +70,13 @@ public record GatewayReport(
                 uplinkAddresses,
                 new TreeMap<>(),
                 VipReport.NONE,
-                Optional.empty());
+                Optional.empty(),
+                new TreeSet<>(),
+                List.of());
+    }
+
+    /** Returns true if the address is in one of the uplink's networks. */
+    public boolean isOnUplink(IpAddress address) {
+        return uplinkNetworks.stream().anyMatch(network -> network.contains(address));
     }
 }
