@@ -310,6 +310,12 @@ final class SimSwitch {
         return owners;
     }
 
+    /** Returns true while an interrupted change has left slots of a removed set behind. */
+    boolean holdsRemovedSlots() {
+        var _ = owners();
+        return !removedSets.isEmpty();
+    }
+
     /** Returns the owners of the slots as the controller has read them last. */
     SortedMap<Integer, List<Integer>> ownersRead() {
         return ownersRead;

@@ -2,9 +2,11 @@ package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.VotingRole;
+import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.Forwarding;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -16,6 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Runs one seed: start, configure, faults, heal, converge. */
@@ -187,7 +190,45 @@ final class Simulation {
         if (new AddressConflictScenario(world).run()) {
             var _ = convergeForGood(ConvergenceBound.of(world.settings));
         }
+        if (interruptsSplitChange(world.settings)) {
+            interruptSplitChange();
+        }
         moveVip();
+    }
+
+    /** Returns true for the worlds whose last phase crashes controllers between the bundles of a change. */
+    static boolean interruptsSplitChange(WorldSettings settings) {
+        return settings.kind() == WorldSettings.Kind.ANYTHING
+                && settings.whenEmpty() instanceof EmptyPolicy.FailOpen
+                && settings.seed() % 2 == 0;
+    }
+
+    /** Removes the fail-open table, which takes several bundles. Few changes during the faults are split. */
+    private void interruptSplitChange() {
+        ClusterState cluster = world.checks.canon.latest();
+        if (cluster.empty(cluster.history().firstKey())) {
+            return;
+        }
+        var drawn = new SeededRandom(world.settings.seed()).fork("split change");
+        Predicate<SimNode> before = world.crashesBetweenBundles;
+        world.crashesBetweenBundles = node -> {
+            boolean crashes = drawn.percent(40);
+            if (crashes) {
+                world.count(Nemesis.CRASH_BETWEEN_BUNDLES);
+                world.scheduler.after(Duration.ZERO, node::stop);
+                world.scheduler.after(drawn.millis(200, 2_000), node::start);
+            }
+            return crashes;
+        };
+        commitAll(List.of(new Command.SetWhenEmpty(SimTopology.LISTENER, new EmptyPolicy.Drop())));
+        world.run(Duration.ofSeconds(5));
+        world.crashesBetweenBundles = before;
+        var _ = convergeForGood(ConvergenceBound.of(world.settings));
+        await(
+                () -> world.forwarders().stream().noneMatch(node -> node.ovs.holdsRemovedSlots()),
+                () -> "the slots of a removed set were never deleted");
+        commitAll(List.of(new Command.SetWhenEmpty(SimTopology.LISTENER, world.settings.whenEmpty())));
+        var _ = convergeForGood(ConvergenceBound.of(world.settings));
     }
 
     private void carryConnections() {

@@ -13,19 +13,18 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class SplitChangeTest {
     private static final int SEEDS_MAX = 60;
-    private static final int RUNS_WITH_CRASH = 2;
 
     @Test
     void crashBetweenBundlesViolatesNoInvariant() {
-        int runs = 0;
-        for (int seed = 1; seed <= SEEDS_MAX && runs < RUNS_WITH_CRASH; seed++) {
+        boolean crashed = false;
+        for (int seed = 1; seed <= SEEDS_MAX && !crashed; seed++) {
             WorldSettings settings = WorldSettings.drawn(seed, 3);
-            if (settings.kind() == WorldSettings.Kind.ANYTHING) {
+            if (Simulation.interruptsSplitChange(settings)) {
                 Simulation.Result result = Simulation.run(settings, PlantedBug.NOTHING, Transcript.none());
                 assertTrue(result.violation().isEmpty(), () -> FailureReport.line(result));
-                runs += result.logged().containsKey(Nemesis.CRASH_BETWEEN_BUNDLES) ? 1 : 0;
+                crashed = result.logged().containsKey(Nemesis.CRASH_BETWEEN_BUNDLES);
             }
         }
-        assertTrue(runs == RUNS_WITH_CRASH, "too few seeds crash between bundles");
+        assertTrue(crashed, "no seed crashes between bundles");
     }
 }
