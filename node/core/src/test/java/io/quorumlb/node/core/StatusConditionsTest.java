@@ -90,6 +90,7 @@ class StatusConditionsTest {
     @Test
     void unreachableSwitch() {
         n2.ovs.reachable = false;
+        n2.deliver(new NodeEvent.SwitchLost("connection closed"));
         assertReported(FindingCode.SWITCH_UNREACHABLE, "n2", "");
     }
 
