@@ -67,8 +67,6 @@ class ProbeAdmissionTest {
     void firstProbesFollowEachOtherInBatches() {
         cluster.run(Duration.ofMillis(20));
         assertEquals(32, probed());
-        cluster.run(Duration.ofMillis(20));
-        assertEquals(32 + 144, probed());
         cluster.run(Duration.ofMillis(1500));
         assertEquals(MEMBERS, probed());
     }

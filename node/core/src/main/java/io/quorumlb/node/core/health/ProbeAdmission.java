@@ -27,9 +27,6 @@ final class ProbeAdmission {
 
     private static final int BATCH_AFTER_WAIT = 128;
 
-    /** The batch of a bulk. The probes of three nodes then stay below nginx's default backlog of 511. */
-    private static final int BULK_BATCH = 144;
-
     private static final IdSummary<MemberProbe, Integer> IN_FLIGHT =
             new IdSummary<>(probe -> probe.queue().pending().size(), Integer::sum);
 
@@ -49,8 +46,7 @@ final class ProbeAdmission {
         int inFlight = IN_FLIGHT.of(step.probes()).orElse(0);
         room = IN_FLIGHT_MAX - inFlight;
         if (inFlight <= BATCH / 2 || nextBatch.map(step.now::reached).orElse(true)) {
-            int batch = backlog.isBulk() ? BULK_BATCH : BATCH;
-            batchRoom = inFlight <= BATCH / 2 ? batch : BATCH_AFTER_WAIT;
+            batchRoom = inFlight <= BATCH / 2 ? BATCH : BATCH_AFTER_WAIT;
             nextBatch = Optional.empty();
         }
     }
