@@ -181,7 +181,7 @@ final class VipDifference {
                 fragments || sharesPool
                         ? List.of(
                                 listener.poolId(),
-                                listener.reachesOtherPools() ? listener.pools() : Set.of(),
+                                listener.reachesOtherPools() ? listener.pools() : List.of(),
                                 listener.vip().family(),
                                 listener.hash(),
                                 listener.remembered(),
