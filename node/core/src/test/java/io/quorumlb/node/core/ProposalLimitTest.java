@@ -2,6 +2,7 @@ package io.quorumlb.node.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlb.consensus.log.ProposalQueue;
 import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.AdminState;
@@ -15,23 +16,26 @@ import org.junit.jupiter.api.Test;
 /** A leader whose proposals are slow to commit. */
 class ProposalLimitTest {
 
+    private static final int LIMIT = ProposalQueue.GROUP_COMMANDS_MAX;
+
     private final SimCluster cluster = SimCluster.converged();
     private final NodeDriver leader = cluster.node(ClusterFixture.N1);
 
     @Test
     void furtherPoolsWaitUntilEarlierProposalsHaveEnded() {
         leader.muted.add(NodeEffect.Propose.class);
-        for (int i = 0; i < 32; i++) {
+        for (int i = 0; i < LIMIT; i++) {
             addPool(i);
         }
-        cluster.until(() -> leader.logged("generation proposed pool=p").size() >= 32, Duration.ofSeconds(5));
+        cluster.until(() -> leader.logged("generation proposed pool=p").size() >= LIMIT, Duration.ofSeconds(5));
 
-        addPool(32);
+        addPool(LIMIT);
         cluster.run(Duration.ofSeconds(3));
-        assertEquals(0, leader.logged("generation proposed pool=p32 ").size());
+        assertEquals(
+                0, leader.logged("generation proposed pool=p" + LIMIT + " ").size());
 
         leader.muted.clear();
-        int last = cluster.log.state().model().pool("p32").orElseThrow().id();
+        int last = cluster.log.state().model().pool("p" + LIMIT).orElseThrow().id();
         cluster.until(() -> cluster.log.state().generationNumber(last) > 0, Duration.ofSeconds(5));
     }
 
