@@ -5,6 +5,7 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.net.Tunnel;
 import io.quorumlb.net.TunnelType;
 import io.quorumlb.proto.v1.Forwarding;
+import io.quorumlb.proto.v1.Pool;
 import java.util.List;
 
 /** Names, parses and explains forwarding modes. */
@@ -48,18 +49,21 @@ public final class ForwardingText {
      * Returns the client address that members see and the setup that they need, one message per line. The cluster itself
      * warns about the setup for direct server return.
      */
-    public static List<String> consequences(Forwarding mode, String pool) {
-        return switch (mode) {
-            case FORWARDING_SOURCE_NAT ->
-                List.of(
-                        "members need no change, but see a node's address instead of the client's",
-                        "to keep the client's address, use --forwarding direct");
+    public static List<String> consequences(Pool pool) {
+        return switch (pool.getForwarding()) {
+            case FORWARDING_SOURCE_NAT -> {
+                String effect = "members need no change, but see a node's address instead of the client's";
+                // A single-primary pool has no other mode.
+                yield pool.getSinglePrimary()
+                        ? List.of(effect)
+                        : List.of(effect, "to keep the client's address, use --forwarding direct");
+            }
             case FORWARDING_DIRECT, FORWARDING_TUNNEL -> List.of("members see the client's address");
             case FORWARDING_NAT, FORWARDING_UNSPECIFIED, UNRECOGNIZED ->
                 List.of(
                         "members see the client's address",
                         "each member must route its replies through the nodes: see 'lbctl pool member-setup %s'"
-                                .formatted(pool));
+                                .formatted(pool.getName()));
         };
     }
 

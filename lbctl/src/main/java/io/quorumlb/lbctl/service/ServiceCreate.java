@@ -119,7 +119,7 @@ public final class ServiceCreate implements SessionCommand {
         }
         ApplyResponse created = creation.commit();
         session.print(created, (response, page) -> show(response, service, page));
-        ForwardingText.consequences(service.getPools(0).getForwarding(), name).forEach(session::report);
+        ForwardingText.consequences(service.getPools(0)).forEach(session::report);
         return switch (level) {
             case NONE, COMMITTED -> ExitCode.SUCCESS;
             case INSTALLED -> session.waits().awaitInstalled(new InstallTarget(name, 0, created.getRevision()));

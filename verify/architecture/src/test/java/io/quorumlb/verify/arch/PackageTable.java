@@ -298,7 +298,7 @@ final class PackageTable {
                         "maglev",
                         "net")
                 .with(SLF4J);
-        shell("simulated.log", "consensus.log", "consensus.machine", "consensus.model", "consensus.wire");
+        shell("simulated.log", "consensus.log", "consensus.machine", "consensus.model", "consensus.wire", "proto.v1");
         shell(
                 "simulated.ovs",
                 "linux.conntrack",
