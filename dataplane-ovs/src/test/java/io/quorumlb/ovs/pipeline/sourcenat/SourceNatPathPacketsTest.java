@@ -105,11 +105,13 @@ public class SourceNatPathPacketsTest extends ThreeNodeFixture {
         for (boolean own : List.of(true, false)) {
             vipCookies = own;
             long sent = net.node(1).datapath().flowModsSent();
+            // The switches are shared with the other tests of this class.
+            long foreign = net.node(1).datapath().foreignChanges();
             serve(pool(1));
 
             assertTrue(net.node(1).datapath().flowModsSent() > sent);
             assertEquals(List.of(), net.node(1).datapath().readBack().foreign());
-            assertEquals(0, net.node(1).datapath().foreignChanges());
+            assertEquals(foreign, net.node(1).datapath().foreignChanges());
             assertEquals(FlatHost.OK, open.serverSpeaks());
             assertEquals(FlatHost.OK, connect(net.client(), 80).serverSpeaks());
         }
