@@ -184,6 +184,7 @@ class OperationCommandsTest {
         return Samples.converged().toBuilder()
                 .setFeatureLevel(1)
                 .setFeatureLevelHeldBy("node n3 runs a version that has 1")
+                .addWarnings("two nodes cannot fail over")
                 .build();
     }
 

@@ -37,6 +37,7 @@ public final class ClusterStatusView implements View<GetClusterStatusResponse> {
                             .formatted(status.getFeatureLevel(), status.getFeatureLevelHeldBy()),
                     Cell.Tone.WARNING));
         }
+        status.getWarningsList().forEach(warning -> page.line(new Cell("warning: " + warning, Cell.Tone.WARNING)));
         page.blankLine().table(NodeTable.table(status.getNodesList(), page.width()));
         page.blankLine().table(pools(status));
         showForwarding(status, page);

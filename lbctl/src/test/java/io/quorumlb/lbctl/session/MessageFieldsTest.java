@@ -11,7 +11,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class MessageFieldsTest {
-    private static final Set<String> VIEW_SHOWS_WARNINGS = Set.of("ListServices", "ListClientConnections");
+    private static final Set<String> VIEW_SHOWS_WARNINGS =
+            Set.of("GetClusterStatus", "ListServices", "ListClientConnections");
 
     /** The Java client relies on the same naming rule to recognize reads. */
     @Test
