@@ -47,7 +47,8 @@ class ScaleTest {
     @Test
     void spokesSendLessAndStillSeeEveryNodeAndTheirOwnFaults() {
         World world = Simulation.converged(WorldSettings.measured(SAMPLING_NODES, 3));
-        world.run(Duration.ofSeconds(2));
+        // The last changes of the start follow some seconds after the first convergence.
+        world.run(Duration.ofSeconds(7));
         LoadMeasurement.Load idle = world.load.measure();
         // Twice a second: 5 hubs to 10 nodes and 6 spokes to 5 hubs. A full mesh sends 220.
         assertTrue(idle.messages() < 2 * (50 + 30) * 1.1, idle::toString);

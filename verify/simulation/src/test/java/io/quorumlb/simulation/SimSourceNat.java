@@ -181,6 +181,7 @@ final class SimSourceNat {
             List<NatCopy> found = replicator.receive(world.mischief.sourceNat.request(request));
             request.copies().forEach(copy -> world.note(node, () -> "stores from %s %s".formatted(sender.id, copy)));
             if (!request.wanted().isEmpty()) {
+                found.forEach(world.sourceNat::onWanted);
                 world.note(node, () -> "%s wants %s, and gets %s".formatted(sender.id, request.wanted(), found));
             }
             return new NatPeers.Done(found);

@@ -19,6 +19,8 @@ final class SourceNatChecks {
     private final List<SourceNatConnection> connections = new ArrayList<>();
     /** The requests of the connections that have closed too early to be copied. */
     private final Set<Tuple> closedEarly = new HashSet<>();
+    /** The requests of the connections that a peer has asked for, which are copied at any age. */
+    private final Set<Tuple> wanted = new HashSet<>();
 
     SourceNatChecks(World world) {
         this.world = world;
@@ -59,6 +61,11 @@ final class SourceNatChecks {
     /** Notes a connection's first packet. An earlier connection with the same ports is gone by then. */
     void onOpen(Tuple request) {
         closedEarly.remove(request);
+        wanted.remove(request);
+    }
+
+    void onWanted(NatCopy copy) {
+        wanted.add(copy.request());
     }
 
     void onClosedEarly(Tuple request) {
@@ -66,7 +73,7 @@ final class SourceNatChecks {
     }
 
     void onCopy(NatCopy copy) {
-        if (closedEarly.contains(copy.request())) {
+        if (closedEarly.contains(copy.request()) && !wanted.contains(copy.request())) {
             throw new InvariantViolation(
                     Invariant.SHORT_CONNECTIONS_ARE_NOT_COPIED,
                     "%s is sent at %d ms".formatted(copy, world.now() / 1_000_000));
