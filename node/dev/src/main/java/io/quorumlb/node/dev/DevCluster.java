@@ -77,7 +77,8 @@ final class DevCluster implements AutoCloseable {
                 })
                 .toList();
         // Start in parallel: each node dials its peers at once, and retries only after a delay.
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        // Virtual threads that load the same classes can pin all carriers, and then deadlock on a class loader's lock.
+        try (var threads = Executors.newCachedThreadPool()) {
             for (Future<Boolean> started : threads.invokeAll(starts)) {
                 started.get();
             }
