@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.revision;
 
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.revision.Holdings.Holding;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -8,6 +9,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * The most recent revisions, from which each earlier configuration can be reconstructed. Revisions that were evicted
@@ -15,8 +17,9 @@ import java.util.function.ToLongFunction;
  *
  * @param revisions oldest first and without gaps; at most {@value #COUNT_MAX} are {@link Revision#isRetained retained}
  * @param bytes their approximate size, at most {@value #BYTES_MAX}
+ * @param holdings each caller's part of the retained ones
  */
-public record RevisionHistory(List<Revision> revisions, long bytes) {
+public record RevisionHistory(List<Revision> revisions, long bytes, Holdings holdings) {
     /** The maximum number of revisions; a further one evicts one. */
     public static final int COUNT_MAX = 4_096;
 
@@ -38,25 +41,38 @@ public record RevisionHistory(List<Revision> revisions, long bytes) {
 
     /** Returns an empty history. */
     public static RevisionHistory none() {
-        return new RevisionHistory(List.of(), 0);
+        return of(List.of());
     }
 
     /** Returns a history of the given revisions, oldest first. */
     public static RevisionHistory of(List<Revision> revisions) {
+        List<Revision> retained =
+                revisions.stream().filter(Revision::isRetained).toList();
         return new RevisionHistory(
-                revisions, revisions.stream().mapToLong(Revision::bytes).sum());
+                revisions, bytesOf(revisions), Holdings.of(retained, Revision::caller, Revision::bytes));
+    }
+
+    private static long bytesOf(List<Revision> revisions) {
+        return revisions.stream().mapToLong(Revision::bytes).sum();
     }
 
     /** Appends a revision and evicts the oldest ones that no longer fit. */
     public RevisionHistory with(Revision next) {
-        SlidingList<Revision> all = SlidingList.copyOf(revisions).with(next);
-        long size = bytes + next.bytes();
+        RevisionHistory all = appending(next);
+        long size = all.bytes;
         int evicted = 0;
-        while (evicted < all.size() && (size > BYTES_MAX || all.size() - evicted > COUNT_MAX)) {
-            size -= all.get(evicted).bytes();
+        while (evicted < all.revisions.size() && (size > BYTES_MAX || all.revisions.size() - evicted > COUNT_MAX)) {
+            size -= all.revisions.get(evicted).bytes();
             evicted++;
         }
-        return new RevisionHistory(all.withoutFirst(evicted), size);
+        return evicted == 0 ? all : all.replacing(0, evicted, List.of());
+    }
+
+    private RevisionHistory appending(Revision next) {
+        return new RevisionHistory(
+                SlidingList.copyOf(revisions).with(next),
+                bytes + next.bytes(),
+                holdings.with(next.caller(), next.bytes()));
     }
 
     /**
@@ -68,28 +84,25 @@ public record RevisionHistory(List<Revision> revisions, long bytes) {
         if (next.bytes() > BYTES_MAX) {
             return none();
         }
-        var history = new RevisionHistory(SlidingList.copyOf(revisions).with(next), bytes + next.bytes());
+        RevisionHistory history = appending(next);
         while (history.bytes > BYTES_MAX) {
             history = history.evictedBytes() > BYTES_MAX / 2
                     ? history.dropOldest()
-                    : history.evictFairly(Revision::bytes, now);
+                    : history.evictFairly(Holding::olderBytes, now);
         }
-        boolean tooMany =
-                history.revisions.size() > COUNT_MAX && history.retained().size() > COUNT_MAX;
-        return tooMany ? history.evictFairly(_ -> 1, now) : history;
+        return history.holdings.total(Holding::count) > COUNT_MAX
+                ? history.evictFairly(Holding::olderCount, now)
+                : history;
     }
 
     private long evictedBytes() {
-        return revisions.stream()
-                .filter(entry -> !entry.isRetained())
-                .mapToLong(Revision::bytes)
-                .sum();
+        return bytes - holdings.total(Holding::bytes);
     }
 
-    private RevisionHistory evictFairly(ToLongFunction<Revision> size, Configuration now) {
-        List<Revision> retained = retained();
-        long number = retained.get(FairShare.selectEviction(retained, Revision::caller, size))
-                .number();
+    private RevisionHistory evictFairly(ToLongFunction<Holding> measure, Configuration now) {
+        Stream<Revision> retained = revisions.stream().filter(Revision::isRetained);
+        long number =
+                holdings.selectEviction(retained, Revision::caller, measure).number();
         int at = SlidingList.search(revisions, Revision::number, number);
         return at == 0 ? dropOldest() : combine(at, now);
     }
@@ -131,10 +144,17 @@ public record RevisionHistory(List<Revision> revisions, long bytes) {
                 && revisions.get(at).bytes() <= 2 * size + SMALL_BYTES;
     }
 
+    /** Replaces a range, in which each retained revision is the oldest of its caller, by evicted entries. */
     private RevisionHistory replacing(int from, int to, List<Revision> entries) {
+        List<Revision> removed = revisions.subList(from, to);
+        Holdings held = holdings;
+        for (Revision entry : removed) {
+            held = entry.isRetained() ? held.withoutOldest(entry.caller(), entry.bytes()) : held;
+        }
         return new RevisionHistory(
                 SlidingList.copyOf(revisions).replacing(from, to, entries),
-                bytes - of(revisions.subList(from, to)).bytes + of(entries).bytes);
+                bytes - bytesOf(removed) + bytesOf(entries),
+                held);
     }
 
     /** Returns the revisions that can be listed and undone, oldest first. */
@@ -155,10 +175,12 @@ public record RevisionHistory(List<Revision> revisions, long bytes) {
      */
     public Optional<Model> poolAt(Configuration now, int poolId, long number) {
         boolean unchanged = number <= now.revision();
-        for (long later = now.revision(); unchanged && later > number; later--) {
-            unchanged = revision(later)
-                    .filter(one -> !one.reverseDelta().touchesPool(poolId, now.model()))
-                    .isPresent();
+        int at = SlidingList.search(revisions, Revision::number, number + 1);
+        for (long later = number + 1; unchanged && later <= now.revision(); later++, at++) {
+            unchanged = at < revisions.size()
+                    && revisions.get(at).isRetained()
+                    && revisions.get(at).number() == later
+                    && !revisions.get(at).reverseDelta().touchesPool(poolId, now.model());
         }
         return unchanged
                 ? Optional.of(now.model())

@@ -38,6 +38,9 @@ class RevisionHistoryTest {
     private void changeAs(String caller, int objects) {
         Revision revision = next(new TreeMap<>(), objects).by(caller);
         history = history.withFairEviction(revision, now);
+        if (revision.number() % 64 == 0) {
+            assertEquals(RevisionHistory.of(history.revisions()).holdings(), history.holdings());
+        }
     }
 
     private Revision next(SortedMap<Integer, LoadBalancer> owners, int objects) {

@@ -1,8 +1,9 @@
 package io.quorumlb.consensus.machine.state;
 
 import io.quorumlb.consensus.model.Caller;
-import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.revision.FairShare;
+import io.quorumlb.consensus.revision.Holdings;
+import io.quorumlb.consensus.revision.Holdings.Holding;
 import io.quorumlb.consensus.revision.SlidingList;
 import java.util.List;
 import java.util.Optional;
@@ -12,13 +13,19 @@ import java.util.Optional;
  * durable as its write.
  *
  * @param records oldest first, at most {@value #COUNT_MAX}
+ * @param holdings each caller's part of them
  */
-public record AuditTrail(List<WriteRecord> records) {
+public record AuditTrail(List<WriteRecord> records, Holdings holdings) {
     /** The maximum number of records; a further one evicts one. */
     public static final int COUNT_MAX = 10_000;
 
     public AuditTrail {
         records = SlidingList.copyOf(records);
+    }
+
+    /** Creates a trail of the given records, oldest first. */
+    public AuditTrail(List<WriteRecord> records) {
+        this(records, Holdings.of(records, AuditTrail::holder, _ -> 0));
     }
 
     /** Returns an empty trail. */
@@ -42,21 +49,21 @@ public record AuditTrail(List<WriteRecord> records) {
     /** Appends a record. A full trail evicts the oldest record of the caller that has the most. */
     AuditTrail with(WriteRecord record, int featureLevel) {
         SlidingList<WriteRecord> all = SlidingList.copyOf(records).with(record);
+        Holdings held = holdings.with(holder(record), 0);
         if (all.size() <= COUNT_MAX) {
-            return new AuditTrail(all);
+            return new AuditTrail(all, held);
         }
-        int evicted = featureLevel < FairShare.SINCE ? 0 : FairShare.selectEviction(all, Holder::of, _ -> 1);
-        return new AuditTrail(all.replacing(evicted, evicted + 1, List.of()));
+        WriteRecord evicted = featureLevel < FairShare.SINCE
+                ? all.getFirst()
+                : held.selectEviction(all.stream(), AuditTrail::holder, Holding::olderCount);
+        int at = SlidingList.search(all, WriteRecord::sequence, evicted.sequence());
+        return new AuditTrail(all.replacing(at, at + 1, List.of()), held.withoutOldest(holder(evicted), 0));
     }
 
     /** A caller's writes without effect count separately, so that repeating one does not erase its real changes. */
-    private record Holder(String caller, Role role, boolean withoutEffect) {
-        static Holder of(WriteRecord record) {
-            Caller caller = record.author().caller();
-            return new Holder(
-                    caller.name(),
-                    caller.role(),
-                    record.unchanged() && record.author().changes().isEmpty());
-        }
+    private static String holder(WriteRecord record) {
+        Caller caller = record.author().caller();
+        boolean withoutEffect = record.unchanged() && record.author().changes().isEmpty();
+        return (withoutEffect ? "unchanged " : "changed ") + caller.role().name() + " " + caller.name();
     }
 }

@@ -8,11 +8,14 @@ import io.quorumlb.consensus.machine.command.StoredResponse;
 import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.consensus.revision.FairShare;
+import io.quorumlb.consensus.revision.Holdings;
+import io.quorumlb.consensus.revision.Holdings.Holding;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * The outcomes of recent writes by request ID, so that a retry returns the first result instead of being applied again.
@@ -24,9 +27,13 @@ import java.util.function.ToLongFunction;
  * @param clockMillis the replicated clock, in milliseconds since 1970
  * @param minutes the results by minute of the replicated clock and by request ID; at most {@value #COUNT_MAX} in total
  * @param audit the audit records, which are kept regardless of age
+ * @param holdings each caller's results and response bytes, by minute
  */
 public record RequestCache(
-        long clockMillis, SortedMap<Long, SortedMap<RequestId, CachedResult>> minutes, AuditTrail audit) {
+        long clockMillis,
+        SortedMap<Long, SortedMap<RequestId, CachedResult>> minutes,
+        AuditTrail audit,
+        SortedMap<Long, Holdings> holdings) {
     /** The maximum number of cached writes. Further writes are rejected until the oldest minute expires. */
     public static final int COUNT_MAX = 65_536;
 
@@ -72,11 +79,31 @@ public record RequestCache(
         public CachedResult(String content, Outcome.Done done) {
             this(content, done, Optional.empty(), "");
         }
+
+        private long responseBytes() {
+            return response.map(StoredResponse::size).orElse(0);
+        }
     }
 
-    /** Copies the outer map. The per-minute maps are shared. */
+    /** Copies the outer maps. The per-minute maps are shared. */
     public RequestCache {
         minutes = Collections.unmodifiableSortedMap(new TreeMap<>(minutes));
+        holdings = Collections.unmodifiableSortedMap(new TreeMap<>(holdings));
+    }
+
+    /** Creates a cache of the given results. */
+    public RequestCache(
+            long clockMillis, SortedMap<Long, SortedMap<RequestId, CachedResult>> minutes, AuditTrail audit) {
+        this(clockMillis, minutes, audit, holdingsOf(minutes));
+    }
+
+    private static SortedMap<Long, Holdings> holdingsOf(SortedMap<Long, SortedMap<RequestId, CachedResult>> minutes) {
+        SortedMap<Long, Holdings> all = new TreeMap<>();
+        minutes.forEach((minute, results) -> all.put(
+                minute,
+                Holdings.of(results.values(), CachedResult::caller, CachedResult::responseBytes)
+                        .unordered()));
+        return all;
     }
 
     /** Returns an empty cache. */
@@ -117,7 +144,7 @@ public record RequestCache(
                 .filter(caller ->
                         !isStalled(origin.stampMillis()) && share(caller).isExceeded(total, COUNT_MAX - total))
                 .flatMap(caller -> {
-                    long own = heldBy(caller, _ -> 1);
+                    long own = heldBy(caller, Holding::count);
                     return share(caller).isExceeded(own + 1, COUNT_MAX - total)
                             ? tooMany(
                                     "'%s' made %d writes within ten minutes, which is its share of the %d request IDs: retry in a minute, or combine changes in one Apply"
@@ -138,19 +165,11 @@ public record RequestCache(
         return caller.isConfined() ? TENANT_SHARE : OPERATOR_SHARE;
     }
 
-    private long heldBy(Caller caller, ToLongFunction<CachedResult> size) {
-        String key = caller.quotaKey();
-        return sum(result -> result.caller().equals(key) ? size.applyAsLong(result) : 0);
-    }
-
-    private long sum(ToLongFunction<CachedResult> size) {
-        long sum = 0;
-        for (SortedMap<RequestId, CachedResult> minute : minutes.values()) {
-            for (CachedResult result : minute.values()) {
-                sum += size.applyAsLong(result);
-            }
-        }
-        return sum;
+    private long heldBy(Caller caller, ToLongFunction<Holding> measure) {
+        return holdings.values().stream()
+                .flatMap(minute -> Stream.ofNullable(minute.byHolder().get(caller.quotaKey())))
+                .mapToLong(measure)
+                .sum();
     }
 
     private boolean isStalled(long millis) {
@@ -203,17 +222,19 @@ public record RequestCache(
         if (millis <= clockMillis) {
             return this;
         }
-        return new RequestCache(millis, minutes.tailMap(minute(millis) - MINUTES_KEPT), audit);
+        long first = minute(millis) - MINUTES_KEPT;
+        return new RequestCache(millis, minutes.tailMap(first), audit, holdings.tailMap(first));
     }
 
     private boolean hasRoomFor(StoredResponse response, Optional<Caller> writer) {
-        ToLongFunction<CachedResult> size = result ->
-                result.response().isPresent() ? result.response().get().size() : 0;
-        long total = response.size() + sum(size);
+        long total = response.size()
+                + holdings.values().stream()
+                        .mapToLong(minute -> minute.total(Holding::bytes))
+                        .sum();
         long free = RESPONSE_BYTES_MAX - total;
         return free >= 0
                 && writer.filter(caller -> share(caller).isExceeded(total, free)
-                                && share(caller).isExceeded(response.size() + heldBy(caller, size), free))
+                                && share(caller).isExceeded(response.size() + heldBy(caller, Holding::bytes), free))
                         .isEmpty();
     }
 
@@ -231,14 +252,19 @@ public record RequestCache(
         SortedMap<Long, SortedMap<RequestId, CachedResult>> next = new TreeMap<>(minutes);
         SortedMap<RequestId, CachedResult> present =
                 new TreeMap<>(minutes.getOrDefault(minute(clockMillis), new TreeMap<>()));
-        present.put(
-                origin.request(),
-                new CachedResult(
-                        origin.content(),
-                        done,
-                        origin.response().filter(response -> hasRoomFor(response, caller)),
-                        caller.map(Caller::quotaKey).orElse("")));
+        var result = new CachedResult(
+                origin.content(),
+                done,
+                origin.response().filter(response -> hasRoomFor(response, caller)),
+                caller.map(Caller::quotaKey).orElse(""));
+        present.put(origin.request(), result);
         next.put(minute(clockMillis), Collections.unmodifiableSortedMap(present));
-        return new RequestCache(clockMillis, next, trail);
+        SortedMap<Long, Holdings> held = new TreeMap<>(holdings);
+        held.put(
+                minute(clockMillis),
+                held.getOrDefault(minute(clockMillis), Holdings.NONE)
+                        .with(result.caller(), result.responseBytes())
+                        .unordered());
+        return new RequestCache(clockMillis, next, trail, held);
     }
 }
