@@ -49,6 +49,9 @@ final class RatisStateMachine extends BaseStateMachine {
     /** A snapshot of an idle log delays no entry, so it needs this many times fewer commands. */
     static final int IDLE_FACTOR = 20;
 
+    /** With fewer members, encoding a snapshot takes a few milliseconds. */
+    static final int BACKGROUND_MEMBERS_MIN = 1000;
+
     private static final Logger LOG = LoggerFactory.getLogger(RatisStateMachine.class);
     private static final long SNAPSHOT_RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -68,6 +71,8 @@ final class RatisStateMachine extends BaseStateMachine {
     private long indexOffset;
     /** The index of the last command in the newest snapshot; used only by the apply thread. */
     private long snapshotIndex;
+    /** The snapshot that another thread encodes; used only by the apply thread. */
+    private Optional<CompletableFuture<SnapshotStore.Encoded>> encoding = Optional.empty();
 
     private volatile long idleAt = RaftLog.INVALID_LOG_INDEX;
 
@@ -163,6 +168,7 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     private void load() throws IOException {
+        encoding = Optional.empty();
         Optional<SnapshotStore.Snapshot> snapshot = snapshots.load();
         if (snapshot.isPresent()) {
             state = snapshot.get().state();
@@ -192,13 +198,38 @@ final class RatisStateMachine extends BaseStateMachine {
         if (commands < tuning.snapshotEntries() || !SnapshotStore.isWorthSaving(state, commands)) {
             return RaftLog.INVALID_LOG_INDEX;
         }
+        return encode(snapshot).map(encoded -> save(encoded, now)).orElse(RaftLog.INVALID_LOG_INDEX);
+    }
+
+    /**
+     * Returns a snapshot to store now. A large state of a busy log is encoded on another thread, so that entries are
+     * applied meanwhile; a later call returns it.
+     */
+    private Optional<SnapshotStore.Encoded> encode(SnapshotStore.Snapshot current) {
+        if (current.at().getIndex() == idleAt || state.model().members().size() < BACKGROUND_MEMBERS_MIN) {
+            encoding = Optional.empty();
+            return Optional.of(new SnapshotStore.Encoded(current));
+        }
+        if (encoding.isEmpty()) {
+            encoding = Optional.of(CompletableFuture.supplyAsync(
+                    () -> new SnapshotStore.Encoded(current),
+                    task -> Thread.ofPlatform().daemon().name("snapshot").start(task)));
+        }
+        Optional<CompletableFuture<SnapshotStore.Encoded>> done = encoding.filter(CompletableFuture::isDone);
+        if (done.isPresent()) {
+            encoding = Optional.empty();
+        }
+        return done.map(CompletableFuture::join);
+    }
+
+    private long save(SnapshotStore.Encoded encoded, long now) {
         try {
-            snapshots.save(snapshot);
+            snapshots.save(encoded);
             // The purge that follows may delete the entry with the voters.
             sync().forceMetadata();
             snapshotFailedAt = OptionalLong.empty();
-            snapshotIndex = snapshot.index();
-            return at.getIndex();
+            snapshotIndex = encoded.snapshot.index();
+            return encoded.snapshot.at().getIndex();
         } catch (IOException e) {
             if (snapshotFailedAt.isEmpty()) {
                 LOG.warn(

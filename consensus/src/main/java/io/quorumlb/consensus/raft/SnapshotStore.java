@@ -41,7 +41,7 @@ final class SnapshotStore {
     /** On average, snapshots write at most this many members for each entry of the log. */
     private static final int MEMBERS_PER_ENTRY = 2;
 
-    private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
+    private final SimpleStateMachineStorage storage = new SnapshotFiles();
     private final Path directory;
     private final String identity;
 
@@ -148,26 +148,44 @@ final class SnapshotStore {
     }
 
     /**
-     * Returns true if enough commands have passed for a state of this size. No entry is applied while a snapshot is
-     * written, so a fixed interval would make the cost per write grow with the number of members.
+     * Returns true if enough commands have passed for a state of this size. A fixed
+     * interval would make the cost per write grow with the number of members.
      */
     static boolean isWorthSaving(ClusterState state, long commandsSinceSnapshot) {
         return commandsSinceSnapshot * MEMBERS_PER_ENTRY
                 >= state.model().members().size();
     }
 
-    /** Writes a snapshot atomically; after a crash the previous one remains in effect. */
+    /** A snapshot in its stored form. */
+    static final class Encoded {
+        final Snapshot snapshot;
+        private final byte[] bytes;
+        private final MD5Hash digest;
+
+        /** Encodes a snapshot. The state is immutable, so any thread may do this. */
+        Encoded(Snapshot snapshot) {
+            this.snapshot = snapshot;
+            bytes = SnapshotCodec.toWire(snapshot.state()).toBuilder()
+                    .setIndexOffset(snapshot.indexOffset())
+                    .build()
+                    .toByteArray();
+            digest = digest(bytes);
+        }
+    }
+
     void save(Snapshot snapshot) throws IOException {
-        byte[] bytes = SnapshotCodec.toWire(snapshot.state()).toBuilder()
-                .setIndexOffset(snapshot.indexOffset())
-                .build()
-                .toByteArray();
+        save(new Encoded(snapshot));
+    }
+
+    /** Writes a snapshot atomically; after a crash the previous one remains in effect. */
+    void save(Encoded encoded) throws IOException {
+        Snapshot snapshot = encoded.snapshot;
         File file =
                 storage.getSnapshotFile(snapshot.at().getTerm(), snapshot.at().getIndex());
         Path temporary = file.toPath().resolveSibling(file.getName() + ".tmp");
-        DurableFiles.writeOwnerOnly(temporary, bytes);
+        DurableFiles.writeOwnerOnly(temporary, encoded.bytes);
         // Write the checksum first, so that a snapshot under its final name always has one.
-        MD5Hash digest = digest(bytes);
+        MD5Hash digest = encoded.digest;
         MD5FileUtil.saveMD5File(file, digest);
         DurableFiles.move(temporary, file.toPath(), StandardCopyOption.ATOMIC_MOVE);
         storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), snapshot.at()));
