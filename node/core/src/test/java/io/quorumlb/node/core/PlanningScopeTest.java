@@ -98,6 +98,22 @@ class PlanningScopeTest {
     }
 
     @Test
+    void theBatchWindowGrowsUnderAStreamOfWritesAndEndsWithIt() {
+        leader.muted.add(NodeEffect.Propose.class);
+        for (int pool = 0; pool < POOLS; pool++) {
+            var _ = drainAndCountProposals("p" + pool);
+        }
+        assertEquals(Duration.ofMillis(400), leader.state().planning().batchWindow());
+
+        leader.muted.clear();
+        cluster.run(Duration.ofSeconds(10));
+        cluster.forget();
+        cluster.log.operator(Command.setMemberAdmin("p0", "m0", AdminState.ENABLED));
+        cluster.run(TICK);
+        assertEquals(1, leader.logged("generation proposed").size());
+    }
+
+    @Test
     void aBulkChangeIsCommittedForEveryPool() {
         cluster.forget();
         drainInEveryPool();

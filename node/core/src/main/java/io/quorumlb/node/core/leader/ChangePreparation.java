@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Step 1 of a planned change, on the leader: every node that forwards tracks the slots before they move. Otherwise a
@@ -98,6 +99,29 @@ final class ChangePreparation {
         return true;
     }
 
+    /** Returns the end of the wait for a pool's planned generation; empty if it is not being prepared. */
+    static Optional<MonotonicTime> waitEnd(StepContext step, int poolId) {
+        long next = step.log().cluster().generationNumber(poolId) + 1;
+        return step.planning()
+                .pool(poolId)
+                .preparation()
+                .filter(begun -> begun.generation() == next)
+                .map(begun -> begun.since().plus(WAIT_MAX))
+                .filter(end -> !step.now.reached(end));
+    }
+
+    /** Returns true if a pool's preparation lacks the confirmation of a reachable peer, so that a scan cannot finish it. */
+    static boolean awaitsPeer(StepContext step, int poolId) {
+        if (waitEnd(step, poolId).isEmpty()) {
+            return false;
+        }
+        NodeState state = step.state();
+        return forwarding(step)
+                .filter(node -> !node.equals(step.settings().self()))
+                .map(node -> ClusterViews.view(state, node, step.now))
+                .anyMatch(peer -> peer.reachable() && !hasInstalled(state.cluster(), peer, poolId));
+    }
+
     /** Returns true if the plan takes a member out that has failed or is held down, which never waits. */
     static boolean isUrgent(ClusterState cluster, Plan.Commit commit) {
         Command.CommitGeneration command = commit.command();
@@ -112,11 +136,14 @@ final class ChangePreparation {
     /** Returns the forwarding nodes that do not report the pools' handovers as installed. */
     private static List<NodeView> unconfirmed(StepContext step, List<Pool> pools) {
         NodeState state = step.state();
-        return step.settings().forwarders().stream()
-                .filter(state.cluster().nodes()::isForwarding)
+        return forwarding(step)
                 .map(node -> ClusterViews.view(state, node, step.now))
                 .filter(node -> !pools.stream().allMatch(pool -> hasInstalled(state.cluster(), node, pool.id())))
                 .toList();
+    }
+
+    private static Stream<NodeId> forwarding(StepContext step) {
+        return step.settings().forwarders().stream().filter(step.log().cluster().nodes()::isForwarding);
     }
 
     private static boolean hasInstalled(ClusterState cluster, NodeView node, int poolId) {

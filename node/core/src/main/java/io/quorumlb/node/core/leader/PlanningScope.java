@@ -34,13 +34,16 @@ import org.jspecify.annotations.Nullable;
 /** Selects the pools for a planning scan: those whose inputs changed, and those whose {@link ScanTimes time} has come. */
 final class PlanningScope {
     /** A scan takes no further pool after this many members, which keeps steps short. */
-    private static final int MEMBERS_MAX = 1000;
+    private static final int MEMBERS_MAX = 200;
 
     /** The pause before the remaining pools are scanned. It leaves most of the CPU to the other tasks. */
-    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration PAUSE = Duration.ofMillis(20);
 
     /** Writes that overlap are planned together, so that they share Raft syncs, switch changes and gossip messages. */
     private static final Duration BATCH_WINDOW = Duration.ofMillis(100);
+
+    /** The window doubles up to this length while each batch finds the previous one still in progress. */
+    private static final Duration BATCH_WINDOW_MAX = Duration.ofMillis(400);
 
     /**
      * No scan starts while this many generations are in flight, if each needs its own Raft log entry. More would time out
@@ -144,7 +147,18 @@ final class PlanningScope {
         if (step.now.reached(step.planning().batchUntil())) {
             boolean busy = !Proposals.inFlight(step, ProposalTopic.GENERATION).isEmpty()
                     || step.datapath().comparison().attempt().isPresent();
-            step.setPlanning(step.planning().withBatchUntil(busy ? step.now.plus(BATCH_WINDOW) : step.now));
+            Duration last = step.planning().batchWindow();
+            boolean continues = !step.now.reached(step.planning().batchUntil().plus(BATCH_WINDOW));
+            Duration window = !busy
+                    ? Duration.ZERO
+                    : continues && last.isPositive()
+                            ? Collections.min(List.of(last.multipliedBy(2), BATCH_WINDOW_MAX))
+                            : BATCH_WINDOW;
+            step.setPlanning(step.planning()
+                    .with()
+                    .batchUntil(step.now.plus(window))
+                    .batchWindow(window)
+                    .build());
         }
         return step.planning().batchUntil();
     }
@@ -154,9 +168,12 @@ final class PlanningScope {
         SortedSet<Integer> changed = step.datapath().handovers().pools().changedSince(last.handovers());
         return changed.isEmpty()
                 ? List.of()
-                : changed.stream()
-                        .filter(id -> step.planning().pool(id).hasPendingCommit())
-                        .toList();
+                : changed.stream().filter(id -> mayProceed(step, id)).toList();
+    }
+
+    /** Returns true if a change in a node's report of a pool can be the one that its generation waits for. */
+    private static boolean mayProceed(StepContext step, int poolId) {
+        return step.planning().pool(poolId).hasPendingCommit() && !ChangePreparation.awaitsPeer(step, poolId);
     }
 
     /** Returns the pools with a changed observation, or a changed report that a pending generation may wait for. */
@@ -186,8 +203,7 @@ final class PlanningScope {
                 EntryKey key = entry.key();
                 if (key.kind() == EntryKey.MEMBER) {
                     members.add(key.id());
-                } else if (key.kind() == EntryKey.POOL
-                        && step.planning().pool(key.id()).hasPendingCommit()) {
+                } else if (key.kind() == EntryKey.POOL && mayProceed(step, key.id())) {
                     pools.add(key.id());
                 }
             }

@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /**
  * Limits the generations in flight that only apply configuration changes; further pools wait in arrival order. The rate of
- * these generations thus falls when commits get slow, which leaves an overloaded cluster's CPUs to writes and health changes.
+ * these generations thus falls when commits or the leader's installs get slow, which leaves an overloaded cluster's CPUs to writes and health changes.
  */
 final class RoutineGenerations {
     /** Half of a Raft log entry; the rest is left to writes. */
@@ -26,6 +26,9 @@ final class RoutineGenerations {
 
     /** The limit while each generation needs its own entry. */
     private static final int UNGROUPED_IN_FLIGHT_MAX = 4;
+
+    /** Waiting pools proceed in groups, which share the fixed cost of an entry and of a bundle on every node. */
+    private static final int GROUP_MIN = IN_FLIGHT_MAX / 2;
 
     private RoutineGenerations() {}
 
@@ -80,7 +83,11 @@ final class RoutineGenerations {
 
     /** Returns true if a waiting pool may proceed. */
     static boolean hasNext(StepContext step) {
-        return !step.planning().deferred().isEmpty() && room(step) > 0;
+        if (step.planning().deferred().isEmpty()) {
+            return false;
+        }
+        long room = room(step);
+        return room >= GROUP_MIN || (room > 0 && (!isGrouped(step) || inFlight(step) == 0));
     }
 
     /** Removes and returns the waiting pools that may proceed, but no further pool after the given number of members. */
@@ -88,7 +95,7 @@ final class RoutineGenerations {
         List<Integer> next = new ArrayList<>();
         Deadlines queue = step.planning().deferred();
         int members = 0;
-        for (long room = room(step); room > 0 && members < membersMax && !queue.isEmpty(); room--) {
+        for (long room = hasNext(step) ? room(step) : 0; room > 0 && members < membersMax && !queue.isEmpty(); room--) {
             next.add(queue.first());
             members += step.log().cluster().model().membersOf(next.getLast()).size();
             queue = queue.without(next.getLast());
@@ -98,12 +105,28 @@ final class RoutineGenerations {
     }
 
     private static long room(StepContext step) {
-        boolean grouped = step.log().cluster().featureLevel() >= ProposalQueue.GROUPS_SINCE;
-        return (grouped ? IN_FLIGHT_MAX : UNGROUPED_IN_FLIGHT_MAX)
-                - Proposals.inFlight(step, ProposalTopic.GENERATION).stream()
-                        .filter(key ->
-                                routinePlan(step, Math.toIntExact(key.id())).isPresent())
-                        .count();
+        // Some room stays, so that a leader whose switch is stuck does not stop the other nodes' changes.
+        int limit = Math.max(UNGROUPED_IN_FLIGHT_MAX, IN_FLIGHT_MAX - uninstalledPools(step));
+        return (isGrouped(step) ? limit : UNGROUPED_IN_FLIGHT_MAX) - inFlight(step);
+    }
+
+    private static boolean isGrouped(StepContext step) {
+        return step.log().cluster().featureLevel() >= ProposalQueue.GROUPS_SINCE;
+    }
+
+    private static long inFlight(StepContext step) {
+        return Proposals.inFlight(step, ProposalTopic.GENERATION).stream()
+                .filter(key -> routinePlan(step, Math.toIntExact(key.id())).isPresent())
+                .count();
+    }
+
+    /** Returns the number of pools that wait for this node's switch. A change of health would wait behind them. */
+    private static int uninstalledPools(StepContext step) {
+        return step.datapath()
+                .comparison()
+                .basis()
+                .map(basis -> basis.suspects().pools().size())
+                .orElse(0);
     }
 
     private static Optional<Plan.Commit> routinePlan(StepContext step, int poolId) {

@@ -11,11 +11,15 @@ import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Finds the time at which a pool must be scanned again even if none of its inputs changes. */
 final class ScanTimes {
     /** The period while a change is held or pending, which can end for many reasons. */
     private static final Duration POLL = Duration.ofMillis(100);
+
+    /** The period during a preparation. Its confirmations start a scan, and slow ones must not cause more. */
+    private static final Duration PREPARATION_POLL = Duration.ofMillis(500);
 
     private final StepContext step;
     private MonotonicTime next;
@@ -53,7 +57,9 @@ final class ScanTimes {
 
     private void addPlan(Pool pool, PoolHistory history, PoolHistory.Planned planned) {
         if (!(planned.plan() instanceof Plan.Keep)) {
-            add(step.now.plus(POLL));
+            Optional<MonotonicTime> prepared = ChangePreparation.waitEnd(step, pool.id());
+            prepared.ifPresent(this::add);
+            add(step.now.plus(prepared.isPresent() ? PREPARATION_POLL : POLL));
         }
         switch (planned.view().phase()) {
             case TOO_SOON ->

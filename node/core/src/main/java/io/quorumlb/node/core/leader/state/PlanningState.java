@@ -4,6 +4,7 @@ import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.node.core.memo.Deadlines;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param deferred the time since which each pool has waited to propose a change of its configuration
  * @param pausedUntil the end of the pause after a scan that left due pools
  * @param batchUntil the time at which the writes of the current batch are planned
+ * @param batchWindow the length of that batch
  * @param basis the inputs at the last check; empty before the first
  * @param leaderTerm this node's current term as leader; empty if it does not lead
  */
@@ -26,6 +28,7 @@ public record PlanningState(
         Deadlines deferred,
         MonotonicTime pausedUntil,
         MonotonicTime batchUntil,
+        Duration batchWindow,
         Optional<PlanningBasis> basis,
         Optional<LeaderTerm> leaderTerm)
         implements PlanningStateBuilder.With {
@@ -45,6 +48,7 @@ public record PlanningState(
                 Deadlines.NONE,
                 now,
                 now,
+                Duration.ZERO,
                 Optional.empty(),
                 Optional.empty());
     }
