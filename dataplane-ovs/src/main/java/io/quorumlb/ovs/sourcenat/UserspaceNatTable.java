@@ -61,6 +61,9 @@ public final class UserspaceNatTable implements NatTable {
     /** A flow change waits for one batch at most. */
     private static final int REQUESTS_PER_BATCH = 256;
 
+    /** Identifies the two reports of one packet. */
+    private record PacketKey(Tuple translated, TcpHeader tcp) {}
+
     private record Closed(NatConnection connection, long expiresAt) {}
 
     private final NatSwitch bridge;
@@ -76,8 +79,8 @@ public final class UserspaceNatTable implements NatTable {
     /** The latest connections that have closed without a copy, for an operator's lookup. */
     private final ArrayDeque<Closed> closed = new ArrayDeque<>();
 
-    /** The reports that await the one of the other side, by their translated tuple. */
-    private final LinkedHashMap<Tuple, ReportedPacket> unpaired = new LinkedHashMap<>();
+    /** The reports that await the one of the other side. */
+    private final LinkedHashMap<PacketKey, ReportedPacket> unpaired = new LinkedHashMap<>();
 
     private long session;
     private long losses;
@@ -202,14 +205,13 @@ public final class UserspaceNatTable implements NatTable {
         }
     }
 
-    /** The two reports of one packet can arrive in either order. */
+    /** The two reports of one packet can arrive in either order, and between those of other packets of its batch. */
     private void pair(Tuple translated, ReportedPacket packet) {
         boolean memberSide = SourceNatFlows.reportsMemberSide(packet.frame().cookie());
-        ReportedPacket other = unpaired.remove(translated);
-        if (other == null
-                || SourceNatFlows.reportsMemberSide(other.frame().cookie()) == memberSide
-                || !other.tcp().equals(packet.tcp())) {
-            unpaired.put(translated, packet);
+        var key = new PacketKey(translated, packet.tcp());
+        ReportedPacket other = unpaired.remove(key);
+        if (other == null || SourceNatFlows.reportsMemberSide(other.frame().cookie()) == memberSide) {
+            unpaired.put(key, packet);
             if (unpaired.size() > UNPAIRED_MAX) {
                 unpaired.pollFirstEntry();
             }

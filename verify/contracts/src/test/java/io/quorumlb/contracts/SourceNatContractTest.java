@@ -81,6 +81,7 @@ class SourceNatContractTest {
     private static final int SYN = 0x02;
     private static final int SYN_ACK = 0x12;
     private static final int ACK = 0x10;
+    private static final int PSH = 0x08;
     private static final int RST = 0x04;
     private static final MacAddress CLIENT_MAC = FlatFixture.mac(50);
     private static final MacAddress MEMBER_MAC = FlatFixture.mac(21);
@@ -120,6 +121,7 @@ class SourceNatContractTest {
 
             ovs.appctl("revalidator/purge");
             assertEquals(counters(real), counters(model));
+            both.interleaveReports();
         }
     }
 
@@ -192,6 +194,33 @@ class SourceNatContractTest {
                     modelTable.byRequest(List.of(request)).getFirst().map(NatConnection::reply));
         }
 
+        /**
+         * A busy switch receives a handshake's ACK and the first request in one batch. It then reports both packets on the
+         * client side before it reports them on the member side. A dummy port has no batches, so this reorders the reports.
+         */
+        void interleaveReports() throws DatapathException {
+            List<IncomingFrame> ack = reportsOfHandshake(ACK);
+            List<IncomingFrame> data = reportsOfHandshake(ACK | PSH);
+            NatTable table = new UserspaceNatTable(real, ZONES, () -> TIMEOUTS, () -> 0);
+            List.of(ack.get(0), data.get(0), ack.get(1), data.get(1)).forEach(table::onReport);
+            assertEquals(
+                    Optional.of(reply),
+                    table.byRequest(List.of(request)).getFirst().map(NatConnection::reply));
+        }
+
+        /** Returns the two reports of a connection whose first ACK has the given flags, and deletes it. */
+        private List<IncomingFrame> reportsOfHandshake(int flags) throws DatapathException {
+            exchange(request, SYN, reply, SYN_ACK);
+            DummyPort.receive(ovs, packet(CLIENT_MAC, request, flags));
+            List<IncomingFrame> reports = new ArrayList<>();
+            Await.until("two reports", () -> {
+                real.poll().ifPresent(reports::add);
+                return reports.size() == 2;
+            });
+            onBothTables(table -> table.delete(List.of(copy(request, reply, 0).client())));
+            return reports;
+        }
+
         void exchangeDatagrams() throws DatapathException {
             for (int i = 0; i < 2; i++) {
                 exchange(udp(request), 0, udp(reply), 0);
@@ -245,14 +274,18 @@ class SourceNatContractTest {
             assertEquals(List.of(sent.reversed(), CLIENT_MAC), List.of(back.tuple(), back.destinationMac()));
         }
 
-        /** Sends a packet through both switches, and returns it as it leaves the simulated one. */
-        private Optional<Packet> send(MacAddress sender, Tuple tuple, int flags) throws DatapathException {
+        private static Packet packet(MacAddress sender, Tuple tuple, int flags) {
             IpAddress from = tuple.source();
             IpAddress to = tuple.destination();
-            Packet packet = tuple.protocol() == Tuple.TCP
+            return tuple.protocol() == Tuple.TCP
                     ? Packet.tcp(PORT, sender, nodeMac(1), from, tuple.sourcePort(), to, tuple.destinationPort())
                             .with(Field.TCP_FLAGS, flags)
                     : Packet.udp(PORT, sender, nodeMac(1), from, tuple.sourcePort(), to, tuple.destinationPort());
+        }
+
+        /** Sends a packet through both switches, and returns it as it leaves the simulated one. */
+        private Optional<Packet> send(MacAddress sender, Tuple tuple, int flags) throws DatapathException {
+            Packet packet = packet(sender, tuple, flags);
             DummyPort.receive(ovs, packet);
             Verdict verdict = model.forward(packet);
             compare();
