@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The ARP and ND packet sockets of one interface. Broadcasts have their own sockets, so that a flood of them displaces
@@ -104,12 +105,17 @@ final class InterfaceSockets {
 
     /** Reads a bounded number of pending frames. Closes the sockets on an error. */
     void read(Consumer<NeighbourUpdate> updates) {
+        read(_ -> true, updates);
+    }
+
+    /** Reads only the sockets that a poll has reported as ready. */
+    void read(Predicate<Pollable> ready, Consumer<NeighbourUpdate> updates) {
         long now = System.nanoTime();
         boolean filterChanged = floods.expire(now);
         try {
             for (Map.Entry<Kind, PacketSocket> socket : sockets.entrySet()) {
                 boolean broadcast = BROADCASTS.contains(socket.getKey());
-                for (int i = 0; i < FRAMES_PER_ROUND_MAX; i++) {
+                for (int i = 0; i < FRAMES_PER_ROUND_MAX && ready.test(socket.getValue()); i++) {
                     Optional<byte[]> frame = socket.getValue().read();
                     if (frame.isEmpty()) {
                         break;

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Sends ARP requests and neighbour solicitations from the node's internal ports, and receives replies, unsolicited
@@ -32,7 +33,7 @@ import java.util.function.Consumer;
  * and moves for all. Unrelated traffic costs a bounded number of reads and bounded memory. Thread-safe.
  */
 public final class NeighbourResolver implements AutoCloseable {
-    private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
     /** The shortest time between two rounds. Together with the frame limit per round, it bounds the cost of a flood. */
     private static final Duration PAUSE = Duration.ofMillis(5);
 
@@ -154,10 +155,11 @@ public final class NeighbourResolver implements AutoCloseable {
         sockets.values().forEach(socket -> channels.addAll(socket.channels()));
         Set<NeighbourUpdate> updates = new LinkedHashSet<>();
         Optional<NeighbourSubscription> subscription = changes;
+        Predicate<Pollable> ready = _ -> true;
         try {
-            Poller.await(channels, POLL_TIMEOUT);
+            ready = Poller.await(channels, POLL_TIMEOUT)::contains;
             awaitRound();
-            if (changes.isPresent()) {
+            if (changes.filter(ready).isPresent()) {
                 read(changes.get(), updates);
             }
         } catch (LinuxException _) {
@@ -167,7 +169,7 @@ public final class NeighbourResolver implements AutoCloseable {
             subscription = Optional.empty();
         }
         for (InterfaceSockets socket : sockets.values()) {
-            socket.read(update -> collect(update, updates));
+            socket.read(ready, update -> collect(update, updates));
         }
         if (!updates.isEmpty()) {
             listener.accept(List.copyOf(updates));

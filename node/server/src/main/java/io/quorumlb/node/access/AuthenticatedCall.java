@@ -16,6 +16,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.net.PlainText;
+import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.proto.v1.AuditRecord;
 import io.quorumlb.proto.v1.WriteOptions;
 import java.util.EnumSet;
@@ -120,7 +121,12 @@ final class AuthenticatedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         closed = true;
         if (!status.isOk()) {
             received.filter(details -> details.write().isPresent() || NOT_ALLOWED.contains(status.getCode()))
-                    .ifPresent(details -> rejected.add(record(details, status)));
+                    .map(details -> record(details, status))
+                    // A caller's shed writes share one record and its log lines, whatever their objects.
+                    .map(record -> ApiErrors.hasRetryHint(trailers)
+                            ? record.toBuilder().clearObject().build()
+                            : record)
+                    .ifPresent(rejected::add);
         }
         super.close(status, trailers);
         resources.responseComplete();

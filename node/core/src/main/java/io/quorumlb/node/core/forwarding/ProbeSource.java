@@ -5,6 +5,7 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
+import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.InstalledFlow;
@@ -62,9 +63,18 @@ public sealed interface ProbeSource {
             return new Unattached("interface %s of segment %s has no address in %s"
                     .formatted(attachment.interfaceName(), segment.name(), prefix.get()));
         }
-        return forwardsLocalTraffic(snapshot.get(), port.get())
+        return isVerified(step.datapath(), segment, port.get()) || forwardsLocalTraffic(snapshot.get(), port.get())
                 ? new Found(address.get())
                 : new Unavailable("the switch does not have the flows of segment %s yet".formatted(segment.name()));
+    }
+
+    /** Returns true if the last dump matched an intent with this port, which saves building its flows for each probe. */
+    private static boolean isVerified(SwitchState datapath, Segment segment, Port port) {
+        return datapath.verified()
+                        .map(intent -> intent.segments().get(segment.name()))
+                        .filter(verified -> verified.port().equals(port))
+                        .isPresent()
+                && datapath.verified().equals(datapath.compared());
     }
 
     private static boolean forwardsLocalTraffic(SwitchSnapshot snapshot, Port port) {
