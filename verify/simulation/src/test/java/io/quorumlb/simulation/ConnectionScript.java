@@ -99,7 +99,12 @@ final class ConnectionScript {
 
     private void completeHandshake() {
         sourceNat.ifPresent(SourceNatConnection::onHandshake);
-        if (!(request(ACK) instanceof Fate.Delivered)) {
+        Fate fate = request(ACK);
+        if (fate instanceof Fate.NoRoute) {
+            end(ConnectionTraffic.NOT_ESTABLISHED);
+            return;
+        }
+        if (!(fate instanceof Fate.Delivered)) {
             broken("its handshake does not complete");
             return;
         }

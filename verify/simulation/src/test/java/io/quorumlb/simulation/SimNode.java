@@ -333,6 +333,11 @@ final class SimNode {
         routesConfirmedAt = world.scheduler.nowNanos();
     }
 
+    /** Returns true if its controller has started or thawed within a time. */
+    boolean resumedWithin(Duration time) {
+        return world.scheduler.nowNanos() - disturbedAt < time.toNanos();
+    }
+
     /** Returns true if nothing but its own choice has kept it from traffic for a while. */
     boolean couldServe() {
         return acting()

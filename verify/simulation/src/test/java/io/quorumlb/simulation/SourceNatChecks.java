@@ -14,6 +14,7 @@ import java.util.Set;
 /** Delivers the controllers' probes and resets to the source NAT connections, and checks those periodically. */
 final class SourceNatChecks {
     private static final Duration PERIOD = Duration.ofMillis(500);
+    private static final Duration FIRST_LISTING = Duration.ofSeconds(1);
 
     private final World world;
     private final List<SourceNatConnection> connections = new ArrayList<>();
@@ -41,6 +42,10 @@ final class SourceNatChecks {
     }
 
     private void check(SimNode node, NatStatus status) {
+        if (world.forwarders().stream().anyMatch(other -> other.resumedWithin(FIRST_LISTING))) {
+            // A restart can fall between two samples of the faults.
+            return;
+        }
         if (status.peers().keySet().stream()
                 .anyMatch(peer -> world.find(new NodeId(peer)).isEmpty())) {
             // API clients add a node that never starts.

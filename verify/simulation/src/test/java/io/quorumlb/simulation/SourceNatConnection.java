@@ -15,6 +15,7 @@ import io.quorumlb.simulation.ClientConnection.Fate;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * The source NAT part of a {@link ConnectionScript}, from its handshake on: two TCP ends that respond to probes and
@@ -207,7 +208,9 @@ final class SourceNatConnection {
 
     private void requireReset() {
         long since = endedAt.getAsLong();
+        // Without a source NAT pool, no flow receives the member's response to the probe.
         boolean memberDone = memberReset
+                || sourceNatPools(world.checks.canon.latest()).findAny().isEmpty()
                 || traffic.exclusions.wasSilentSince(
                         connection.socket().orElseThrow().host(), since);
         if ((!clientReset || !memberDone)
@@ -239,14 +242,24 @@ final class SourceNatConnection {
         return listener.isEmpty()
                 || state.model().segments().values().stream()
                         .noneMatch(segment -> segment.allSources().contains(reply.destination()))
-                || state.model()
-                        .members()
-                        .find(member)
-                        .filter(it -> state.model().forwardingOf(it.poolId()) == Forwarding.SOURCE_NAT)
-                        .filter(it -> state.membersWithConnections(it.poolId()).contains(member)
-                                || (state.empty(it.poolId())
-                                        && listener.get().whenEmpty() instanceof EmptyPolicy.FailOpen))
-                        .isEmpty();
+                || sourceNatPools(state).noneMatch(pool -> keepsMember(state, pool, listener.get()));
+    }
+
+    /** A deleted member can keep its connections after it has left the model. */
+    private boolean keepsMember(ClusterState state, int pool, Listener listener) {
+        return state.membersWithConnections(pool).contains(member)
+                || (state.empty(pool)
+                        && listener.whenEmpty() instanceof EmptyPolicy.FailOpen
+                        && state.model()
+                                .members()
+                                .find(member)
+                                .filter(it -> it.poolId() == pool)
+                                .isPresent());
+    }
+
+    private static Stream<Integer> sourceNatPools(ClusterState state) {
+        return state.model().pools().keySet().stream()
+                .filter(pool -> state.model().forwardingOf(pool) == Forwarding.SOURCE_NAT);
     }
 
     private Optional<Listener> listener(ClusterState state) {

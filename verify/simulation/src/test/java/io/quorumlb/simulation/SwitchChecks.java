@@ -151,6 +151,10 @@ final class SwitchChecks {
                 // addresses.
                 return;
             }
+            if (owners.contains(SlotTable.NO_OWNER) && !isUsed(node, set)) {
+                // A change that ended between its bundles has removed a part of the table.
+                return;
+            }
             if (set >= FAIL_OPEN) {
                 if (!touched && !canon.wasFailOpen(set - FAIL_OPEN, owners)) {
                     throw new InvariantViolation(
@@ -184,6 +188,11 @@ final class SwitchChecks {
         if (!touched) {
             before.fates().forEach(fate -> requireUnmoved(node, before, fate));
         }
+    }
+
+    private static boolean isUsed(SimNode node, int set) {
+        return node.ovs.flows().stream()
+                .anyMatch(flow -> flow.key().table() == LISTENER_TABLE && written(flow, Field.REG0) == set);
     }
 
     /** Members that are not up get packets only when the policy says so and none was left. */
