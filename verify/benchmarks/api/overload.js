@@ -30,6 +30,7 @@ const MEMBER = 'quorumlb-be1';
 const POOLS = ['web', 'web2', 'web6'];
 const MEMBERS = 4;
 const LIMIT_MILLIS = 60_000;
+const RETURN_MILLIS = 4_000;
 const UNKNOWN = [status.UNKNOWN, status.DEADLINE_EXCEEDED];
 const settings = numbers();
 const figures = new Figures();
@@ -85,12 +86,24 @@ async function term() {
   return Math.max(...nodes.map(({ report }) => Number(report?.term ?? 0)));
 }
 
+function ignoreNoHold(error) {
+  if (error.code !== status.FAILED_PRECONDITION) {
+    throw error;
+  }
+}
+
 /** Freezes the member, and resolves to the milliseconds until all three switches have verified a table without it. */
 async function detection() {
   let before;
+  const begun = performance.now();
   await until('the return of the member', async () => {
     before = await Promise.all(POOLS.map(generation));
-    return before.every(({ eligible }) => eligible === MEMBERS);
+    // After a few rounds the flapping guard holds the member back.
+    const held = POOLS.filter((_, index) => before[index].eligible < MEMBERS);
+    if (performance.now() - begun > RETURN_MILLIS) {
+      await Promise.all(held.map((pool) => observer.write('OverrideGuards', { pool, guards: ['GUARD_FLAPPING'] }).catch(ignoreNoHold)));
+    }
+    return held.length === 0;
   });
   // Probes run once a second, so freeze at a random point of the interval.
   await sleep(1_000 + Math.random() * 1_000);

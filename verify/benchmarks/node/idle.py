@@ -19,6 +19,7 @@ from pathlib import Path
 
 NODES = ("n1", "n2", "n3")
 RATIO_GOAL = 2
+MEASURE_SECONDS = 60
 CERTIFY = Path(__file__).resolve().parents[3] / "cluster-compose/node/certify"
 
 
@@ -111,7 +112,7 @@ def etcd_role(client: str) -> str:
     except OSError as error:
         sys.exit(f"bench-node: etcd at {client} does not respond: {error}")
     if "etcd_server_has_leader 1" not in metrics:
-        sys.exit(f"bench-node: etcd at {client} has no leader; try a longer IDLE-SECONDS")
+        sys.exit(f"bench-node: etcd at {client} has no leader; try a longer SETTLE-SECONDS")
     return "leader" if "etcd_server_is_leader 1" in metrics else "follower"
 
 
@@ -123,7 +124,7 @@ def node_roles() -> dict[str, str]:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("etcd", help="the etcd program")
-    parser.add_argument("seconds", type=int, help="the time to settle, and the time to measure")
+    parser.add_argument("seconds", type=int, help="the time to settle")
     parser.add_argument("--threads", action="store_true", help="also list the controllers' threads")
     arguments = parser.parse_args()
     for ending in (signal.SIGTERM, signal.SIGHUP):
@@ -133,7 +134,7 @@ def main() -> None:
         pids = {node: (host_pid(node, "controller.pid"), host_pid(node, "ovs-vswitchd.pid"), etcd[node][0]) for node in NODES}
         time.sleep(arguments.seconds)
         controllers, switches, members = zip(*([Usage(pid) for pid in pids[node]] for node in NODES), strict=True)
-        time.sleep(arguments.seconds)
+        time.sleep(min(arguments.seconds, MEASURE_SECONDS))
         for usage in controllers + switches + members:
             usage.stop()
         etcd_roles = [etcd_role(client) for _, client in etcd.values()]
