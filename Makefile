@@ -30,7 +30,7 @@ install-client: ## install the Java client (io.quorumlb:client and io.quorumlb:p
 	$(MAVEN) -q -Pclient -Dquick -Dmaven.test.skip=true -pl proto/client -am install
 	@echo "installed io.quorumlb:client and io.quorumlb:proto; see proto/example"
 
-up: ## start the container lab and send 200 connections to each VIP; LAYOUT=flat selects one NIC and no BGP, OBSERVE=1 adds Prometheus
+up: ## start the container lab and send 200 connections to each VIP; LAYOUT=flat selects one NIC and no BGP, LAYOUT=witness also a witness, OBSERVE=1 adds Prometheus
 	@cluster-compose/up
 
 down: ## remove the lab's containers, networks and volumes; stop the Docker engine if make up started it
@@ -116,7 +116,7 @@ bench-api: ## measure the API of the running lab with 10,000 members
 bench-overload: ## check the running lab under API overload, with a quarter of a core per controller (as root, two minutes)
 	@$(BENCH)/bench-overload
 
-bench-node: ## measure idle CPU beside etcd, memory and controller restarts in the running lab (three minutes)
+bench-node: ## measure idle CPU beside etcd, memory and controller restarts in the running lab (seven minutes)
 	@$(BENCH)/bench-node
 
 bench-balance: ## measure least connections and a connection limit in the flat lab, beside HAProxy (as root)
@@ -133,7 +133,7 @@ bench-kubernetes: build ## measure the time from a new Service to its first resp
 chaos: ## list the faults that can be injected into the running lab
 	@for fault in $$(grep -lsE --exclude=lib.sh "^ *(announce_fault|record) " chaos/*); do sed -n "2,/^[^#]/s/^# //p" $$fault; echo; done
 
-storms: ## run and check fault storms in both layouts, recreating the lab (as root, three hours); SEEDS, FROM, MINUTES, LAYOUTS, MODES
+storms: ## run and check fault storms in all layouts, recreating the lab (as root, three hours); SEEDS, FROM, MINUTES, LAYOUTS, MODES
 	@verify/storm/storms
 
 soak: ## run one fault storm of ten minutes in the running lab (SOAK_SECONDS=n); SEEDS=n simulates n clusters instead

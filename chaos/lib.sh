@@ -38,6 +38,8 @@ target() {
 
 # Succeeds if the lab has the flat layout.
 is_flat() { [[ $(docker inspect -f '{{index .Config.Labels "quorumlb.layout"}}' quorumlb-n1) == flat ]]; }
+# Succeeds if n3 is a witness.
+has_witness() { [[ -n $(docker inspect -f '{{index .Config.Labels "quorumlb.witness"}}' quorumlb-n1) ]]; }
 # by_layout BGP FLAT: prints the text for the lab's layout.
 by_layout() { if is_flat; then echo "$2"; else echo "$1"; fi; }
 # listener POOL: prints the address and port of the TCP listener of pool web or web2.

@@ -44,10 +44,11 @@ packages_done() {
     END { print at == "" ? "resolving packages" : at (unpacked ? ", " unpacked " packages unpacked" : "") (ready ? ", " ready " ready" : "") (all && unpacked ? " of " all : "") }' "$1"
 }
 
-# Prints the layout of the lab's containers, bgp or flat, or nothing if there are none.
+# Prints the layout of the lab's containers, bgp, flat or witness, or nothing if there are none.
 existing_layout() {
   local label
-  label=$(docker inspect -f '{{index .Config.Labels "quorumlb.layout"}}' quorumlb-n1 2> /dev/null) || return 0
+  label=$(docker inspect -f '{{with .Config.Labels}}{{if index . "quorumlb.witness"}}witness{{else}}{{index . "quorumlb.layout"}}{{end}}{{end}}' \
+    quorumlb-n1 2> /dev/null) || return 0
   echo "${label:-bgp}"
 }
 
@@ -56,7 +57,10 @@ existing_layout() {
 compose() {
   local override
   local -a files=(-f "$LAB/compose.yaml")
-  [[ ${LAYOUT:-$(existing_layout)} != flat ]] || files=(-f "$LAB/flat.yaml")
+  case ${LAYOUT:-$(existing_layout)} in
+    flat) files=(-f "$LAB/flat.yaml") ;;
+    witness) files=(-f "$LAB/flat.yaml" -f "$LAB/witness.yaml") ;;
+  esac
   for override in ${QUORUMLB_OVERRIDES:-}; do
     [[ -f $LAB/$override.yaml ]] || die "QUORUMLB_OVERRIDES names '$override', but there is no $LAB/$override.yaml"
     files+=(-f "$LAB/$override.yaml")

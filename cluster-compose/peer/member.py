@@ -15,7 +15,7 @@ from http import HTTPStatus
 from typing import Any
 from urllib.parse import SplitResult, parse_qs, urlsplit
 
-PORTS = (8080, 8081, 8090, 8091, 8092, 8093, 8100, 8101, 8102, 8103)
+PORTS = (8080, 8081, 8090, 8091, 8092, 8093, 8094, 8095, 8096, 8100, 8101, 8102, 8103)
 UDP_PORTS = (5353, 5354, 5355)
 QUIET = b"quiet"
 DEAF = "/run/deaf"

@@ -38,6 +38,8 @@ final class StormIT {
                         SEED,
                         "--minutes",
                         "1",
+                        "--modes",
+                        "nat,source_nat,direct,tunnel",
                         "--history",
                         history.toString())
                 .redirectErrorStream(true)

@@ -55,6 +55,12 @@ final class Bounds {
     /** concepts/connections.md: the changes of a new pool start no handover for this time plus one probe interval. */
     static final long POOL_STARTUP = 5 * SECOND;
 
+    /** configuration/single-primary.md: a node forwards to a primary for this long after its last renewal. */
+    static final long LEASE = 3 * SECOND;
+
+    /** configuration/single-primary.md: the leader's wait for a node that has not verified a fence. */
+    static final long FENCE_WAIT = 9 * SECOND / 2;
+
     /** internals/storm-checker.md: the cluster converges after the last disruption has ended. */
     static final long CONVERGENCE = 45 * SECOND;
 

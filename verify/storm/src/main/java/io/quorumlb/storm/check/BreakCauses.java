@@ -81,7 +81,7 @@ final class BreakCauses {
     /** A cause, and a further condition on the connections that it may break. */
     private record Exemption(Cause cause, Predicate<Connection> applies) {}
 
-    BreakCauses(Service service, MemberFaults members, TrafficPaths paths, Run run) {
+    BreakCauses(Service service, MemberFaults members, TrafficPaths paths, Primaries primaries, Run run) {
         this.run = run;
         this.service = service;
         this.members = members;
@@ -93,6 +93,7 @@ final class BreakCauses {
         newPools = run.log.timesOf(event -> event.getPool().getKind() == ChangeKind.CHANGE_KIND_CREATED
                 && service.pools.contains(event.getPool().getPool().getName()));
         members.all().forEach(this::addMemberFault);
+        primaries.breaks().forEach(cause -> exemptions.add(new Exemption(cause, _ -> true)));
         members.falseVerdicts()
                 .forEach(blind ->
                         addVerdicts(blind, "", new Step(blind.from(), "no node reaches the members"), _ -> true));
@@ -383,7 +384,9 @@ final class BreakCauses {
                 return Optional.of("listener changed");
             }
         }
-        if (isSingleExchange(connection) && paths.moved(breaking) && breaking.overlapsAny(generations)) {
+        if (isSingleExchange(connection)
+                && paths.moved(breaking)
+                && (breaking.overlapsAny(generations) || service.ever(Service::adjustsLoad))) {
             return Optional.of("single exchange");
         }
         long startup = Bounds.POOL_STARTUP + service.longest(opening, Bounds::probe) + Bounds.INSTALL;

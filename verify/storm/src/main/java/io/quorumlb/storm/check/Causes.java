@@ -1,15 +1,17 @@
 package io.quorumlb.storm.check;
 
 /** All that may explain the client errors of one listener. */
-record Causes(Service service, MemberFaults members, OutageCauses outages, BreakCauses breaks) {
+record Causes(Service service, MemberFaults members, Primaries primaries, OutageCauses outages, BreakCauses breaks) {
     static Causes of(String listener, Run run) {
         var service = new Service(listener, run);
         var members = new MemberFaults(service, run);
         var paths = new TrafficPaths(service, run);
+        var primaries = new Primaries(service, members, paths, run);
         return new Causes(
                 service,
                 members,
-                new OutageCauses(service, members, paths, run),
-                new BreakCauses(service, members, paths, run));
+                primaries,
+                new OutageCauses(service, members, paths, primaries, run),
+                new BreakCauses(service, members, paths, primaries, run));
     }
 }

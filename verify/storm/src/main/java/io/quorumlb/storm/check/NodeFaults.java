@@ -35,7 +35,8 @@ final class NodeFaults {
             Kind.REMOVE_NODE);
 
     /** The node's controller may stop, while its switch forwards. */
-    static final Set<Kind> CONTROLLER_LOST = EnumSet.of(Kind.KILL_CONTROLLER, Kind.FILL_DISK, Kind.CLOCK_STEP);
+    static final Set<Kind> CONTROLLER_LOST =
+            EnumSet.of(Kind.KILL_CONTROLLER, Kind.FILL_DISK, Kind.CLOCK_STEP, Kind.REPLACE_NODE);
 
     /** The node may not apply the Raft log or vote, while its switch forwards. */
     private static final Set<Kind> STALE = EnumSet.of(
@@ -65,6 +66,7 @@ final class NodeFaults {
 
     private final Reports reports;
     private final List<Impairment> impairments = new ArrayList<>();
+    private final List<Impairment> ofForwarders;
     private final List<Span> commitStalls;
     private final List<Span> verdictStalls;
 
@@ -94,9 +96,11 @@ final class NodeFaults {
                 episode.targets().forEach(node -> impairment(episode, node).ifPresent(impairments::add));
             }
         }
+        ofForwarders =
+                impairments.stream().filter(it -> !reports.isWitness(it.node())).toList();
         List<Span> elections = Stream.concat(
                         episodes.stream().flatMap(episode -> election(episode).stream()),
-                        of(CHANGES_LEADER).stream().flatMap(this::plannedElections))
+                        ofAnyNode(CHANGES_LEADER).stream().flatMap(this::plannedElections))
                 .toList();
         commitStalls = Span.union(Stream.concat(elections.stream(), affecting(NO_VOTE, Share.QUORUM).stream()));
         verdictStalls = Span.union(Stream.concat(
@@ -130,15 +134,17 @@ final class NodeFaults {
         return reports.clusters().stream()
                 .filter(sample -> allowed.contains(sample.call().at())
                         && sample.call().node().equals(node))
-                .filter(sample -> sample.own().filter(NodeFaults::hasRecovered).isPresent())
+                .filter(sample -> sample.own()
+                        .filter(report ->
+                                !report.getLeader().isEmpty() && (reports.isWitness(node) || hasRecovered(report)))
+                        .isPresent())
                 .map(sample -> Math.min(sample.call().end(), allowed.to()))
                 .findFirst()
                 .orElse(allowed.to());
     }
 
     private static boolean hasRecovered(NodeReport report) {
-        return !report.getLeader().isEmpty()
-                && report.getPoolsList().stream().allMatch(pool -> RECOVERED.contains(pool.getState()))
+        return report.getPoolsList().stream().allMatch(pool -> RECOVERED.contains(pool.getState()))
                 && report.getDatapath().getConnectionTable().getState()
                         == ConnectionTableState.CONNECTION_TABLE_STATE_COMPLETE;
     }
@@ -180,12 +186,13 @@ final class NodeFaults {
         QUORUM,
         MAJORITY,
         /** All nodes, also those that do not vote. */
-        ALL
+        ALL,
+        FORWARDERS
     }
 
     /** Returns the times at which disruptions of the given kinds affected a share of the nodes. */
     private List<Span> affecting(Set<Kind> kinds, Share share) {
-        List<Impairment> candidates = of(kinds);
+        List<Impairment> candidates = ofAnyNode(kinds);
         List<Long> edges = Stream.concat(
                         reports.membershipChanges().stream(),
                         candidates.stream()
@@ -198,7 +205,11 @@ final class NodeFaults {
                 .mapToObj(i -> new Span(edges.get(i - 1), edges.get(i)))
                 .filter(span -> {
                     List<String> nodes = reports.nodesAt(span.from()).entrySet().stream()
-                            .filter(node -> share == Share.ALL || node.getValue() == VotingRole.VOTING_ROLE_VOTER)
+                            .filter(node -> switch (share) {
+                                case QUORUM, MAJORITY -> node.getValue() == VotingRole.VOTING_ROLE_VOTER;
+                                case ALL -> true;
+                                case FORWARDERS -> !reports.isWitness(node.getKey());
+                            })
                             .map(Map.Entry::getKey)
                             .toList();
                     // A cut link between two voters weighs as much as one further voter.
@@ -214,16 +225,25 @@ final class NodeFaults {
                             && switch (share) {
                                 case QUORUM -> affected * 2 >= nodes.size();
                                 case MAJORITY -> affected * 2 > nodes.size();
-                                case ALL -> affected >= nodes.size();
+                                case ALL, FORWARDERS -> affected >= nodes.size();
                             };
                 }));
     }
 
+    /** Returns the impairments of the forwarders. A witness's fault explains a client error only by costing a vote. */
     List<Impairment> all() {
+        return ofForwarders;
+    }
+
+    List<Impairment> withWitnesses() {
         return impairments;
     }
 
     List<Impairment> of(Set<Kind> kinds) {
+        return ofForwarders.stream().filter(it -> kinds.contains(it.kind())).toList();
+    }
+
+    private List<Impairment> ofAnyNode(Set<Kind> kinds) {
         return impairments.stream().filter(it -> kinds.contains(it.kind())).toList();
     }
 
@@ -243,7 +263,7 @@ final class NodeFaults {
                 .filter(it -> it.kind() != Kind.BLIND_OBSERVER)
                 .map(Impairment::span)
                 .toList();
-        return affecting(OUT_OF_TRAFFIC, Share.ALL).stream()
+        return affecting(OUT_OF_TRAFFIC, Share.FORWARDERS).stream()
                 .filter(span -> span.overlapsAny(otherFaults))
                 .toList();
     }
@@ -277,7 +297,7 @@ final class NodeFaults {
         Span reaction = new Span(event.from(), deadline(event.to(), time, stalls));
         return Span.union(Stream.concat(
                 Stream.of(reaction),
-                impairments.stream()
+                ofForwarders.stream()
                         .filter(it -> it.span().overlaps(reaction))
                         .map(it -> it.stale().intersect(new Span(event.from(), Span.NEVER)))));
     }

@@ -29,12 +29,13 @@ final class OutageCauses {
     private final List<Cause> forEstablished = new ArrayList<>();
     private final List<Cause> forFragments;
 
-    OutageCauses(Service service, MemberFaults members, TrafficPaths paths, Run run) {
+    OutageCauses(Service service, MemberFaults members, TrafficPaths paths, Primaries primaries, Run run) {
         this.run = run;
         this.service = service;
         this.members = members;
         this.paths = paths;
         members.all().forEach(this::addMemberFault);
+        primaries.outages().forEach(this::addForAll);
         forFragments = run.nodes.of(NodeFaults.CONTROLLER_LOST).stream()
                 .filter(lost -> paths.carriesEstablished(lost.node(), lost.span()))
                 .map(lost -> new Cause(
@@ -82,7 +83,7 @@ final class OutageCauses {
         } else if (fault.kind() != Kind.FLAP_MEMBER && !members.isUndetectable(fault)) {
             // A voter whose observation is late disputes the verdict, for one probe.
             long detection = service.longest(injection, Bounds::detection)
-                    + (run.nodes.all().stream()
+                    + (run.nodes.withWitnesses().stream()
                                     .anyMatch(node -> node.span().overlaps(injection.widen(0, Bounds.SETTLING)))
                             ? service.longest(injection, Bounds::probe)
                             : 0);

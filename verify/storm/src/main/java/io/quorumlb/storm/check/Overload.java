@@ -2,6 +2,7 @@ package io.quorumlb.storm.check;
 
 import static io.quorumlb.storm.check.Span.SECOND;
 
+import io.quorumlb.storm.history.ControllerLoad;
 import io.quorumlb.storm.history.History;
 import io.quorumlb.storm.history.HostLoad;
 import java.util.List;
@@ -18,6 +19,9 @@ final class Overload {
 
     private static final double PRESSURE_PERCENT = 90;
 
+    /** A thread that waits this long for a CPU within one sample can miss a heartbeat. */
+    private static final long CONTROLLER_WAIT = 600_000;
+
     /** A needless failover or health change has effects for so long. */
     private static final long AFTERMATH = 5 * SECOND;
 
@@ -32,8 +36,11 @@ final class Overload {
         duration = history.duration();
         Stream<Span> unsampled = new Span(0, duration)
                 .without(samples.stream().map(Overload::span)).stream().filter(gap -> gap.length() > UNSAMPLED_MAX);
-        spans = Span.union(Stream.concat(
-                unsampled, samples.stream().filter(Overload::isOverloaded).map(Overload::span)));
+        Stream<Span> late = samples.stream().filter(Overload::isOverloaded).map(Overload::span);
+        Stream<Span> starved = history.all(ControllerLoad.class).stream()
+                .filter(load -> load.waited() >= CONTROLLER_WAIT)
+                .map(load -> new Span(load.at(), load.end()));
+        spans = Span.union(Stream.of(unsampled, late, starved).flatMap(times -> times));
     }
 
     private static Span span(HostLoad sample) {

@@ -22,6 +22,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -35,6 +36,7 @@ final class Reports {
     private final List<Call> failed = new ArrayList<>();
     private final NavigableMap<Long, Map<String, VotingRole>> memberships = new TreeMap<>();
     private final List<Span> elections = new ArrayList<>();
+    private final Set<String> witnesses = new TreeSet<>();
 
     record Cluster(Call call, GetClusterStatusResponse status) {
         /** Returns the responding node's report of itself, which unlike the others is current. */
@@ -82,6 +84,9 @@ final class Reports {
             Message response = call.response().orElse(call.request());
             if (response instanceof GetClusterStatusResponse status) {
                 clusters.add(new Cluster(call, status));
+                status.getNodesList().stream()
+                        .filter(NodeStatus::getWitness)
+                        .forEach(node -> witnesses.add(node.getNode()));
             } else if (response instanceof ListServicesResponse status) {
                 services.add(new Services(call, status));
             } else if (response instanceof GetClusterStatusRequest) {
@@ -113,6 +118,10 @@ final class Reports {
     /** Returns the times between the last report of one leader and the first of a later term's. */
     List<Span> elections() {
         return elections;
+    }
+
+    boolean isWitness(String node) {
+        return witnesses.contains(node);
     }
 
     /** Returns the times at which the reported nodes or their roles changed. */

@@ -15,6 +15,8 @@ public enum Rule {
     DIGESTS(DigestRule::check),
     CONNECTIONS(ConnectionRule::check),
     OUTAGES(OutageRule::check),
+    PRIMARY(PrimaryRule::check),
+    AFFINITY(AffinityRule::check),
     STATUS(StatusRule::check),
     CONVERGENCE(ConvergenceRule::check);
 

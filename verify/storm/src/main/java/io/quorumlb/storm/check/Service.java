@@ -3,6 +3,7 @@ package io.quorumlb.storm.check;
 import static io.quorumlb.storm.check.Span.SECOND;
 
 import io.quorumlb.proto.v1.AdminState;
+import io.quorumlb.proto.v1.BalanceMethod;
 import io.quorumlb.proto.v1.ClusterEvent;
 import io.quorumlb.proto.v1.EmptyPolicy;
 import io.quorumlb.proto.v1.Forwarding;
@@ -21,6 +22,7 @@ import java.math.BigInteger;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,13 +55,15 @@ final class Service {
      * @param pools its pool, then its fallback pool
      * @param accepting by pool, the hosts of the members that are enabled, have a weight and are not held down
      * @param heldUp the hosts of the members that an operator holds up
+     * @param present the hosts of the members that exist and are not held down
      */
     record Settings(
             Optional<Listener> listener,
             boolean disabled,
             List<Pool> pools,
             Map<String, Set<String>> accepting,
-            Set<String> heldUp) {
+            Set<String> heldUp,
+            Set<String> present) {
         boolean isServed() {
             return listener.isPresent() && !disabled;
         }
@@ -115,6 +119,41 @@ final class Service {
                 : pool.getForwarding();
     }
 
+    /** Returns true if the leader changes a pool's table by its open connections. */
+    static boolean adjustsLoad(Pool pool) {
+        return pool.getBalance() == BalanceMethod.BALANCE_METHOD_LEAST_CONNECTIONS;
+    }
+
+    /** Returns true if a pool of the listener matched at some time. */
+    boolean ever(Predicate<Pool> matches) {
+        return versions.stream()
+                .flatMap(version -> version.settings().pools().stream())
+                .anyMatch(matches);
+    }
+
+    /** Returns the connections of all listeners of the listener's pools, in the order of their start. */
+    List<Connection> poolConnections() {
+        return run.listeners.stream()
+                .map(Causes::service)
+                .filter(other -> other.pools.equals(pools))
+                .flatMap(other -> other.connections.stream())
+                .sorted(Comparator.comparingLong(Connection::at))
+                .toList();
+    }
+
+    /** Returns the times at which the members that accept new connections were changed. */
+    List<Span> memberChanges() {
+        List<Span> changes = new ArrayList<>();
+        run.revisions.forEachChange((before, after) -> {
+            if (!settings(before.configuration())
+                    .accepting()
+                    .equals(settings(after.configuration()).accepting())) {
+                changes.add(after.time());
+            }
+        });
+        return changes;
+    }
+
     Optional<Listener> listener(Configuration configuration) {
         return configuration
                 .get(new ObjectKey(ObjectKind.OBJECT_KIND_LISTENER, name))
@@ -131,6 +170,7 @@ final class Service {
                 .toList();
         Map<String, Set<String>> accepting = new TreeMap<>();
         Set<String> heldUp = new TreeSet<>();
+        Set<String> present = new TreeSet<>();
         for (Pool pool : used) {
             List<Member> members = configuration.members(pool);
             accepting.put(
@@ -143,12 +183,16 @@ final class Service {
                     .filter(member -> configuration.hold(member) == HeldAs.HELD_AS_UP)
                     .map(this::host)
                     .forEach(heldUp::add);
+            members.stream()
+                    .filter(member -> configuration.hold(member) != HeldAs.HELD_AS_DOWN)
+                    .map(this::host)
+                    .forEach(present::add);
         }
         boolean disabled = listener.flatMap(it ->
                         configuration.get(new ObjectKey(ObjectKind.OBJECT_KIND_LOAD_BALANCER, it.getLoadBalancer())))
                 .filter(owner -> ((LoadBalancer) owner).getState() == LoadBalancerState.LOAD_BALANCER_STATE_DISABLED)
                 .isPresent();
-        return new Settings(listener, disabled, used, accepting, heldUp);
+        return new Settings(listener, disabled, used, accepting, heldUp, present);
     }
 
     static boolean accepts(Configuration configuration, Member member) {

@@ -134,7 +134,7 @@ final class StatusRule {
         String node = stretch.samples().getFirst().call().node();
         return Stream.concat(
                 run.nodes.commitStalls().stream(),
-                run.nodes.all().stream()
+                run.nodes.withWitnesses().stream()
                         .map(fault -> fault.node().equals(node) || fault.kind() == Kind.TAMPER_FLOW
                                 ? fault.span()
                                 : fault.stale()));

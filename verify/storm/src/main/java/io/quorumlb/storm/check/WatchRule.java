@@ -83,7 +83,7 @@ final class WatchRule {
                     long number = event.getGeneration().getNumber();
                     Long before = generations.put(pool, number);
                     Commit earlier = lastCommits.put(pool, commit);
-                    if (before != null && earlier != null && number != before + 1) {
+                    if (before != null && earlier != null && !follows(pool, before, number)) {
                         report(
                                 "generation %d of pool %s follows generation %d".formatted(number, pool, before),
                                 earlier.step(),
@@ -97,6 +97,15 @@ final class WatchRule {
                 .filter(page -> page.revision() == range.lastRevision())
                 .findFirst()
                 .ifPresent(page -> checkSkipped(last, range.lastRevision(), page.step()));
+    }
+
+    /** Watches omit the generations that only adjust the load. */
+    private boolean follows(String pool, long before, long number) {
+        return number == before + 1
+                || (number > before
+                        && run.revisions.known().stream()
+                                .flatMap(revision -> revision.configuration().pool(pool).stream())
+                                .anyMatch(Service::adjustsLoad));
     }
 
     /** Reports revisions that no change created. Only a compaction creates one without an event. */

@@ -19,6 +19,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
     @JsonSubTypes.Type(value = Disruption.class, name = "disruption"),
     @JsonSubTypes.Type(value = Connection.class, name = "connection"),
     @JsonSubTypes.Type(value = HostLoad.class, name = "host-load"),
+    @JsonSubTypes.Type(value = ControllerLoad.class, name = "controller-load"),
     @JsonSubTypes.Type(value = DnsChanged.class, name = "dns-changed"),
     @JsonSubTypes.Type(value = WebhookReceived.class, name = "webhook-received")
 })
@@ -31,6 +32,7 @@ public sealed interface Event
                 Disruption,
                 Connection,
                 HostLoad,
+                ControllerLoad,
                 DnsChanged,
                 WebhookReceived {
     /** Returns the time of the event, or of its start if it has a duration. */

@@ -19,6 +19,7 @@ import io.quorumlb.storm.run.plan.Layout;
 import io.quorumlb.storm.run.plan.Plan;
 import io.quorumlb.storm.run.plan.Round;
 import io.quorumlb.storm.run.plan.Step;
+import io.quorumlb.storm.run.record.ControllerLoadSampler;
 import io.quorumlb.storm.run.record.HostLoadSampler;
 import io.quorumlb.storm.run.record.Poll;
 import io.quorumlb.storm.run.record.Progress;
@@ -117,6 +118,8 @@ final class Storm {
     private void record() {
         try (var observing = new Workers(this::fail)) {
             observing.start("host-load", signal -> HostLoadSampler.run(recorder, signal));
+            observing.start(
+                    "controller-load", new ControllerLoadSampler(Path.of("/proc"), Layout.NODES, recorder)::run);
             observers.start(observing);
             try {
                 awaitWatchers(0);
@@ -193,7 +196,7 @@ final class Storm {
     private void run(Step step) {
         progress.print("  begin  " + step);
         ApiClient api = api("step" + steps.incrementAndGet());
-        StepResult result = new StepRunner(lab.shell(), lab.cluster(), recorder, api, step, stop).run();
+        StepResult result = new StepRunner(plan.layout(), lab.shell(), lab.cluster(), recorder, api, step, stop).run();
         results.add(result);
         progress.print(
                 switch (result) {

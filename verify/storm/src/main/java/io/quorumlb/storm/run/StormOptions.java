@@ -1,10 +1,9 @@
 package io.quorumlb.storm.run;
 
-import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.storm.run.plan.Layout;
+import io.quorumlb.storm.run.plan.Mode;
 import io.quorumlb.storm.run.plan.Plan;
 import io.quorumlb.storm.run.plan.Planner;
-import io.quorumlb.storm.run.plan.Service;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
@@ -36,7 +35,7 @@ record StormOptions(Plan plan, Optional<Path> history, boolean planOnly) {
         long seed = defaultSeed;
         long minutes = MINUTES_DEFAULT;
         Layout layout = lab;
-        List<Forwarding> modes = List.of();
+        List<Mode> modes = List.of();
         Optional<Path> history = Optional.empty();
         boolean planOnly = false;
         for (Iterator<String> rest = arguments.iterator(); rest.hasNext(); ) {
@@ -49,7 +48,7 @@ record StormOptions(Plan plan, Optional<Path> history, boolean planOnly) {
                     layout = choice(option, value(option, rest), List.of(Layout.values()), Layout::label);
                 case "--modes" ->
                     modes = Stream.of(value(option, rest).replace('-', '_').split(",", -1))
-                            .map(mode -> choice(option, mode, Layout.BGP.modes(), Service::label))
+                            .map(mode -> choice(option, mode, Layout.BGP.modes(), Mode::label))
                             .toList();
                 case "--history" -> history = Optional.of(Path.of(value(option, rest)));
                 default -> throw new IllegalArgumentException("unknown option '%s'".formatted(option));
@@ -59,7 +58,8 @@ record StormOptions(Plan plan, Optional<Path> history, boolean planOnly) {
             throw new IllegalArgumentException("the lab has the %s layout; recreate it: make down up LAYOUT=%s"
                     .formatted(lab.label(), layout.label()));
         }
-        Plan plan = Planner.plan(seed, layout, modes.isEmpty() ? layout.modes() : modes, Duration.ofMinutes(minutes));
+        Plan plan = Planner.plan(
+                seed, layout, modes.isEmpty() ? layout.defaultModes(seed) : modes, Duration.ofMinutes(minutes));
         return new StormOptions(plan, history, planOnly);
     }
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.storm.history.Call;
 import io.quorumlb.storm.history.Connection;
 import io.quorumlb.storm.history.Connection.Outcome;
+import io.quorumlb.storm.history.ControllerLoad;
 import io.quorumlb.storm.history.Disruption;
 import io.quorumlb.storm.history.Disruption.Kind;
 import io.quorumlb.storm.history.Disruption.Phase;
@@ -64,6 +65,16 @@ class CheckerTest {
                 .add(new HostLoad(0, SECOND, "client", lag, OptionalDouble.of(pressure)))
                 .history();
         assertEquals(overloads, Checker.check(history).overload().size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"700000, INCONCLUSIVE", "200000, INVALID"})
+    void starvedControllerMakesATimingFindingInconclusive(long waited, Verdict verdict) {
+        History history = new Scenario()
+                .failing(30, 31, Outcome.TIMEOUT)
+                .add(new ControllerLoad(28 * SECOND, 29 * SECOND, "n2", waited))
+                .history();
+        assertEquals(verdict, Checker.check(history).verdict());
     }
 
     @Test

@@ -281,6 +281,23 @@ public final class Scenario {
                         .formatted(generation, cause));
     }
 
+    /** Commits a generation with a number of eligible members. */
+    Scenario generation(double at, int eligible) {
+        generation++;
+        return commit(
+                at,
+                "generation { pool: 'web' number: %d expected_digest: 'digest%1$d' eligible: %d members: 3 }"
+                        .formatted(generation, eligible));
+    }
+
+    /** Adds one short connection per second that a member serves. */
+    Scenario served(String member, double from, double to) {
+        for (long at = micros(from); at <= micros(to); at += SECOND) {
+            add(served(at, at + 1_000, member, List.of()));
+        }
+        return this;
+    }
+
     /** Commits an event in text format. */
     public Scenario commit(double at, String event) {
         return commit(at, Optional.empty(), parse(ClusterEvent.newBuilder(), event));

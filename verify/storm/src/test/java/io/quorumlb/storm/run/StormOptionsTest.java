@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.storm.run.plan.Layout;
+import io.quorumlb.storm.run.plan.Mode;
 import io.quorumlb.storm.run.plan.Planner;
 import java.time.Duration;
 import java.util.List;
@@ -19,9 +19,9 @@ final class StormOptionsTest {
     }
 
     @Test
-    void defaultsAreTenMinutesOfAllModesOfTheLab() {
+    void defaultsAreTenMinutesOfTheSeedsModes() {
         assertEquals(
-                Planner.plan(99, Layout.FLAT, Layout.FLAT.modes(), Duration.ofMinutes(10)),
+                Planner.plan(99, Layout.FLAT, Layout.FLAT.defaultModes(99), Duration.ofMinutes(10)),
                 parse("").plan());
     }
 
@@ -29,9 +29,7 @@ final class StormOptionsTest {
     void planMayBeForAnotherLayout() {
         StormOptions options = parse("--seed 5 --minutes 2 --layout bgp --modes source-nat --plan");
         assertTrue(options.planOnly());
-        assertEquals(
-                Planner.plan(5, Layout.BGP, List.of(Forwarding.FORWARDING_SOURCE_NAT), Duration.ofMinutes(2)),
-                options.plan());
+        assertEquals(Planner.plan(5, Layout.BGP, List.of(Mode.SOURCE_NAT), Duration.ofMinutes(2)), options.plan());
     }
 
     @ParameterizedTest
@@ -39,7 +37,7 @@ final class StormOptionsTest {
             --seed         | --seed needs a value
             --seed x       | --seed is 'x', must be a whole number from 0
             --minutes 0    | --minutes is '0', must be a whole number from 1 to 120
-            --modes proxy | --modes is 'proxy', must be one of nat, source_nat, direct, tunnel
+            --modes proxy | --modes is 'proxy', must be one of nat, source_nat, direct, tunnel, single_primary, affinity, least_connections
             --modes nat    | the flat layout does not support the mode nat
             --layout bgp   | the lab has the flat layout; recreate it: make down up LAYOUT=bgp
             5              | unknown option '5'

@@ -259,7 +259,7 @@ final class ScratchWrites {
 
     private Pool pool(String name) {
         // A direct pool would need its VIP on the members.
-        boolean nat = layout.modes().contains(Forwarding.FORWARDING_NAT) && dice.percent(50);
+        boolean nat = layout == Layout.BGP && dice.percent(50);
         return Pool.newBuilder()
                 .setName(name)
                 .setSlots(Service.SLOTS)

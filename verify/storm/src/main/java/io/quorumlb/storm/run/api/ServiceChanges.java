@@ -11,6 +11,7 @@ import io.quorumlb.proto.v1.HeldAs;
 import io.quorumlb.proto.v1.HoldMemberRequest;
 import io.quorumlb.proto.v1.MoveVipRequest;
 import io.quorumlb.proto.v1.PrefixList;
+import io.quorumlb.proto.v1.PromoteMemberRequest;
 import io.quorumlb.proto.v1.RebalanceVipsRequest;
 import io.quorumlb.proto.v1.ReleaseMemberRequest;
 import io.quorumlb.proto.v1.SetMemberCeilingRequest;
@@ -21,6 +22,7 @@ import io.quorumlb.proto.v1.SlotFunction;
 import io.quorumlb.proto.v1.UpgradePoolRequest;
 import io.quorumlb.storm.run.plan.Dice;
 import io.quorumlb.storm.run.plan.Layout;
+import io.quorumlb.storm.run.plan.Mode;
 import io.quorumlb.storm.run.plan.Plan;
 import io.quorumlb.storm.run.plan.Service;
 import java.util.ArrayList;
@@ -81,14 +83,21 @@ final class ServiceChanges {
                     UpgradePoolRequest.newBuilder().setPool(service.pool()).setSlots(Service.SLOTS)));
         }
         kinds.add(service -> filters(service, dice));
-        if (plan.layout() == Layout.FLAT) {
-            for (String node : Layout.NODES) {
+        plan.services().stream()
+                .filter(service -> service.mode() == Mode.SINGLE_PRIMARY)
+                .forEach(primary -> kinds.add(_ -> new Change(promotion(primary, dice), promotion(primary, dice))));
+        if (plan.layout() != Layout.BGP) {
+            for (String node : plan.layout().forwarders()) {
                 kinds.add(service -> new Change(
                         MoveVipRequest.newBuilder().setAddress(service.vip()).setNode(node),
                         RebalanceVipsRequest.newBuilder()));
             }
         }
         return new ServiceChanges(plan, dice, kinds);
+    }
+
+    private static PromoteMemberRequest.Builder promotion(Service service, Dice dice) {
+        return PromoteMemberRequest.newBuilder().setPool(service.pool()).setMember(dice.pick(service.members()));
     }
 
     /** Gives a service lists that admit all of the lab's clients, so any lost packet is a finding. */

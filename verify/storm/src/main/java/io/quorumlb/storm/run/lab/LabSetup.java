@@ -6,7 +6,6 @@ import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.DeleteCascadeRequest;
 import io.quorumlb.proto.v1.DeletePrefixListRequest;
 import io.quorumlb.proto.v1.DeleteWebhookRequest;
-import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.GetClusterStatusRequest;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.LinearizableReadResponse;
@@ -30,6 +29,7 @@ import io.quorumlb.storm.run.api.Cluster;
 import io.quorumlb.storm.run.api.Convergence;
 import io.quorumlb.storm.run.api.Reads;
 import io.quorumlb.storm.run.api.Workload;
+import io.quorumlb.storm.run.plan.Mode;
 import io.quorumlb.storm.run.plan.Plan;
 import io.quorumlb.storm.run.plan.Service;
 import io.quorumlb.storm.run.record.Poll;
@@ -104,9 +104,9 @@ public final class LabSetup {
      * short idle timeouts; otherwise their holds would outlast a calm period, and their handovers the storm.
      */
     public void prepare() {
-        onMembers(Forwarding.FORWARDING_DIRECT, "ip address replace VIP dev lo");
+        onMembers(Mode.DIRECT, "ip address replace VIP dev lo");
         onMembers(
-                Forwarding.FORWARDING_TUNNEL,
+                Mode.TUNNEL,
                 "%s; ip link add storm up address %s type vxlan id %d dstport %d nolearning && ip address add VIP dev storm"
                         .formatted(DELETE_TUNNEL, Tunnel.MEMBER_MAC, Tunnel.DEFAULT.key(), Tunnel.VXLAN_PORT));
         Site.Builder site = Workload.manifest(plan).toBuilder();
@@ -138,8 +138,8 @@ public final class LabSetup {
      */
     public void restore() {
         deleteStormObjects(api);
-        onMembers(Forwarding.FORWARDING_DIRECT, "ip address flush dev lo to VIP");
-        onMembers(Forwarding.FORWARDING_TUNNEL, DELETE_TUNNEL);
+        onMembers(Mode.DIRECT, "ip address flush dev lo to VIP");
+        onMembers(Mode.TUNNEL, DELETE_TUNNEL);
         GetClusterStatusResponse now =
                 api.require(GetClusterStatusRequest.getDefaultInstance(), GetClusterStatusResponse.class);
         if (now.getSlotFunction() != slotFunction()) {
@@ -167,7 +167,7 @@ public final class LabSetup {
     }
 
     /** Runs a command on the members of a mode's pool, with the pool's address in place of {@code VIP}. */
-    private void onMembers(Forwarding mode, String command) {
+    private void onMembers(Mode mode, String command) {
         for (Service service : plan.services()) {
             if (service.mode() == mode) {
                 String line = command.replace("VIP", service.vip() + (service.ipv6() ? "/128" : "/32"));

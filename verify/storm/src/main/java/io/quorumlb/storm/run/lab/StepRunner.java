@@ -13,6 +13,7 @@ import io.quorumlb.storm.history.Disruption.Kind;
 import io.quorumlb.storm.history.Disruption.Phase;
 import io.quorumlb.storm.run.api.ApiClient;
 import io.quorumlb.storm.run.api.Cluster;
+import io.quorumlb.storm.run.plan.Layout;
 import io.quorumlb.storm.run.plan.Step;
 import io.quorumlb.storm.run.record.Poll;
 import io.quorumlb.storm.run.record.Recorder;
@@ -33,6 +34,7 @@ public final class StepRunner {
     private static final String DELETE_OLD_LOGS =
             "rm -rf /var/lib/quorumlb/raft.before-* /var/lib/quorumlb/raft-removed-*";
 
+    private final Layout layout;
     private final Shell shell;
     private final Cluster cluster;
     private final Recorder recorder;
@@ -46,7 +48,9 @@ public final class StepRunner {
      * @param api a client that no other step uses
      * @param stop shortens the step, which still leaves the node as it found it
      */
-    public StepRunner(Shell shell, Cluster cluster, Recorder recorder, ApiClient api, Step step, Signal stop) {
+    public StepRunner(
+            Layout layout, Shell shell, Cluster cluster, Recorder recorder, ApiClient api, Step step, Signal stop) {
+        this.layout = layout;
         this.shell = shell;
         this.cluster = cluster;
         this.recorder = recorder;
@@ -105,6 +109,7 @@ public final class StepRunner {
     }
 
     private StepResult removeAndAdd() {
+        boolean witness = !layout.forwarders().contains(node());
         StepResult removal = record(Kind.REMOVE_NODE, _ -> {
             Call call = api.attempt(RemoveNodeRequest.newBuilder().setId(node()).build(), RETRY_LIMIT);
             if (call.response().isPresent()) {
@@ -121,6 +126,7 @@ public final class StepRunner {
                 _ -> admit(AddNodeRequest.newBuilder()
                         .setId(node())
                         .setAddress(cluster.address(node()))
+                        .setWitness(witness)
                         .build()));
     }
 

@@ -105,6 +105,10 @@ public enum Action {
         return this != DROP_BGP || layout == Layout.BGP;
     }
 
+    boolean needsSwitch() {
+        return this == RESTART_OVS || this == TAMPER_FLOW || this == WIPE_FLOWS || this == PARTITION_CLIENT;
+    }
+
     /** Returns true if the action can affect traffic, and so deserves a round of its own. */
     boolean affectsTraffic() {
         return kind.isFault() || parts.contains(Part.ROLE);

@@ -1,15 +1,21 @@
 package io.quorumlb.storm.run.plan;
 
-import io.quorumlb.proto.v1.Forwarding;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A network layout of the lab, with the addresses that {@code cluster-compose} gives it. */
 public enum Layout {
     BGP,
-    FLAT;
+    FLAT,
+    /** The flat network, with n3 as a witness. */
+    WITNESS;
+
+    /** The number of modes that two cores sustain. */
+    private static final int MODES_DEFAULT = 4;
 
     public static final List<String> NODES = List.of("n1", "n2", "n3");
     public static final List<String> MEMBERS = List.of("be1", "be2", "be3", "be4");
@@ -19,25 +25,34 @@ public enum Layout {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns the forwarding modes that work in this layout. */
-    public List<Forwarding> modes() {
-        return this == BGP
-                ? List.of(
-                        Forwarding.FORWARDING_NAT,
-                        Forwarding.FORWARDING_SOURCE_NAT,
-                        Forwarding.FORWARDING_DIRECT,
-                        Forwarding.FORWARDING_TUNNEL)
-                : List.of(Forwarding.FORWARDING_SOURCE_NAT, Forwarding.FORWARDING_DIRECT, Forwarding.FORWARDING_TUNNEL);
+    /** Returns the nodes that have a switch. */
+    public List<String> forwarders() {
+        return this == WITNESS ? NODES.subList(0, 2) : NODES;
+    }
+
+    /** Returns the modes that work in this layout. */
+    public List<Mode> modes() {
+        return Stream.of(Mode.values())
+                .filter(mode -> this == BGP || mode != Mode.NAT)
+                .toList();
+    }
+
+    /** Returns the modes of a storm that names none. Two consecutive seeds together have all. */
+    public List<Mode> defaultModes(long seed) {
+        List<Mode> all = modes();
+        return IntStream.range(0, MODES_DEFAULT)
+                .mapToObj(i -> all.get((int) ((seed % all.size() * MODES_DEFAULT + i) % all.size())))
+                .toList();
     }
 
     /** Returns the members that a mode can reach. In the flat layout be4 is behind the router. */
-    public List<String> members(Forwarding mode) {
-        return this == FLAT && mode == Forwarding.FORWARDING_DIRECT ? MEMBERS.subList(0, 3) : MEMBERS;
+    public List<String> members(Mode mode) {
+        return this != BGP && mode == Mode.DIRECT ? MEMBERS.subList(0, 3) : MEMBERS;
     }
 
     /** Returns the name of a member's segment. */
     public String segment(String member) {
-        return this == FLAT ? "lan" : MEMBERS.indexOf(member) % 2 == 0 ? "p2" : "p3";
+        return this != BGP ? "lan" : MEMBERS.indexOf(member) % 2 == 0 ? "p2" : "p3";
     }
 
     /** Returns a member's IPv4 address. */

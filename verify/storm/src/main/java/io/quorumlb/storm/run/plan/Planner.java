@@ -1,6 +1,5 @@
 package io.quorumlb.storm.run.plan;
 
-import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.OnFailure;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,11 +34,11 @@ public final class Planner {
     /**
      * Returns the plan.
      *
-     * @param modes the forwarding modes that get traffic; they do not affect the rounds
+     * @param modes the modes that get traffic; they do not affect the rounds
      * @param length the plan has rounds until their estimated time reaches this
      * @throws IllegalArgumentException if the layout does not support a mode
      */
-    public static Plan plan(long seed, Layout layout, List<Forwarding> modes, Duration length) {
+    public static Plan plan(long seed, Layout layout, List<Mode> modes, Duration length) {
         var planner = new Planner(seed, layout);
         List<Round> rounds = new ArrayList<>();
         Duration planned = Duration.ZERO;
@@ -58,10 +57,10 @@ public final class Planner {
                 rounds);
     }
 
-    private static Service service(long seed, Layout layout, Forwarding mode) {
+    private static Service service(long seed, Layout layout, Mode mode) {
         if (!layout.modes().contains(mode)) {
             throw new IllegalArgumentException(
-                    "the %s layout does not support the mode %s".formatted(layout.label(), Service.label(mode)));
+                    "the %s layout does not support the mode %s".formatted(layout.label(), mode.label()));
         }
         var dice = new Dice(seed, mode.name());
         return new Service(
@@ -140,13 +139,14 @@ public final class Planner {
     }
 
     private Step step(Action action, Duration offset, int nodesMax, int shortestSeconds) {
+        List<String> nodes = action.needsSwitch() ? layout.forwarders() : Layout.NODES;
         List<String> targets = switch (action.targets) {
             case NONE -> List.of();
             case MEMBER -> some(Layout.MEMBERS, 1);
             case MEMBERS -> some(Layout.MEMBERS, dice.between(2, Layout.MEMBERS.size()));
-            case NODE -> some(Layout.NODES, 1);
-            case NODE_PAIR -> some(Layout.NODES, 2);
-            case NODES -> some(Layout.NODES, dice.between(1, nodesMax));
+            case NODE -> some(nodes, 1);
+            case NODE_PAIR -> some(nodes, 2);
+            case NODES -> some(nodes, dice.between(1, nodesMax));
         };
         int seconds = action.timing == Action.Timing.INSTANT ? 0 : dice.between(shortestSeconds, shortestSeconds + 8);
         return new Step(offset, action, targets, options(action), Duration.ofSeconds(seconds));

@@ -1,6 +1,5 @@
 package io.quorumlb.storm.run.plan;
 
-import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
@@ -11,10 +10,9 @@ import io.quorumlb.proto.v1.PoolGuards;
 import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.Site;
 import java.util.List;
-import java.util.Locale;
 
 /** A pool that carries the storm's traffic, with one TCP and one UDP listener on its own VIP. */
-public record Service(Layout layout, Forwarding mode, boolean ipv6, OnFailure onFailure) {
+public record Service(Layout layout, Mode mode, boolean ipv6, OnFailure onFailure) {
     /** The names of all objects that a storm creates begin with this. */
     public static final String PREFIX = "storm-";
 
@@ -24,18 +22,13 @@ public record Service(Layout layout, Forwarding mode, boolean ipv6, OnFailure on
     /** Longer than the silences of {@code chaos/storm_traffic.py}, and short enough for handovers to end. */
     private static final int IDLE_TIMEOUT_MILLIS = 60_000;
 
-    /** Returns a mode as manifests write it, such as {@code source_nat}. */
-    public static String label(Forwarding mode) {
-        return mode.name().substring("FORWARDING_".length()).toLowerCase(Locale.ROOT);
-    }
-
     /** Returns the pool's name. */
     public String pool() {
-        return PREFIX + label(mode);
+        return PREFIX + mode.label();
     }
 
     public String vip() {
-        return ipv6 ? layout.vip6(index()) : layout.vip(index());
+        return ipv6 ? layout.vip6(mode.vipIndex) : layout.vip(mode.vipIndex);
     }
 
     /** Returns the members' names, which are those of their hosts. */
@@ -45,27 +38,26 @@ public record Service(Layout layout, Forwarding mode, boolean ipv6, OnFailure on
 
     /** Returns a member with its initial settings. */
     public Member member(String name) {
-        String host =
-                ipv6 && mode != Forwarding.FORWARDING_TUNNEL ? "[" + layout.address6(name) + "]" : layout.address(name);
+        String host = ipv6 && mode != Mode.TUNNEL ? "[" + layout.address6(name) + "]" : layout.address(name);
         return Member.newBuilder()
                 .setName(name)
                 .setPool(pool())
                 .setSegment(layout.segment(name))
-                .setAddress(host + ":" + tcpPort())
+                .setAddress(host + ":" + mode.memberPort)
                 .setWeight(WEIGHT)
                 .build();
     }
 
     /** Returns both listeners. Direct and tunnel pools cannot translate ports. */
     public List<Listener> listeners() {
-        boolean direct = mode == Forwarding.FORWARDING_DIRECT || mode == Forwarding.FORWARDING_TUNNEL;
-        int udpPort = mode == Forwarding.FORWARDING_NAT ? 5354 : 5355;
+        boolean direct = mode == Mode.DIRECT || mode == Mode.TUNNEL;
+        int udpPort = mode == Mode.NAT ? 5354 : 5355;
         Listener common = Listener.newBuilder().setVip(vip()).setPool(pool()).build();
         return List.of(
                 common.toBuilder()
                         .setName(pool() + "-tcp")
                         .setProtocol(Protocol.PROTOCOL_TCP)
-                        .setPort(direct ? tcpPort() : 80)
+                        .setPort(direct ? mode.memberPort : 80)
                         .build(),
                 common.toBuilder()
                         .setName(pool() + "-udp")
@@ -81,9 +73,8 @@ public record Service(Layout layout, Forwarding mode, boolean ipv6, OnFailure on
      * the pool would not converge.
      */
     public Site manifest() {
-        Pool.Builder pool = Pool.newBuilder()
+        Pool.Builder pool = mode.configure(Pool.newBuilder())
                 .setName(pool())
-                .setForwarding(mode)
                 .setOnFailure(onFailure)
                 .setSlots(SLOTS)
                 .setTcpIdleTimeoutMillis(IDLE_TIMEOUT_MILLIS)
@@ -101,15 +92,6 @@ public record Service(Layout layout, Forwarding mode, boolean ipv6, OnFailure on
                 .addAllMembers(members().stream().map(this::member).toList())
                 .addAllListeners(listeners())
                 .build();
-    }
-
-    private int index() {
-        return Layout.BGP.modes().indexOf(mode);
-    }
-
-    /** Returns one of the ports that {@code cluster-compose/peer/member.py} serves. */
-    private int tcpPort() {
-        return 8090 + index();
     }
 
     @Override

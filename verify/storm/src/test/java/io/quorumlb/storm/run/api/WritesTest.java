@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import io.quorumlb.proto.v1.ApplyRequest;
-import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.SlotFunction;
 import io.quorumlb.storm.history.Call;
 import io.quorumlb.storm.run.DevLab;
 import io.quorumlb.storm.run.plan.Dice;
 import io.quorumlb.storm.run.plan.Layout;
+import io.quorumlb.storm.run.plan.Mode;
 import io.quorumlb.storm.run.plan.Plan;
 import io.quorumlb.storm.run.plan.Planner;
 import java.io.IOException;
@@ -29,8 +29,8 @@ final class WritesTest {
     private static final Set<String> NODE_WRITES =
             Set.of("AddNode", "ReplaceNode", "RemoveNode", "SetNodeMaintenance", "SetNodeRole");
 
-    /** These need a single-primary pool, or end or wait for the connections that the checker expects to last. */
-    private static final Set<String> NOT_DRAWN = Set.of("PromoteMember", "ResetClientConnections", "StepMemberRun");
+    /** These end or wait for the connections that the checker expects to last. */
+    private static final Set<String> NOT_DRAWN = Set.of("ResetClientConnections", "StepMemberRun");
 
     private static final int ROUNDS_MAX = 60;
 
@@ -44,7 +44,7 @@ final class WritesTest {
                         .filter(name -> !NODE_WRITES.contains(name) && !NOT_DRAWN.contains(name))
                         .collect(Collectors.toCollection(TreeSet::new));
         // Only the flat layout has owned VIPs.
-        Plan plan = Planner.plan(1, Layout.FLAT, List.of(Forwarding.FORWARDING_SOURCE_NAT), Duration.ZERO);
+        Plan plan = Planner.plan(1, Layout.FLAT, List.of(Mode.SOURCE_NAT, Mode.SINGLE_PRIMARY), Duration.ZERO);
         var dice = new Dice(1, "test");
         ServiceChanges members = ServiceChanges.ofMembers(plan, dice, Layout.MEMBERS);
         ServiceChanges pools = ServiceChanges.ofPools(plan, dice, SlotFunction.SLOT_FUNCTION_MULTIPATH);

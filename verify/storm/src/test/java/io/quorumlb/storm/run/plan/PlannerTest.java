@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.storm.history.Disruption.Kind;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
@@ -48,9 +47,12 @@ final class PlannerTest {
         assertEquals("""
                 seed 1, layout bgp: 3 rounds in about 2:33
                 pool storm-nat at 10.99.0.70, on failure drain
-                pool storm-source_nat at 10.99.0.71, on failure reset
+                pool storm-source_nat at 10.99.0.71, on failure drain
                 pool storm-direct at 10.99.0.72, on failure reset
                 pool storm-tunnel at 10.99.0.73, on failure reset
+                pool storm-single_primary at fd00:99::77, on failure drain
+                pool storm-affinity at 10.99.0.78, on failure reset
+                pool storm-least_connections at fd00:99::79, on failure reset
                 round 1 at 0:00
                   + 0.0 s  remove-and-add-node n1 20
                   + 3.6 s  mass-failure be1 be2 be3 be4 12
@@ -71,10 +73,29 @@ final class PlannerTest {
     @Test
     void shorterPlanWithFewerModesBeginsLikeTheFullOne() {
         Plan full = plan(7, Layout.BGP, 10);
-        Plan part = Planner.plan(7, Layout.BGP, List.of(Forwarding.FORWARDING_TUNNEL), Duration.ofMinutes(3));
+        Plan part = Planner.plan(7, Layout.BGP, List.of(Mode.LEAST_CONNECTIONS), Duration.ofMinutes(3));
         assertEquals(full.rounds().subList(0, part.rounds().size()), part.rounds());
         assertEquals(List.of(full.services().getLast()), part.services());
         assertTrue(part.length().toSeconds() >= 180 && part.length().toSeconds() < 250, part::describe);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void twoConsecutiveSeedsHaveAllModes(Layout layout) {
+        for (long seed = 0; seed < 20; seed++) {
+            Set<Mode> modes = EnumSet.copyOf(layout.defaultModes(seed));
+            modes.addAll(layout.defaultModes(seed + 1));
+            assertEquals(layout.modes(), List.copyOf(modes));
+        }
+    }
+
+    @Test
+    void faultsOfASwitchSpareTheWitness() {
+        List<Step> steps = steps(plan(1, Layout.WITNESS, 120))
+                .filter(step -> step.targets().contains("n3"))
+                .toList();
+        assertTrue(steps.stream().anyMatch(step -> step.action() == Action.KILL_CONTROLLER));
+        assertFalse(steps.stream().anyMatch(step -> step.action() == Action.RESTART_OVS));
     }
 
     @ParameterizedTest
@@ -86,7 +107,7 @@ final class PlannerTest {
                     .forEach(file -> scripts.add(file.getFileName().toString()));
         }
         scripts.removeAll(DRIVERS);
-        if (layout == Layout.FLAT) {
+        if (layout != Layout.BGP) {
             scripts.remove("drop-bgp");
         }
         assertEquals(
