@@ -16,7 +16,6 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.net.PlainText;
-import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.proto.v1.AuditRecord;
 import io.quorumlb.proto.v1.WriteOptions;
 import java.util.EnumSet;
@@ -26,6 +25,9 @@ import java.util.function.Supplier;
 
 /** A call by an authenticated caller. Checks the caller's role, and audits rejections and failed writes. */
 final class AuthenticatedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
+    /** The trailer of an error that is caused by load, and not by the request (gRFC A6). */
+    private static final String RETRY_HINT = "grpc-retry-pushback-ms";
+
     private static final int MESSAGE_MAX = 300;
     private static final int REQUEST_ID_MAX = 64;
     private static final Set<Status.Code> NOT_ALLOWED =
@@ -123,7 +125,7 @@ final class AuthenticatedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             received.filter(details -> details.write().isPresent() || NOT_ALLOWED.contains(status.getCode()))
                     .map(details -> record(details, status))
                     // A caller's shed writes share one record and its log lines, whatever their objects.
-                    .map(record -> ApiErrors.hasRetryHint(trailers)
+                    .map(record -> trailers.keys().contains(RETRY_HINT)
                             ? record.toBuilder().clearObject().build()
                             : record)
                     .ifPresent(rejected::add);

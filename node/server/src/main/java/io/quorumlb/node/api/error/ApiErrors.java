@@ -131,11 +131,6 @@ public final class ApiErrors {
                         .formatted(Math.ceilDiv(retryAfter.toMillis(), 1_000)));
     }
 
-    /** Returns true for the trailers of an error with a retry hint, which says nothing about the request's content. */
-    public static boolean hasRetryHint(Metadata trailers) {
-        return trailers.containsKey(RETRY_PUSHBACK);
-    }
-
     /** The code is UNAVAILABLE, because released clients retry that, but treat RESOURCE_EXHAUSTED as final. */
     private static StatusRuntimeException retryAfter(Duration delay, String reason, String message) {
         ErrorInfo info =
