@@ -14,7 +14,6 @@ public enum Layout {
     /** The flat network, with n3 as a witness. */
     WITNESS;
 
-    /** The number of modes that two cores sustain. */
     private static final int MODES_DEFAULT = 4;
 
     public static final List<String> NODES = List.of("n1", "n2", "n3");
