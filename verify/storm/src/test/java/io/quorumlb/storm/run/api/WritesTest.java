@@ -63,7 +63,9 @@ final class WritesTest {
                 for (int i = 0; i < 12; i++) {
                     Message write = scratch.next();
                     // These give the missing writes something to act on.
-                    if (missing.contains(method(write)) || method(write).matches("Apply|SetLabels|Create.*")) {
+                    if (missing.contains(method(write))
+                            || method(write).matches("Apply|SetLabels|Create.*")
+                            || missing.contains(method(write).replace("Delete", "Create"))) {
                         Call call = api.resolve(write);
                         note(call, missing);
                         call.response().ifPresent(_ -> scratch.acknowledged(call, Reads.revision(call)));
