@@ -1,16 +1,19 @@
+# Generated from the Helm chart by integrations/kubernetes/render-manifests.
 # Runs lbkube in the cluster. It needs rbac.yaml and the Secret lbkube. Set the image and the first three arguments.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: lbkube
-  namespace: quorumlb-system
+  namespace: "quorumlb-system"
 spec:
   replicas: 2
   selector:
-    matchLabels: {app.kubernetes.io/name: lbkube}
+    matchLabels:
+      app.kubernetes.io/name: lbkube
   template:
     metadata:
-      labels: {app.kubernetes.io/name: lbkube}
+      labels:
+        app.kubernetes.io/name: lbkube
     spec:
       serviceAccountName: lbkube
       securityContext:
@@ -22,10 +25,12 @@ spec:
         topologyKey: kubernetes.io/hostname
         whenUnsatisfiable: ScheduleAnyway
         labelSelector:
-          matchLabels: {app.kubernetes.io/name: lbkube}
+          matchLabels:
+            app.kubernetes.io/name: lbkube
       containers:
       - name: lbkube
-        image: registry.example.com/lbkube:1
+        image: registry.example.com/lbkube:1.0.0
+        imagePullPolicy: IfNotPresent
         args:
         - --cluster-id=prod
         - --address-pool=lan=192.0.2.100-192.0.2.149
@@ -33,6 +38,7 @@ spec:
         - --tls-ca=/etc/lbkube/ca.crt
         - --tls-cert=/etc/lbkube/client.crt
         - --tls-key=/etc/lbkube/client.key
+        - --lease-namespace=quorumlb-system
         - --http=:7410
         ports:
         - {name: http, containerPort: 7410}
@@ -47,8 +53,11 @@ spec:
           httpGet: {path: /readyz, port: http}
           timeoutSeconds: 5
         resources:
-          requests: {cpu: 50m, memory: 256Mi}
-          limits: {memory: 640Mi}
+          limits:
+            memory: 640Mi
+          requests:
+            cpu: 50m
+            memory: 256Mi
         securityContext:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true
@@ -57,4 +66,6 @@ spec:
         - {name: credentials, mountPath: /etc/lbkube, readOnly: true}
       volumes:
       - name: credentials
-        secret: {secretName: lbkube, defaultMode: 0440}
+        secret:
+          secretName: "lbkube"
+          defaultMode: 0440

@@ -1,3 +1,4 @@
+# Generated from the Helm chart by integrations/kubernetes/render-manifests.
 # The identity and permissions of lbkube, whether it runs in a pod or on a host.
 apiVersion: v1
 kind: Namespace
@@ -10,7 +11,7 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: lbkube
-  namespace: quorumlb-system
+  namespace: "quorumlb-system"
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -34,15 +35,20 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
   name: lbkube
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: lbkube}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: lbkube
 subjects:
-- {kind: ServiceAccount, name: lbkube, namespace: quorumlb-system}
+- kind: ServiceAccount
+  name: lbkube
+  namespace: "quorumlb-system"
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: lbkube
-  namespace: quorumlb-system
+  namespace: "quorumlb-system"
 rules:
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
@@ -52,7 +58,12 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: lbkube
-  namespace: quorumlb-system
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: lbkube}
+  namespace: "quorumlb-system"
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: lbkube
 subjects:
-- {kind: ServiceAccount, name: lbkube, namespace: quorumlb-system}
+- kind: ServiceAccount
+  name: lbkube
+  namespace: "quorumlb-system"

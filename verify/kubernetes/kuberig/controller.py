@@ -48,6 +48,6 @@ def stop(host: Host = FIRST) -> None:
     daemon(host).stop(signal.SIGTERM)
 
 
-def lease_holder() -> str:
-    lease = kubernetes.api("GET", f"/apis/coordination.k8s.io/v1/namespaces/quorumlb-system/leases/lbkube-{CLUSTER}")
+def lease_holder(namespace: str = "quorumlb-system") -> str:
+    lease = kubernetes.api("GET", f"/apis/coordination.k8s.io/v1/namespaces/{namespace}/leases/lbkube-{CLUSTER}")
     return str(lease["spec"].get("holderIdentity", ""))
