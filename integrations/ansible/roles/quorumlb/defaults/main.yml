@@ -1,0 +1,14 @@
+# meta/argument_specs.yml describes these variables.
+quorumlb_hosts: "{{ groups['quorumlb'] | default([]) }}"
+quorumlb_cluster: lb
+quorumlb_next_hop: []
+quorumlb_manifest: ""
+quorumlb_apply_options: []
+quorumlb_replace: []
+quorumlb_upgrade_mode: auto
+quorumlb_converge_seconds: 300
+
+quorumlb_node: "{{ inventory_hostname_short | lower }}"
+quorumlb_address: "{{ ansible_facts.default_ipv4.address | default('') }}"
+quorumlb_unused: []
+quorumlb_witness: false

@@ -1,0 +1,58 @@
+argument_specs:
+  main:
+    short_description: Install, form, configure and upgrade a quorumlb cluster
+    options:
+      quorumlb_repository:
+        type: str
+        required: true
+        description: The URL of a release's directory apt.
+      quorumlb_repository_key:
+        type: str
+        required: true
+        description: The repository's public key, as a file on the control node.
+      quorumlb_version:
+        type: str
+        required: true
+        description: The version of the packages. Raising it upgrades one node at a time.
+      quorumlb_hosts:
+        type: list
+        elements: str
+        description: The cluster's hosts. The first one keeps the CA and must not be the witness. Default is the group quorumlb.
+      quorumlb_cluster:
+        type: str
+        description: The name of a new cluster.
+      quorumlb_next_hop:
+        type: list
+        elements: str
+        description: The routers of a new cluster, if they are not those of the default routes.
+      quorumlb_manifest:
+        type: raw
+        description: The manifest to apply, as text or as a mapping.
+      quorumlb_apply_options:
+        type: list
+        elements: str
+        description: More arguments for lbctl apply, such as --prune.
+      quorumlb_replace:
+        type: list
+        elements: str
+        description: Hosts that were reinstalled or exchanged, and join again under their node ID.
+      quorumlb_upgrade_mode:
+        type: str
+        choices: [auto, maintenance, in-place]
+        description: Whether a node leaves traffic for its upgrade. With auto, it does unless a node runs a version before 1.0.0.
+      quorumlb_converge_seconds:
+        type: int
+        description: How long to wait for the cluster before and after a node's upgrade.
+      quorumlb_node:
+        type: str
+        description: This host's node ID. Default is its inventory name up to the first dot.
+      quorumlb_address:
+        type: str
+        description: The IPv4 address at which the other nodes reach this host. Default is that of its default route.
+      quorumlb_unused:
+        type: list
+        elements: str
+        description: This host's unused addresses, one per address family. A witness has none.
+      quorumlb_witness:
+        type: bool
+        description: Whether this host only votes and probes.

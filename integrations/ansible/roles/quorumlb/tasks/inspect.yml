@@ -1,0 +1,46 @@
+- name: Check the host's place in the inventory
+  ansible.builtin.assert:
+    quiet: true
+    that:
+      - inventory_hostname in quorumlb_hosts
+      - inventory_hostname != quorumlb_first or not quorumlb_witness | bool
+    fail_msg: >-
+      quorumlb_hosts, by default the group quorumlb, is {{ quorumlb_hosts }}.
+      It must contain {{ inventory_hostname }}, and must not begin with the witness.
+
+- name: Read the installed versions
+  ansible.builtin.package_facts:
+    manager: apt
+
+- name: Check the node's configuration
+  ansible.builtin.command: lbnode --check /etc/quorumlb/node.yaml
+  when: "'quorumlb-node' in ansible_facts.packages"
+  register: quorumlb_check
+  check_mode: false
+  changed_when: false
+  failed_when: false
+
+- name: Look for the node's Raft log
+  ansible.builtin.stat:
+    path: /var/lib/quorumlb/raft
+  register: quorumlb_log
+
+- name: Reject a node whose configuration has become invalid
+  ansible.builtin.assert:
+    quiet: true
+    that: quorumlb_check.rc | default(0) == 0 or not quorumlb_log.stat.exists
+    fail_msg: "{{ quorumlb_check.stderr | default('') }}"
+
+# Role defaults are not in hostvars, so the other hosts read this fact instead.
+- name: Record the host's settings and state
+  ansible.builtin.set_fact:
+    quorumlb_host:
+      host: "{{ inventory_hostname }}"
+      id: "{{ quorumlb_node }}"
+      address: "{{ quorumlb_address }}"
+      unused: "{{ [quorumlb_unused] | flatten }}"
+      witness: "{{ quorumlb_witness | bool }}"
+      configured: "{{ quorumlb_check.rc | default(1) == 0 }}"
+      version: "{{ ansible_facts.packages['quorumlb-node'][0].version | default('') }}"
+      outdated: "{{ ['quorumlb-node', 'quorumlb-lbctl'] | select('in', ansible_facts.packages) | map('extract', ansible_facts.packages, [0, 'version'])
+        | list != [quorumlb_version | string] * 2 }}"

@@ -1,0 +1,19 @@
+# Runs a command whose arguments, input or output contain a secret, and shows only its errors. The result is quorumlb_result.
+# quorumlb_run has title, host and argv, and may have stdin and hint. With 'changes', only a JSON response with that key counts as changed.
+- name: Run {{ quorumlb_run.title ~ ' on ' ~ quorumlb_run.host }}
+  ansible.builtin.command:
+    argv: "{{ quorumlb_run.argv }}"
+    stdin: "{{ quorumlb_run.stdin | default(omit) }}"
+  delegate_to: "{{ quorumlb_run.host }}"
+  register: quorumlb_result
+  no_log: true
+  check_mode: false
+  failed_when: false
+  changed_when:
+    - quorumlb_result.rc == 0
+    - quorumlb_run.changes is undefined or (quorumlb_result.stdout | from_json).get(quorumlb_run.changes, []) | length > 0
+
+- name: Report the failure of {{ quorumlb_run.title }}
+  ansible.builtin.fail:
+    msg: "{{ quorumlb_run.host }}: {{ quorumlb_result.stderr | default(quorumlb_result.msg, true) }} {{ quorumlb_run.hint | default('') }}"
+  when: quorumlb_result.rc | default(1) != 0
