@@ -12,7 +12,7 @@ comma := ,
 space := $() $()
 selection = $(if $(TESTS),-Dtest='$(subst $(space),$(comma),$(TESTS))' -Dit.test='$(subst $(space),$(comma),$(TESTS))')
 BENCH := verify/benchmarks
-.PHONY: help build dev package test-package test-kernel test-kubernetes install-client test-client up down status check format docs test test-all test-long fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-core bench-reconcile bench-api bench-overload bench-node bench-balance bench-vip bench-kubernetes chaos soak storms
+.PHONY: help build dev package image dist test-package test-kernel test-kubernetes install-client test-client up down status check format docs test test-all test-long fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-core bench-reconcile bench-api bench-overload bench-node bench-balance bench-vip bench-kubernetes chaos soak storms
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -25,6 +25,12 @@ dev: build ## run a cluster in one process, without root or containers; PORT=n s
 
 package: ## build the .deb and .tar.gz packages, with a bundled JRE, in packaging/target
 	@packaging/build
+
+image: package ## build the lbkube image as an OCI archive in packaging/target/kubernetes
+	@packaging/build-image packaging/target/kubernetes/lbkube.oci.tar
+
+dist: ## build a signed release from a clean checkout in packaging/target/dist; KEY=FILE names the secret OpenPGP key
+	@packaging/dist "$(or $(KEY),$(error make dist needs KEY=FILE, a secret OpenPGP key; see docs/internals/releasing.md))"
 
 install-client: ## install the Java client (io.quorumlb:client and io.quorumlb:proto) in the local Maven repository
 	$(MAVEN) -q -Pclient -Dquick -Dmaven.test.skip=true -pl proto/client -am install
@@ -64,10 +70,12 @@ test-all: test ## run test, test-long, test-kernel, test-kubernetes, test-packag
 test-long: compile ## run the tests tagged "long"; TESTS="TraceIT FaultsIT" selects classes
 	@$(call run_tests,-T2 -Pcluster$(comma)long -Dspotless.check.skip $(selection))
 
-test-package: package ## install, upgrade and purge the packages on Debian 12 and 13, under traffic (as root, 45 minutes)
+test-package: package ## install, upgrade and purge the packages on Debian 12 and 13, under traffic (as root, an hour)
 	@packaging/test-flat bookworm
 	@packaging/test-flat trixie
 	@packaging/test-witness bookworm
+	@packaging/test-ansible witness
+	@packaging/test-ansible released
 	@packaging/test
 	@packaging/test-upgrade
 	@packaging/test-upgrade first
@@ -75,7 +83,7 @@ test-package: package ## install, upgrade and purge the packages on Debian 12 an
 test-kernel: build ## test the default install, three nodes on the kernel datapath (as root); TESTS="Failures drain" selects scenarios
 	@verify/kernel/rig test $(addprefix -k ,$(TESTS))
 
-test-kubernetes: build ## test lbkube with a real API server, kube-proxy and packets (as root); TESTS="Outages" selects scenarios
+test-kubernetes: build image ## test lbkube with a real API server, kube-proxy and packets (as root); TESTS="Outages" selects scenarios
 	@verify/kubernetes/rig test $(addprefix -k ,$(TESTS))
 
 test-client: install-client ## build proto/example against the installed client

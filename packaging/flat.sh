@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# The flat network of the installation guides, its hosts and the checks of its service, for `test-flat` and `test-witness`.
+# The flat network of the installation guides, its hosts and the checks of its service, for the `test-*` scripts.
 # Source it after hosts.sh. The caller sets here, RELEASE, VIP and WAIT_SECONDS, and defines `address NUMBER`.
 
 # ---- the network ----------------------------------------------------------------------------------------------------

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Networks of namespaces, and hosts that boot and reboot in them, for `test-flat`, `test-witness` and `test-upgrade`. Source it after machines.sh.
+# Networks of namespaces, and hosts that boot and reboot in them, for the `test-*` scripts. Source it after machines.sh.
 # The caller sets PREFIX (of its namespaces), LOGS and NODES (the hosts' numbers). It defines `plug NUMBER`, which creates a
 # host's namespace and interfaces before each boot, and may set more `options` for systemd-nspawn.
 

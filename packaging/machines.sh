@@ -1,22 +1,10 @@
 # shellcheck shell=bash disable=SC2034
-# Minimal Debian hosts in systemd-nspawn containers, for `test`, `test-flat`, `test-witness` and `test-upgrade`. Source this file; do not run it.
+# Minimal Debian hosts in systemd-nspawn containers, for the `test*` scripts. Source this file; do not run it.
 
-source "$(dirname "${BASH_SOURCE[0]}")/../cluster-compose/lib.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 ROOTS=${QUORUMLB_ROOTS:-/var/cache/quorumlb-roots}
 # The packages' dependencies are downloaded in advance, because the test hosts have no external network.
 FETCHED='openvswitch-switch bird2 nftables ethtool iproute2 procps python3'
-
-# need LOG PROGRAM[:PACKAGE]...: installs the missing programs on this host.
-need() {
-  local -r log=$1
-  local program missing=()
-  for program in "${@:2}"; do
-    command -v "${program%:*}" > /dev/null || missing+=("${program#*:}")
-  done
-  ((${#missing[@]})) || return 0
-  { apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "${missing[@]}"; } > "$log" 2>&1 \
-    || die "apt-get failed; log: $log"
-}
 
 make_root() {
   local -r release=$1 root=$2
