@@ -37,8 +37,8 @@ index_repository() (
     apt-ftparchive --arch "$architecture" packages pool > "$index"
     gzip -9nk "$index"
   done
-  apt-ftparchive -o APT::FTPArchive::Release::{Origin=quorumlb,Label=quorumlb,Suite=stable,Codename=stable,Components=main} \
-    -o "APT::FTPArchive::Release::Architectures=$architectures" release dists/stable > Release
+  apt-ftparchive --option=APT::FTPArchive::Release::{Origin=quorumlb,Label=quorumlb,Suite=stable,Codename=stable,Components=main} \
+    "--option=APT::FTPArchive::Release::Architectures=$architectures" release dists/stable > Release
   mv Release dists/stable/
   with_key --clearsign --output dists/stable/InRelease dists/stable/Release
   with_key --export > quorumlb.asc
