@@ -47,7 +47,7 @@ class ChartValues(unittest.TestCase):
         arguments = pod["containers"][0]["args"]
         self.assertEqual(21, len(arguments), arguments)
         # lbkube opens its credentials after it has validated its options.
-        with self.assertRaisesRegex(RigError, r"exited with 64: .*/etc/lbkube/"):
+        with self.assertRaisesRegex(RigError, "lbkube: token file /etc/lbkube/token: no such file"):
             run("lbkube", *arguments)
 
 
