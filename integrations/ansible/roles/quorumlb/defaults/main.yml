@@ -9,6 +9,6 @@ quorumlb_upgrade_mode: auto
 quorumlb_converge_seconds: 300
 
 quorumlb_node: "{{ inventory_hostname_short | lower }}"
-quorumlb_address: "{{ ansible_facts.default_ipv4.address | default('') }}"
+quorumlb_address: "{{ ansible_host if ansible_host is match('[0-9.]+$') else ansible_facts.default_ipv4.address | default('') }}"
 quorumlb_unused: []
 quorumlb_witness: false

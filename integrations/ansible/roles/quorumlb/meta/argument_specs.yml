@@ -48,7 +48,7 @@ argument_specs:
         description: This host's node ID. Default is its inventory name up to the first dot.
       quorumlb_address:
         type: str
-        description: The IPv4 address at which the other nodes reach this host. Default is that of its default route.
+        description: The IPv4 address at which the other nodes reach this host. Default is ansible_host, or that of the default route.
       quorumlb_unused:
         type: list
         elements: str

@@ -31,6 +31,12 @@
     that: quorumlb_check.rc | default(0) == 0 or not quorumlb_log.stat.exists
     fail_msg: "{{ quorumlb_check.stderr | default('') }}"
 
+- name: Check that a new host has an address
+  ansible.builtin.assert:
+    quiet: true
+    that: quorumlb_check.rc | default(1) == 0 or quorumlb_address | length > 0
+    fail_msg: Set quorumlb_address of {{ inventory_hostname }}; Ansible found no default route, or the host lacks iproute2.
+
 # Role defaults are not in hostvars, so the other hosts read this fact instead.
 - name: Record the host's settings and state
   ansible.builtin.set_fact:
