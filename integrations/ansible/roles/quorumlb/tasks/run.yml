@@ -15,5 +15,6 @@
 
 - name: Report the failure of {{ quorumlb_run.title }}
   ansible.builtin.fail:
-    msg: "{{ quorumlb_run.host }}: {{ quorumlb_result.stderr | default(quorumlb_result.msg, true) }} {{ quorumlb_run.hint | default('') }}"
+    msg: "{{ (quorumlb_run.host ~ ': ' ~ quorumlb_result.stderr | default(quorumlb_result.msg, true)).splitlines()
+      + ([quorumlb_run.hint] if quorumlb_run.hint is defined else []) }}"
   when: quorumlb_result.rc | default(1) != 0

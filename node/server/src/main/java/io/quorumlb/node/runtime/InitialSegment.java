@@ -36,6 +36,9 @@ import org.slf4j.LoggerFactory;
  * Creates the first segment of a new cluster. {@code lbnode init} and {@code join} leave it in each node's data
  * directory, and whichever node leads proposes it. Every node deletes its file once the cluster has ever had a segment,
  * so a segment that an operator changes or deletes is never created again.
+ *
+ * <p>The leader waits for the committed membership, which needs every initial node. Until then, {@code lbnode init}
+ * needs the file to invite the missing ones.
  */
 public final class InitialSegment implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("node");
@@ -128,6 +131,7 @@ public final class InitialSegment implements AutoCloseable {
             return true;
         }
         if (leads
+                && !cluster.nodes().members().isEmpty()
                 && cluster.featureLevel() >= FEATURE_LEVEL
                 && propose.apply(new Command.CreateSegment(segment)).get()
                         instanceof ProposeOutcome.Committed(Outcome.Rejected rejected)

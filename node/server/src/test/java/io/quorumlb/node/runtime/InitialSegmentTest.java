@@ -9,17 +9,21 @@ import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.net.IpAddress;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +39,12 @@ class InitialSegmentTest {
 
     private ClusterState cluster = ClusterState.empty().withFeatureLevel(2);
 
+    @BeforeEach
+    void commitMembership() {
+        var _ = commit(new Command.BootstrapCluster(
+                List.of(new ClusterNode(new NodeId("n1"), IpAddress.parse("192.0.2.11"), VotingRole.VOTER, "disk"))));
+    }
+
     private Future<ProposeOutcome> commit(Command command) {
         var result = StateMachine.apply(cluster, command);
         cluster = result.state();
@@ -49,6 +59,7 @@ class InitialSegmentTest {
     void leaderCreatesTheSegmentOnceAllNodesHaveStarted() throws Exception {
         InitialSegment.write(data, LAN);
         assertFalse(step(ClusterState.empty(), true));
+        assertFalse(step(ClusterState.empty().withFeatureLevel(2), true), "a majority raises the level on its own");
         assertFalse(step(cluster, false));
         assertEquals(0, cluster.revision());
 
