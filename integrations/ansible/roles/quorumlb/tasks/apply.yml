@@ -8,8 +8,16 @@
       argv: "{{ quorumlb_lbctl + ['apply', '--file', '-', '--output', 'json'] + quorumlb_apply_options
         + (['--dry-run'] if ansible_check_mode else ['--wait', 'installed']) }}"
       stdin: "{{ (quorumlb_manifest if quorumlb_manifest is string else quorumlb_manifest | to_json) | string }}"
-      changes: changes
+      changes: false
 
 - name: Show the manifest's changes and warnings
+  vars:
+    # With --wait, a second JSON document follows the response.
+    quorumlb_response: "{{ quorumlb_result.stdout | regex_search('(?ms)^{.*?^}') | from_json }}"
   ansible.builtin.debug:
-    msg: "{{ quorumlb_result.stdout | from_json | dict2items | selectattr('key', 'in', ['changes', 'warnings']) | items2dict }}"
+    msg:
+      changes: "{{ quorumlb_response.changes | map(attribute='verb') | map('replace', 'CHANGE_VERB_', '')
+        | zip(quorumlb_response.changes | map(attribute='kind') | map('replace', 'OBJECT_KIND_', ''), quorumlb_response.changes | map(attribute='name'))
+        | map('join', ' ') | map('lower') | list }}"
+      warnings: "{{ quorumlb_response.warnings | default([]) }}"
+  changed_when: quorumlb_response.changes | length > 0

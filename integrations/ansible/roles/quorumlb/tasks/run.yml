@@ -1,5 +1,5 @@
 # Runs a command whose arguments, input or output contain a secret, and shows only its errors. The result is quorumlb_result.
-# quorumlb_run has title, host and argv, and may have stdin and hint. With 'changes', only a JSON response with that key counts as changed.
+# quorumlb_run has title, host and argv, and may have stdin and hint. 'changes: false' leaves it to the caller to report a change.
 - name: Run {{ quorumlb_run.title ~ ' on ' ~ quorumlb_run.host }}
   ansible.builtin.command:
     argv: "{{ quorumlb_run.argv }}"
@@ -9,9 +9,7 @@
   no_log: true
   check_mode: false
   failed_when: false
-  changed_when:
-    - quorumlb_result.rc == 0
-    - quorumlb_run.changes is undefined or (quorumlb_result.stdout | from_json).get(quorumlb_run.changes, []) | length > 0
+  changed_when: quorumlb_result.rc == 0 and quorumlb_run.changes | default(true)
 
 - name: Report the failure of {{ quorumlb_run.title }}
   ansible.builtin.fail:
