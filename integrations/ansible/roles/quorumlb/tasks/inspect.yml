@@ -12,6 +12,23 @@
   ansible.builtin.package_facts:
     manager: apt
 
+- name: Compare the installed version with the desired one
+  ansible.builtin.command:
+    argv: [dpkg, --compare-versions, "{{ ansible_facts.packages['quorumlb-node'][0].version }}", le, "{{ quorumlb_version }}"]
+  when: "'quorumlb-node' in ansible_facts.packages"
+  register: quorumlb_comparison
+  check_mode: false
+  changed_when: false
+  failed_when: false
+
+- name: Reject a downgrade
+  ansible.builtin.assert:
+    quiet: true
+    that: quorumlb_comparison.rc | default(0) == 0
+    fail_msg: >-
+      quorumlb_version is {{ quorumlb_version }}, but this host has {{ ansible_facts.packages['quorumlb-node'][0].version | default('') }}.
+      The role does not downgrade; raise quorumlb_version, or downgrade by hand as the upgrade page describes.
+
 - name: Check the node's configuration
   ansible.builtin.command: lbnode --check /etc/quorumlb/node.yaml
   when: "'quorumlb-node' in ansible_facts.packages"

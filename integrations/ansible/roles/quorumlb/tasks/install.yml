@@ -39,7 +39,7 @@
         update_cache: true
       changed_when: false
 
-    # A missing version or a downgrade fails here, before any node leaves traffic.
+    # A missing version fails here, before any node leaves traffic.
     - name: Check that apt can install the version
       ansible.builtin.apt:
         name: "{{ quorumlb_packages }}"
