@@ -18,7 +18,7 @@
 
     - name: Remember the token
       ansible.builtin.set_fact:
-        quorumlb_token: "{{ (quorumlb_invitation if quorumlb_invited else quorumlb_result.stdout) | regex_findall(quorumlb_pattern) | first }}"
+        quorumlb_token: "{{ (quorumlb_invitation if quorumlb_invited else quorumlb_result.stderr) | regex_findall(quorumlb_pattern) | first }}"
       no_log: true
 
     - name: Start the node
