@@ -81,7 +81,9 @@ class TwoHostsTest {
         String join = joinCommand(n1.configure(init));
         n2.configure(join);
         n2.start();
-        witness.configure(join);
+        // The two are a majority, and must still be able to invite the witness after its first token has expired.
+        awaitOutput(n1, "lbctl cluster status -o json", "\"featureLevel\": [1-9]");
+        witness.configure(joinCommand(n1.configure(init)));
         witness.start();
         awaitOutput(n1, "lbctl cluster status", "(?m)^" + CONVERGED);
         awaitOutput(n1, "lbctl segment list", "lan");
