@@ -165,9 +165,10 @@ final class BreakCauses {
                     connection -> !paths.hasMode(Forwarding.FORWARDING_SOURCE_NAT, life(connection)));
         }
         if (NodeFaults.SWITCH_LOST.contains(fault.kind())) {
-            run.nodes.of(FIRST_FAILURES).stream()
+            Stream<Impairment> others = run.nodes.of(FIRST_FAILURES).stream()
                     .filter(other ->
-                            !other.node().equals(fault.node()) && other.span().overlaps(span))
+                            !other.node().equals(fault.node()) && other.span().overlaps(span));
+            Stream.concat(others, run.nodes.cutsFromAllTables(fault).stream())
                     .forEach(other -> add(
                             "second node failure",
                             List.of(new Span(

@@ -100,7 +100,7 @@ final class DigestRule {
                 if (!pool.getBuiltDigest().isEmpty()) {
                     claim(subject, new Claim(pool.getBuiltDigest(), at, name + " has built"));
                 }
-                if (pool.getState() == InstallState.INSTALL_STATE_CONVERGED) {
+                if (pool.getState() == InstallState.INSTALL_STATE_CONVERGED && !node.getWitness()) {
                     claim(
                             subject,
                             new Claim(pool.getInstalledDigest(), at, name + " reports as verified a switch with"));

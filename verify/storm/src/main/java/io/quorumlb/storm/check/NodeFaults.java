@@ -247,6 +247,19 @@ final class NodeFaults {
         return impairments.stream().filter(it -> kinds.contains(it.kind())).toList();
     }
 
+    /** Returns the cut links that kept a node from refilling its connection table, having no other forwarder to ask. */
+    List<Impairment> cutsFromAllTables(Impairment loss) {
+        return of(Set.of(Kind.CUT_GOSSIP)).stream()
+                .filter(cut -> cut.node().equals(loss.node()) && cut.span().overlaps(loss.span()))
+                .filter(cut -> reports.nodesAt(loss.span().from()).keySet().stream()
+                        .allMatch(node -> reports.isWitness(node)
+                                || cut.episode().targets().contains(node)
+                                || of(OUT_OF_TRAFFIC).stream()
+                                        .anyMatch(other -> other.node().equals(node)
+                                                && other.span().overlaps(loss.span()))))
+                .toList();
+    }
+
     /** Returns the times at which nothing could be committed. */
     List<Span> commitStalls() {
         return commitStalls;

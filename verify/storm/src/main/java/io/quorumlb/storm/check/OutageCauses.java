@@ -133,7 +133,17 @@ final class OutageCauses {
                 : failover.to();
         Span span = new Span(failover.from(), end)
                 .intersect(impairment.span().widen(0, Bounds.FAILOVER + Bounds.TOLERANCE));
-        var cause = new Cause("node fault", span, "", episode.began());
+        addNodeFault(impairment, span);
+        if (NodeFaults.SWITCH_LOST.contains(episode.kind())) {
+            for (Impairment cut : run.nodes.cutsFromAllTables(impairment)) {
+                long filled = NodeFaults.deadline(cut.episode().healed(), Bounds.FILLING, List.of());
+                addNodeFault(impairment, new Span(cut.episode().healing(), filled));
+            }
+        }
+    }
+
+    private void addNodeFault(Impairment impairment, Span span) {
+        var cause = new Cause("node fault", span, "", impairment.episode().began());
         if (paths.carriesNew(impairment.node(), span)) {
             forNew.add(cause);
         }

@@ -85,7 +85,7 @@ final class Storm {
      */
     static boolean run(Lab lab, Plan plan, Path file, Progress progress, Signal stop) throws IOException {
         progress.print(plan.summary());
-        var setup = new LabSetup(lab.shell(), lab.cluster(), plan, progress);
+        var setup = new LabSetup(lab.shell(), lab.cluster(), plan);
         boolean restored;
         try {
             plan.services().forEach(service -> progress.print("creating pool " + service));

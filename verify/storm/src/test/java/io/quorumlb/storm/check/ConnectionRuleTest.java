@@ -128,6 +128,14 @@ class ConnectionRuleTest {
     }
 
     @Test
+    void restartedSwitchLosesItsConnectionsIfItIsCutFromTheOnlyOtherForwarder() {
+        UnaryOperator<Scenario> cut = scenario ->
+                reset(scenario.fault(Kind.CUT_GOSSIP, 25, 40, "n1", "n2").fault(Kind.RESTART_OVS, 30, 31, "n1"));
+        assertAllowed("second node failure", cut.apply(sourceNat().withWitness("n3")));
+        assertForbidden(cut.apply(sourceNat()));
+    }
+
+    @Test
     void cutOffNodeResetsOnlyConnectionsYoungerThanAChangeThatItMissed() {
         assertAllowed(
                 "node missed a change",

@@ -36,6 +36,15 @@ class DigestRuleTest {
     }
 
     @Test
+    void witnessConvergesWithoutASwitch() {
+        assertValid(Edits.clusters(
+                report(pool -> pool.clearInstalledDigest()),
+                30,
+                30,
+                status -> status.getNodesBuilder(1).setWitness(true)));
+    }
+
+    @Test
     void everyNodeBuildsTheCommittedTable() {
         assertViolates(
                 Rule.DIGESTS,

@@ -41,6 +41,14 @@ class OutageRuleTest {
     }
 
     @Test
+    void restartedSwitchFillsItsTableOnceItReachesTheOnlyOtherForwarder() {
+        Supplier<Scenario> cut =
+                () -> new Scenario().fault(Kind.CUT_GOSSIP, 10, 30, "n1", "n2").fault(Kind.RESTART_OVS, 12, 13, "n1");
+        assertBound("node fault", 33.8, 34.6, () -> cut.get().withWitness("n3"));
+        assertForbidden(cut.get().failing(30, 33.8, Outcome.TIMEOUT));
+    }
+
+    @Test
     void onlyFragmentsStallWithoutAController() {
         Supplier<Scenario> killed = () -> new Scenario().fault(Kind.KILL_CONTROLLER, 30, 40, "n2");
         assertAllowed("fragments without a controller", killed.get().stalledFragments(31, 41));

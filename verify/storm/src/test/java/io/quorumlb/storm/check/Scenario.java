@@ -89,6 +89,7 @@ public final class Scenario {
             .setProtocol(Protocol.PROTOCOL_TCP)
             .build();
     private String owner = "";
+    private String witness = "";
     private long revision = FIRST_REVISION;
     private long index = FIRST_INDEX;
     private long generation = 1;
@@ -146,6 +147,12 @@ public final class Scenario {
     /** Makes the VIP an owned one. */
     Scenario ownedBy(String node) {
         owner = node;
+        return this;
+    }
+
+    /** Makes a node the witness. */
+    Scenario withWitness(String node) {
+        witness = node;
         return this;
     }
 
@@ -495,6 +502,7 @@ public final class Scenario {
             var report = status.addNodesBuilder()
                     .setNode(node)
                     .setReachable(true)
+                    .setWitness(node.equals(witness))
                     .setVoting(VotingRole.VOTING_ROLE_VOTER)
                     .getReportBuilder();
             report.setLeader("n1")

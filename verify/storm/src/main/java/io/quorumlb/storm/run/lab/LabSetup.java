@@ -9,8 +9,6 @@ import io.quorumlb.proto.v1.DeleteWebhookRequest;
 import io.quorumlb.proto.v1.GetClusterStatusRequest;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.LinearizableReadResponse;
-import io.quorumlb.proto.v1.ListPoolsRequest;
-import io.quorumlb.proto.v1.ListPoolsResponse;
 import io.quorumlb.proto.v1.ListServicesRequest;
 import io.quorumlb.proto.v1.ListServicesResponse;
 import io.quorumlb.proto.v1.ListWebhooksRequest;
@@ -33,28 +31,20 @@ import io.quorumlb.storm.run.plan.Mode;
 import io.quorumlb.storm.run.plan.Plan;
 import io.quorumlb.storm.run.plan.Service;
 import io.quorumlb.storm.run.record.Poll;
-import io.quorumlb.storm.run.record.Progress;
 import io.quorumlb.storm.run.record.Recorder;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 
-/** Remembers the lab's state, adds the storm's objects, and restores that state afterwards. None of it is recorded. */
+/** Remembers the lab's state, puts the storm's objects in place of its pools, and restores that state afterwards. None of it is recorded. */
 public final class LabSetup {
     /** Exceeds the checker's convergence bound, so that the history shows a violation of it. */
     private static final Duration CONVERGENCE = Duration.ofSeconds(90);
 
-    /** The shortest idle timeout that a pool accepts. A handover lasts at least that long. */
-    private static final int IDLE_TIMEOUT_MILLIS = 10_000;
-
-    private static final Duration HANDOVERS_END = Duration.ofSeconds(45);
 
     private static final String DELETE_TUNNEL = "test ! -e /sys/class/net/storm || ip link delete storm";
 
     private final Shell shell;
     private final Plan plan;
-    private final Progress progress;
     private final ApiClient api;
     private final Convergence convergence;
     private final Site configuration;
@@ -66,10 +56,9 @@ public final class LabSetup {
      *
      * @throws IllegalStateException if the lab does not converge
      */
-    public LabSetup(Shell shell, Cluster cluster, Plan plan, Progress progress) {
+    public LabSetup(Shell shell, Cluster cluster, Plan plan) {
         this.shell = shell;
         this.plan = plan;
-        this.progress = progress;
         this.api = new ApiClient(cluster, Recorder.discarding(), plan.seed(), "setup");
         this.convergence = new Convergence(cluster);
         Poll.require("the lab has not converged", CONVERGENCE, () -> convergence.problem(List.of()));
@@ -100,8 +89,8 @@ public final class LabSetup {
     }
 
     /**
-     * Creates the storm's objects and waits until they serve. The lab's own pools lose their flapping guard and get
-     * short idle timeouts; otherwise their holds would outlast a calm period, and their handovers the storm.
+     * Replaces the lab's pools, which get no traffic but would cost as much CPU time, with the storm's objects. Waits
+     * until these serve.
      */
     public void prepare() {
         onMembers(Mode.DIRECT, "ip address replace VIP dev lo");
@@ -109,25 +98,23 @@ public final class LabSetup {
                 Mode.TUNNEL,
                 "%s; ip link add storm up address %s type vxlan id %d dstport %d nolearning && ip address add VIP dev storm"
                         .formatted(DELETE_TUNNEL, Tunnel.MEMBER_MAC, Tunnel.DEFAULT.key(), Tunnel.VXLAN_PORT));
-        Site.Builder site = Workload.manifest(plan).toBuilder();
+        commit(api, ApplyRequest.newBuilder().setSite(Workload.manifest(plan)));
+        // A cascade also deletes the pools that are linked to this one.
         for (Pool pool : configuration.getPoolsList()) {
-            site.addPools(pool.toBuilder()
-                    .setGuards(pool.getGuards().toBuilder().setFlapLimit(0))
-                    .setTcpIdleTimeoutMillis(IDLE_TIMEOUT_MILLIS)
-                    .setUdpIdleTimeoutMillis(IDLE_TIMEOUT_MILLIS));
+            if (export(api).getPoolsList().stream().anyMatch(left -> left.getName().equals(pool.getName()))) {
+                commit(api, DeleteCascadeRequest.newBuilder().setKind(ObjectKind.OBJECT_KIND_POOL).setName(pool.getName()));
+            }
         }
-        commit(api, ApplyRequest.newBuilder().setSite(site));
         awaitConvergence();
     }
 
     /**
-     * Waits until the cluster has recovered and both the lab's and the storm's listeners serve.
+     * Waits until the cluster has recovered and the storm's listeners serve.
      *
      * @throws IllegalStateException if it does not
      */
     public void awaitConvergence() {
-        List<String> all = Stream.concat(listeners().stream().map(Listener::getName), serving.stream())
-                .toList();
+        List<String> all = listeners().stream().map(Listener::getName).toList();
         Poll.require("the cluster has not converged", CONVERGENCE, () -> convergence.problem(all));
     }
 
@@ -145,7 +132,6 @@ public final class LabSetup {
         if (now.getSlotFunction() != slotFunction()) {
             commit(api, SetSlotFunctionRequest.newBuilder().setSlotFunction(slotFunction()));
         }
-        Poll.until(HANDOVERS_END, this::runningHandover).ifPresent(progress::print);
         commit(api, ApplyRequest.newBuilder().setSite(configuration));
         for (Vip vip : status.getVipsList()) {
             if (!vip.getOwner().isEmpty() && serving.containsAll(vip.getListenersList())) {
@@ -158,12 +144,6 @@ public final class LabSetup {
             }
         }
         Poll.require("the restored lab has not converged", CONVERGENCE, () -> convergence.problem(serving));
-    }
-
-    private Optional<String> runningHandover() {
-        return api.require(ListPoolsRequest.getDefaultInstance(), ListPoolsResponse.class).getHandoversList().stream()
-                .findFirst()
-                .map(handover -> "pool %s still has a handover".formatted(handover.getPool()));
     }
 
     /** Runs a command on the members of a mode's pool, with the pool's address in place of {@code VIP}. */

@@ -105,8 +105,13 @@ public enum Action {
         return this != DROP_BGP || layout == Layout.BGP;
     }
 
-    boolean needsSwitch() {
-        return this == RESTART_OVS || this == TAMPER_FLOW || this == WIPE_FLOWS || this == PARTITION_CLIENT;
+    /** Returns true if the action does not apply to a witness. */
+    boolean needsForwarder() {
+        return this == RESTART_OVS
+                || this == TAMPER_FLOW
+                || this == WIPE_FLOWS
+                || this == PARTITION_CLIENT
+                || this == TRANSFER_LEADERSHIP;
     }
 
     /** Returns true if the action can affect traffic, and so deserves a round of its own. */

@@ -14,7 +14,7 @@ public enum Layout {
     /** The flat network, with n3 as a witness. */
     WITNESS;
 
-    private static final int MODES_DEFAULT = 4;
+    private static final int MODES_DEFAULT = 2;
 
     public static final List<String> NODES = List.of("n1", "n2", "n3");
     public static final List<String> MEMBERS = List.of("be1", "be2", "be3", "be4");
@@ -36,7 +36,7 @@ public enum Layout {
                 .toList();
     }
 
-    /** Returns the modes of a storm that names none. Two consecutive seeds together have all. */
+    /** Returns the modes of a storm that names none. Four consecutive seeds together have all. */
     public List<Mode> defaultModes(long seed) {
         List<Mode> all = modes();
         return IntStream.range(0, MODES_DEFAULT)

@@ -105,11 +105,12 @@ public final class Planner {
             // The replicated clock follows the leader's.
             case STEP_CLOCK ->
                 Optional.of(new Step(
-                        after.apply(CLOCK_RESTART),
-                        Action.TRANSFER_LEADERSHIP,
-                        step.targets(),
-                        List.of(),
-                        Duration.ZERO));
+                                after.apply(CLOCK_RESTART),
+                                Action.TRANSFER_LEADERSHIP,
+                                step.targets(),
+                                List.of(),
+                                Duration.ZERO))
+                        .filter(_ -> layout.forwarders().containsAll(step.targets()));
             // Kills the successor while it starts.
             case KILL_CONTROLLER ->
                 Optional.of(new Step(
@@ -139,7 +140,7 @@ public final class Planner {
     }
 
     private Step step(Action action, Duration offset, int nodesMax, int shortestSeconds) {
-        List<String> nodes = action.needsSwitch() ? layout.forwarders() : Layout.NODES;
+        List<String> nodes = action.needsForwarder() ? layout.forwarders() : Layout.NODES;
         List<String> targets = switch (action.targets) {
             case NONE -> List.of();
             case MEMBER -> some(Layout.MEMBERS, 1);

@@ -18,8 +18,8 @@ public final class ControllerLoadSampler {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final String MAIN_CLASS = "io.quorumlb.node.cli.Main";
 
-    /** A controller that starts wants more than a core. The faults that restart it allow for that time. */
-    private static final long START_MICROS = 10_000_000;
+    /** Until its code is compiled, a controller's own threads compete for the CPUs. That must excuse no violation. */
+    private static final long START_MICROS = 30_000_000;
 
     /** These threads run beside the controller's work, which does not wait for them. */
     private static final Pattern BACKGROUND = Pattern.compile("C[12] Compiler|G1 (Conc|Refine)");

@@ -81,10 +81,12 @@ final class PlannerTest {
 
     @ParameterizedTest
     @EnumSource
-    void twoConsecutiveSeedsHaveAllModes(Layout layout) {
+    void fourConsecutiveSeedsHaveAllModes(Layout layout) {
         for (long seed = 0; seed < 20; seed++) {
             Set<Mode> modes = EnumSet.copyOf(layout.defaultModes(seed));
-            modes.addAll(layout.defaultModes(seed + 1));
+            for (int next = 1; next < 4; next++) {
+                modes.addAll(layout.defaultModes(seed + next));
+            }
             assertEquals(layout.modes(), List.copyOf(modes));
         }
     }
@@ -96,6 +98,7 @@ final class PlannerTest {
                 .toList();
         assertTrue(steps.stream().anyMatch(step -> step.action() == Action.KILL_CONTROLLER));
         assertFalse(steps.stream().anyMatch(step -> step.action() == Action.RESTART_OVS));
+        assertFalse(steps.stream().anyMatch(step -> step.action() == Action.TRANSFER_LEADERSHIP));
     }
 
     @ParameterizedTest

@@ -39,7 +39,7 @@ final class ControllerLoadSamplerTest {
         process(10, "n1", "io.quorumlb.node.cli.Main");
         process(20, "n1", "io.quorumlb.lbctl.Main");
         waited(10, 11, "java", 5_000);
-        assertEquals(List.of(), sampler.sample(-10 * SECOND, 0));
+        assertEquals(List.of(), sampler.sample(-30 * SECOND, 0));
 
         waited(10, 11, "java", 5_700);
         waited(10, 12, "peer-io", 200);
