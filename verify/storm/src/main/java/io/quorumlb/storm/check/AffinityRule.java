@@ -95,6 +95,10 @@ final class AffinityRule {
                         && fault.span().widen(0, Bounds.LEAVING).overlaps(time))) {
             return Optional.of("node failed while the client was new");
         }
+        if (run.nodes.of(NodeFaults.SWITCH_LOST).stream()
+                .anyMatch(loss -> time.overlapsAny(run.nodes.secondFailures(loss)))) {
+            return Optional.of("second node failure");
+        }
         return run.nodes.noNodeLeft().stream()
                         .anyMatch(span -> span.widen(0, Bounds.LEAVING).overlaps(time))
                 ? Optional.of("no node left")

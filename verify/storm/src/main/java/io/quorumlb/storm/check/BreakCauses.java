@@ -44,21 +44,6 @@ final class BreakCauses {
 
     private static final Set<Kind> KILLS = EnumSet.of(Kind.KILL_MEMBER, Kind.FLAP_MEMBER);
 
-    /** The faults that leave a node's connection table incomplete, or keep it from supplying its own. */
-    private static final Set<Kind> FIRST_FAILURES = EnumSet.of(
-            Kind.PAUSE_NODE,
-            Kind.UNPLUG_NODE,
-            Kind.RESTART_OVS,
-            Kind.WIPE_FLOWS,
-            Kind.REPLACE_NODE,
-            Kind.ADD_NODE,
-            Kind.KILL_CONTROLLER,
-            Kind.FILL_DISK,
-            Kind.CLOCK_STEP,
-            Kind.PARTITION_CONTROL,
-            Kind.PARTITION_CLIENT,
-            Kind.BLIND_OBSERVER);
-
     /** The faults that keep a controller from copying its switch's source NAT connections in time. */
     private static final Set<Kind> NO_COPIES = EnumSet.of(
             Kind.KILL_CONTROLLER,
@@ -165,18 +150,12 @@ final class BreakCauses {
                     connection -> !paths.hasMode(Forwarding.FORWARDING_SOURCE_NAT, life(connection)));
         }
         if (NodeFaults.SWITCH_LOST.contains(fault.kind())) {
-            Stream<Impairment> others = run.nodes.of(FIRST_FAILURES).stream()
-                    .filter(other ->
-                            !other.node().equals(fault.node()) && other.span().overlaps(span));
-            Stream.concat(others, run.nodes.cutsFromAllTables(fault).stream())
-                    .forEach(other -> add(
-                            "second node failure",
-                            List.of(new Span(
-                                    Math.max(span.from(), other.span().from()),
-                                    Math.max(span.to(), other.span().to()) + Bounds.LEAVING)),
-                            "",
-                            origin,
-                            connection -> paths.isTracked(life(connection))));
+            add(
+                    "second node failure",
+                    run.nodes.secondFailures(fault),
+                    "",
+                    origin,
+                    connection -> paths.isTracked(life(connection)));
             addUnprotected(fault);
         }
         if (!fault.stale().isEmpty() && paths.carriesEstablished(fault.node(), fault.stale())) {

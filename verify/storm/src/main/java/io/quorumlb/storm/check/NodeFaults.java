@@ -56,6 +56,21 @@ final class NodeFaults {
     private static final Set<Kind> NO_VERDICT = with(
             NO_VOTE, Kind.RESTART_OVS, Kind.WIPE_FLOWS, Kind.BLIND_OBSERVER, Kind.PARTITION_CLIENT, Kind.CUT_GOSSIP);
 
+    /** The faults that leave a node's connection table incomplete, or keep it from supplying its own. */
+    private static final Set<Kind> FIRST_FAILURES = EnumSet.of(
+            Kind.PAUSE_NODE,
+            Kind.UNPLUG_NODE,
+            Kind.RESTART_OVS,
+            Kind.WIPE_FLOWS,
+            Kind.REPLACE_NODE,
+            Kind.ADD_NODE,
+            Kind.KILL_CONTROLLER,
+            Kind.FILL_DISK,
+            Kind.CLOCK_STEP,
+            Kind.PARTITION_CONTROL,
+            Kind.PARTITION_CLIENT,
+            Kind.BLIND_OBSERVER);
+
     private static final Set<Kind> CHANGES_LEADER =
             EnumSet.of(Kind.TRANSFER_LEADERSHIP, Kind.MAINTENANCE, Kind.ADD_NODE, Kind.REMOVE_NODE, Kind.REPLACE_NODE);
 
@@ -245,6 +260,19 @@ final class NodeFaults {
 
     private List<Impairment> ofAnyNode(Set<Kind> kinds) {
         return impairments.stream().filter(it -> kinds.contains(it.kind())).toList();
+    }
+
+    /** Returns the times at which a lost switch's entries may be missing, because the other nodes could not supply them. */
+    List<Span> secondFailures(Impairment loss) {
+        Span span = loss.span();
+        Stream<Impairment> others = of(FIRST_FAILURES).stream()
+                .filter(other ->
+                        !other.node().equals(loss.node()) && other.span().overlaps(span));
+        return Stream.concat(others, cutsFromAllTables(loss).stream())
+                .map(other -> new Span(
+                        Math.max(span.from(), other.span().from()),
+                        Math.max(span.to(), other.span().to()) + Bounds.LEAVING))
+                .toList();
     }
 
     /** Returns the cut links that kept a node from refilling its connection table, having no other forwarder to ask. */

@@ -26,8 +26,13 @@ final class Overload {
     private static final long AFTERMATH = 5 * SECOND;
 
     private static final long UNSAMPLED_MAX = 2 * SECOND;
-    private static final int SPOILED_PERCENT = 10;
+    /** While the host lags, so do the clients, and they can miss an outage. */
+    private static final int LAGGING_PERCENT_MAX = 10;
 
+    /** A starved controller hides no outage, but its slow recovery lengthens the times that the rules allow. */
+    private static final int OVERLOADED_PERCENT_MAX = 25;
+
+    private final List<Span> lagging;
     private final List<Span> spans;
     private final long duration;
 
@@ -40,7 +45,8 @@ final class Overload {
         Stream<Span> starved = history.all(ControllerLoad.class).stream()
                 .filter(load -> load.waited() >= CONTROLLER_WAIT)
                 .map(load -> new Span(load.at(), load.end()));
-        spans = Span.union(Stream.of(unsampled, late, starved).flatMap(times -> times));
+        lagging = Span.union(Stream.concat(unsampled, late));
+        spans = Span.union(Stream.concat(lagging.stream(), starved));
     }
 
     private static Span span(HostLoad sample) {
@@ -61,10 +67,15 @@ final class Overload {
 
     /** Returns a message if so much of the run was overloaded that it did not test the time bounds. */
     Optional<String> spoiledRun() {
-        long total = spans.stream().mapToLong(Span::length).sum();
-        return total * 100 > duration * SPOILED_PERCENT
-                ? Optional.of("the host was overloaded or unobserved for %s of %s, more than %d %%"
-                        .formatted(Span.seconds(total), Span.seconds(duration), SPOILED_PERCENT))
+        return exceeded("the host was overloaded or unobserved", lagging, LAGGING_PERCENT_MAX)
+                .or(() -> exceeded("the host or a controller was overloaded", spans, OVERLOADED_PERCENT_MAX));
+    }
+
+    private Optional<String> exceeded(String problem, List<Span> times, int percentMax) {
+        long total = times.stream().mapToLong(Span::length).sum();
+        return total * 100 > duration * percentMax
+                ? Optional.of("%s for %s of %s, more than %d %%"
+                        .formatted(problem, Span.seconds(total), Span.seconds(duration), percentMax))
                 : Optional.empty();
     }
 }

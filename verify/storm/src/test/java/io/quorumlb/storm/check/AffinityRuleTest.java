@@ -33,6 +33,15 @@ final class AffinityRuleTest {
     }
 
     @Test
+    void aRestartedSwitchLosesTheClientOnlyIfAnotherNodeHasFailedToo() {
+        assertAllowed(
+                Rule.AFFINITY,
+                "second node failure",
+                moved(pool().fault(Kind.KILL_CONTROLLER, 20, 35, "n2").fault(Kind.RESTART_OVS, 30, 31, "n3")));
+        assertViolates(Rule.AFFINITY, "changed its member", moved(pool().fault(Kind.RESTART_OVS, 30, 31, "n3")));
+    }
+
+    @Test
     void aNodeFailureLosesOnlyAClientThatIsNew() {
         assertAllowed(
                 Rule.AFFINITY,

@@ -77,6 +77,16 @@ class CheckerTest {
         assertEquals(verdict, Checker.check(history).verdict());
     }
 
+    @ParameterizedTest
+    @CsvSource({"29, VALID", "31, INCONCLUSIVE"})
+    void controllerMayBeStarvedForAQuarterOfARunWithoutFindings(long seconds, Verdict verdict) {
+        History history = new Scenario()
+                .setWeight(60, "be1", 4)
+                .add(new ControllerLoad(0, seconds * SECOND, "n2", seconds * SECOND))
+                .history();
+        assertEquals(verdict, Checker.check(history).verdict());
+    }
+
     @Test
     void historyThatShowsTooLittleIsNotValid() {
         History history = new Scenario()
