@@ -262,6 +262,16 @@ final class BreakCauses {
             if (!remaining.contains(member.getAddress())
                     && (!Service.accepts(before, member) || change.time().overlapsAny(members.ineligible(host)))) {
                 add("drained member deleted", applying(change), host, change.origin(), inPool);
+                if (Service.mode(pool) != Forwarding.FORWARDING_SOURCE_NAT) {
+                    // Its connections follow their slots, which lead to the same server if that is added again.
+                    long deleted = change.time().to();
+                    add(
+                            "drained member deleted",
+                            List.of(new Span(deleted, Span.NEVER)),
+                            host,
+                            change.origin(),
+                            inPool.and(connection -> connection.at() < deleted));
+                }
             }
         }
     }

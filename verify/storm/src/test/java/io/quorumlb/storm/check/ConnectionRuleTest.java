@@ -210,6 +210,14 @@ class ConnectionRuleTest {
     }
 
     @Test
+    void connectionThatOutlivesItsDeletedMemberIsUnprotectedExceptWithSourceNat() {
+        UnaryOperator<Scenario> deleted = scenario -> scenario.drain(15, "be1").delete(20, "be1");
+        assertAllowed("drained member deleted", deleted.apply(nat()).reset("be1", 10, 80, 90));
+        assertForbidden(deleted.apply(nat()).reset("be1", 40, 80, 90));
+        assertForbidden(deleted.apply(sourceNat()).reset("be1", 10, 80, 90));
+    }
+
+    @Test
     void onlyAHoldDownCutsConnections() {
         assertAllowed("member held down", reset(nat().hold(31, "be1", HeldAs.HELD_AS_DOWN)));
         assertForbidden(reset(nat().hold(31, "be1", HeldAs.HELD_AS_UP)));
