@@ -124,7 +124,8 @@ final class InterfaceSockets {
                             .filter(it -> it.mac().isUnicast())
                             .orElse(null);
                     if (claim != null) {
-                        updates.accept(new NeighbourUpdate(name, claim.address(), claim.mac(), Origin.NETWORK));
+                        Origin origin = claim.reply() ? Origin.NETWORK : Origin.UNSOLICITED;
+                        updates.accept(new NeighbourUpdate(name, claim.address(), claim.mac(), origin));
                         detect(claim, broadcast, now).ifPresent(moves);
                         filterChanged |= broadcast && floods.onFrame(new Sender(claim.source(), claim.address()), now);
                     }
@@ -149,19 +150,26 @@ final class InterfaceSockets {
      *
      * @param source the frame's Ethernet source
      * @param announced true for gratuitous ARP and for an unsolicited advertisement that replaces a cached address
+     * @param reply true for an ARP reply and for a solicited advertisement
      */
-    private record Claim(MacAddress source, IpAddress address, MacAddress mac, boolean announced) {}
+    private record Claim(MacAddress source, IpAddress address, MacAddress mac, boolean announced, boolean reply) {}
 
     private static Optional<Claim> parse(byte[] frame) {
         return ArpFrame.parse(frame)
-                .map(arp -> new Claim(arp.source(), arp.sender(), arp.senderMac(), isGratuitous(arp)))
+                .map(arp -> new Claim(
+                        arp.source(),
+                        arp.sender(),
+                        arp.senderMac(),
+                        isGratuitous(arp),
+                        arp.operation() == ArpFrame.Operation.REPLY))
                 .or(() -> NeighbourFrame.parse(frame).orElse(null) instanceof NeighbourFrame.Advertisement it
                         ? it.targetMac()
                                 .map(mac -> new Claim(
                                         it.source(),
                                         it.target(),
                                         mac,
-                                        it.flags().override() && !it.flags().solicited()))
+                                        it.flags().override() && !it.flags().solicited(),
+                                        it.flags().solicited()))
                         : Optional.empty());
     }
 

@@ -14,8 +14,10 @@ import io.quorumlb.net.MacAddress;
 public record NeighbourUpdate(String interfaceName, IpAddress address, MacAddress mac, Origin origin) {
     /** The source of an update. */
     public enum Origin {
-        /** A host on the network: a reply to this node's request, or an unsolicited announcement. */
+        /** A host's reply to a request. */
         NETWORK,
+        /** A host's own request or announcement. It does not show that the host receives this node's frames. */
+        UNSOLICITED,
         /** The kernel's neighbour table. */
         KERNEL
     }

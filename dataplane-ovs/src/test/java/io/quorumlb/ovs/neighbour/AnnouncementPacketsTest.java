@@ -77,6 +77,13 @@ public class AnnouncementPacketsTest {
                         new NeighbourMove(client, NEW, Optional.of(OLD))),
                 moves);
         assertFalse(Neighbours.has(client));
+        assertEquals(
+                List.of(NeighbourUpdate.Origin.UNSOLICITED),
+                frames.stream()
+                        .filter(frame -> frame.address().equals(client))
+                        .map(NeighbourUpdate::origin)
+                        .distinct()
+                        .toList());
 
         int flood = 3 * FloodFilter.FRAMES_PER_SECOND_MAX;
         Conditions.await(() -> {

@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.core.query.GenerationVerification;
@@ -15,7 +18,9 @@ import io.quorumlb.node.core.report.LastCommit;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.ovs.packet.NeighbourUpdate;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
@@ -235,6 +240,36 @@ class ServiceReadinessTest {
         cluster.log.elect(ClusterFixture.N2);
         cluster.run(SECOND);
         assertEquals(InstallState.CONVERGED, n2.web().state());
+    }
+
+    @Test
+    void requestsOfARouterThatNoLongerRepliesDoNotKeepANodeInService() {
+        n3.hosts.put(ClusterFixture.ROUTER, List.of(ClusterFixture.ROUTER_MAC));
+        cluster.run(Duration.ofSeconds(5));
+        n3.hosts.remove(ClusterFixture.ROUTER);
+        var request = new NeighbourUpdate(
+                "uplink", ClusterFixture.ROUTER, ClusterFixture.ROUTER_MAC, NeighbourUpdate.Origin.UNSOLICITED);
+        cluster.until(
+                () -> {
+                    n3.deliver(new NodeEvent.NeighbourUpdates(List.of(request)));
+                    return !in(ClusterFixture.N3);
+                },
+                Duration.ofSeconds(8));
+    }
+
+    @Test
+    void poolWithALongIntervalDelaysNoReactionToOtherFaults() {
+        cluster.log.operator(new Command.CreatePool(TestObjects.pool(
+                0,
+                "slow",
+                HashAlgoVersion.V1,
+                1024,
+                TestObjects.monitor(TestObjects.http("/"), Duration.ofSeconds(30), SECOND, 1, 1))));
+        n3.hosts.put(ClusterFixture.ROUTER, List.of(ClusterFixture.ROUTER_MAC));
+        cluster.run(Duration.ofSeconds(5));
+        n3.hosts.remove(ClusterFixture.ROUTER);
+        blind(n2, true);
+        cluster.until(() -> !in(ClusterFixture.N2) && !in(ClusterFixture.N3), Duration.ofSeconds(8));
     }
 
     @Test

@@ -31,7 +31,9 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -56,7 +58,7 @@ public final class ServiceReadiness {
     private ServiceReadiness() {}
 
     public static void tick(StepContext step) {
-        boolean timing = step.service().faultySince().isPresent()
+        boolean timing = !step.service().faultySince().isEmpty()
                 || !step.service().wantsOut().isEmpty();
         // Without a running timer, a check that is skipped here follows with the next heartbeat.
         if (timing
@@ -92,20 +94,15 @@ public final class ServiceReadiness {
                             .outOfService()
                             .getOrDefault(step.settings().self(), "")));
         }
-        Optional<String> fault = findFault(step);
-        if (fault.isPresent()) {
-            Optional<MonotonicTime> since = step.service().faultySince().or(() -> Optional.of(step.now));
-            step.setService(step.service().since(since, Optional.empty()));
-            boolean lasts = step.now.since(since.get()).compareTo(gracePeriod(step)) > 0;
-            if (lasts && step.service().wantsOut().isEmpty()) {
-                requestLeave(step, fault.get());
-            }
+        SortedMap<Duration, String> faults = findFaults(step);
+        if (!faults.isEmpty()) {
+            timeFaults(step, faults);
             return;
         }
         Optional<MonotonicTime> good = !step.service().wantsOut().isEmpty() && seesAllEligibleUp(step)
                 ? step.service().healthySince().or(() -> Optional.of(step.now))
                 : Optional.empty();
-        step.setService(step.service().since(Optional.empty(), good));
+        step.setService(step.service().since(new TreeMap<>(), good));
         boolean lasts = good.filter(since -> step.now.since(since).compareTo(recoveryPeriod(step)) >= 0)
                 .isPresent();
         if (lasts && !step.service().wantsOut().isEmpty()) {
@@ -118,18 +115,28 @@ public final class ServiceReadiness {
         }
     }
 
+    private static void timeFaults(StepContext step, SortedMap<Duration, String> faults) {
+        SortedMap<Duration, MonotonicTime> timers = new TreeMap<>();
+        faults.forEach((grace, reason) -> {
+            MonotonicTime since = step.service().faultySince().getOrDefault(grace, step.now);
+            timers.put(grace, since);
+            if (step.now.since(since).compareTo(grace) > 0
+                    && step.service().wantsOut().isEmpty()) {
+                requestLeave(step, reason);
+            }
+        });
+        step.setService(step.service().since(timers, Optional.empty()));
+    }
+
     private static void requestLeave(StepContext step, String reason) {
         step.logEvent(Severity.WARNING, "service-wish", "requesting to leave service reason=\"%s\"", reason);
         step.setService(step.service().leaving(reason));
         step.markDirty();
     }
 
-    private static Duration gracePeriod(StepContext step) {
-        Duration longest = monitors(step).stream()
-                .map(monitor -> monitor.interval().multipliedBy(GRACE_INTERVALS))
-                .max(Duration::compareTo)
-                .orElse(GRACE_MIN);
-        return longest.compareTo(GRACE_MIN) > 0 ? longest : GRACE_MIN;
+    private static Duration gracePeriod(Pool pool) {
+        Duration intervals = pool.monitor().interval().multipliedBy(GRACE_INTERVALS);
+        return intervals.compareTo(GRACE_MIN) > 0 ? intervals : GRACE_MIN;
     }
 
     /** Returns the time for which a node must be healthy before it returns: the longest rise period of any pool. */
@@ -146,31 +153,34 @@ public final class ServiceReadiness {
                 .toList();
     }
 
-    /** Returns a reason why this node cannot forward as committed; empty if none is known. */
-    private static Optional<String> findFault(StepContext step) {
+    /**
+     * Returns the reasons why this node cannot forward as committed, one for each grace period. A pool with a long
+     * probe interval must not delay the reaction to any other fault.
+     */
+    private static SortedMap<Duration, String> findFaults(StepContext step) {
         NodeState state = step.state();
-        Optional<String> local = HashFingerprint.mismatch(state).or(() -> VipObstacles.linkFault(state));
-        if (local.isPresent()) {
-            return local;
-        }
+        SortedMap<Duration, String> faults = new TreeMap<>();
+        HashFingerprint.mismatch(state)
+                .or(() -> VipObstacles.linkFault(state))
+                .ifPresent(reason -> faults.put(GRACE_MIN, reason));
         if (allRoutersSilent(step)) {
-            return Optional.of(
+            faults.putIfAbsent(
+                    GRACE_MIN,
                     "no router responds on " + step.settings().uplink().interfaceName());
         }
         for (Pool pool : suspectPools(state)) {
             Optional<PoolGeneration> generation = step.log().cluster().generation(pool.id());
-            if (generation.isPresent()) {
-                Optional<String> found = DigestAgreement.diverged(state, pool, generation.get())
+            Duration grace = gracePeriod(pool);
+            if (generation.isPresent() && !faults.containsKey(grace)) {
+                DigestAgreement.diverged(state, pool, generation.get())
                         .or(() -> Optional.of(generation.get())
                                 .filter(ServiceReadiness::chosenByHealth)
                                 .flatMap(chosen -> unreachableMembers(step, pool, chosen)))
-                        .or(() -> unresolvedNeighbour(state, pool, generation.get()));
-                if (found.isPresent()) {
-                    return found;
-                }
+                        .or(() -> unresolvedNeighbour(state, pool, generation.get()))
+                        .ifPresent(reason -> faults.put(grace, reason));
             }
         }
-        return Optional.empty();
+        return faults;
     }
 
     /** Returns the pools with a member that is down here, an unexpected table or an unresolved neighbour. */

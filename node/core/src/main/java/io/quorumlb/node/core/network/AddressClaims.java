@@ -53,6 +53,11 @@ public final class AddressClaims {
                 Neighbour known = changed.getOrDefault(key, before);
                 Neighbour after = switch (update.origin()) {
                     case NETWORK -> fromNetwork(step, key, known, update.mac());
+                    // A router that this node cannot reach still broadcasts, above all its requests for this node.
+                    case UNSOLICITED ->
+                        known.learned().equals(Optional.of(update.mac()))
+                                ? known
+                                : fromNetwork(step, key, known, update.mac());
                     case KERNEL -> fromKernel(step, key, known, update.mac());
                 };
                 changed.put(key, after);

@@ -80,7 +80,7 @@ public final class AddressConflicts {
 
     public static void onUpdates(StepContext step, List<NeighbourUpdate> updates) {
         for (NeighbourUpdate update : updates) {
-            if (update.origin() == NeighbourUpdate.Origin.NETWORK
+            if (update.origin() != NeighbourUpdate.Origin.KERNEL
                     && update.interfaceName()
                             .equals(step.gateways().vips().watched().get(update.address()))
                     && !mayBeNode(step, update)) {

@@ -2,6 +2,7 @@ package io.quorumlb.node.core.health.state;
 
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.time.MonotonicTime;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -11,8 +12,8 @@ import java.util.TreeMap;
  * Whether this node is fit to receive traffic.
  *
  * @param nextCheck the time of the next check
- * @param faultySince the time since which it has continuously been unable to forward as committed; empty
- *     otherwise
+ * @param faultySince for each grace period, the time since which a fault with that period has kept the node from
+ *     forwarding as committed
  * @param healthySince the time since which its checks have continuously matched the committed state; empty otherwise,
  *     and unless it has asked to leave
  * @param wantsOut the reason why it asks to leave service; empty if it does not
@@ -22,25 +23,26 @@ import java.util.TreeMap;
  */
 public record ServiceState(
         MonotonicTime nextCheck,
-        Optional<MonotonicTime> faultySince,
+        SortedMap<Duration, MonotonicTime> faultySince,
         Optional<MonotonicTime> healthySince,
         String wantsOut,
         boolean returning,
         SortedMap<NodeId, BlindObserver> blind,
         WitnessGaps witnessGaps) {
     public ServiceState {
+        faultySince = Collections.unmodifiableSortedMap(new TreeMap<>(faultySince));
         blind = Collections.unmodifiableSortedMap(new TreeMap<>(blind));
     }
 
     public static ServiceState initial(MonotonicTime now) {
-        return new ServiceState(now, Optional.empty(), Optional.empty(), "", false, new TreeMap<>(), WitnessGaps.NONE);
+        return new ServiceState(now, new TreeMap<>(), Optional.empty(), "", false, new TreeMap<>(), WitnessGaps.NONE);
     }
 
     public ServiceState withNextCheck(MonotonicTime next) {
         return new ServiceState(next, faultySince, healthySince, wantsOut, returning, blind, witnessGaps);
     }
 
-    public ServiceState since(Optional<MonotonicTime> faulty, Optional<MonotonicTime> healthy) {
+    public ServiceState since(SortedMap<Duration, MonotonicTime> faulty, Optional<MonotonicTime> healthy) {
         return new ServiceState(nextCheck, faulty, healthy, wantsOut, returning, blind, witnessGaps);
     }
 
