@@ -104,6 +104,10 @@ final class BreakCauses {
         }
         // The kernel of a paused or killed server still responds, so its host stays reachable.
         boolean silent = fault.kind() != Kind.PAUSE_MEMBER && !KILLS.contains(fault.kind());
+        if (silent && service.during(fault.down()).stream().anyMatch(settings -> !settings.accepts(fault.host()))) {
+            // A drained or deleted member has no slots, so the release of its connections may show in no generation.
+            add("host unreachable", List.of(fault.down().widen(0, EVIDENCE)), fault.host(), origin, _ -> true);
+        }
         addVerdicts(
                 fault.down(),
                 fault.host(),

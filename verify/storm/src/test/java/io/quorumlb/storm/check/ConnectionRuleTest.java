@@ -218,6 +218,13 @@ class ConnectionRuleTest {
     }
 
     @Test
+    void deletedMemberLosesItsConnectionsWithItsHost() {
+        assertAllowed("host unreachable", reset(nat().delete(20, "be1").fault(Kind.UNPLUG_MEMBER, 28, 40, "be1")));
+        assertForbidden(reset(nat().delete(20, "be1").fault(Kind.PAUSE_MEMBER, 28, 40, "be1")));
+        assertForbidden(reset(nat().fault(Kind.UNPLUG_MEMBER, 28, 40, "be1")));
+    }
+
+    @Test
     void onlyAHoldDownCutsConnections() {
         assertAllowed("member held down", reset(nat().hold(31, "be1", HeldAs.HELD_AS_DOWN)));
         assertForbidden(reset(nat().hold(31, "be1", HeldAs.HELD_AS_UP)));

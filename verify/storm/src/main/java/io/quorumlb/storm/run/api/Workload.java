@@ -16,7 +16,7 @@ public final class Workload {
     private static final int SCRATCH_CLIENTS = 3;
 
     /** The scratch clients all write at multiples of this time, so that even a low rate gives concurrent writes. */
-    private static final long TICK_MICROS = 2_500_000;
+    private static final long TICK_MICROS = 4_000_000;
 
     private final Cluster cluster;
     private final Recorder recorder;
@@ -58,8 +58,8 @@ public final class Workload {
         }
         // One reader per node keeps asking a deposed leader while the writers wait for timeouts.
         Layout.NODES.forEach(node -> workers.start("reader-" + node, stop -> read(node, stop)));
-        operate(workers, "operator1", ServiceChanges.ofMembers(plan, dice("changes1"), List.of("be1", "be3")), 9_000);
-        operate(workers, "operator2", ServiceChanges.ofMembers(plan, dice("changes2"), List.of("be2", "be4")), 9_000);
+        operate(workers, "operator1", ServiceChanges.ofMembers(plan, dice("changes1"), List.of("be1", "be3")), 18_000);
+        operate(workers, "operator2", ServiceChanges.ofMembers(plan, dice("changes2"), List.of("be2", "be4")), 18_000);
         operate(workers, "operator3", ServiceChanges.ofPools(plan, dice("changes3"), slotFunction), 40_000);
     }
 
@@ -70,7 +70,7 @@ public final class Workload {
         while (!stop.await(Duration.ofNanos(1_000 * (TICK_MICROS - recorder.now() % TICK_MICROS))
                 .plus(dice.millis(0, 20)))) {
             // Most other writes change flows on every switch, which is costly on a small host.
-            if (calm || dice.percent(40)) {
+            if (calm || dice.percent(50)) {
                 client.writeLabels(stop);
             } else {
                 client.writeAnything(stop);

@@ -40,7 +40,6 @@ public final class LabSetup {
     /** Exceeds the checker's convergence bound, so that the history shows a violation of it. */
     private static final Duration CONVERGENCE = Duration.ofSeconds(90);
 
-
     private static final String DELETE_TUNNEL = "test ! -e /sys/class/net/storm || ip link delete storm";
 
     private final Shell shell;
@@ -101,8 +100,13 @@ public final class LabSetup {
         commit(api, ApplyRequest.newBuilder().setSite(Workload.manifest(plan)));
         // A cascade also deletes the pools that are linked to this one.
         for (Pool pool : configuration.getPoolsList()) {
-            if (export(api).getPoolsList().stream().anyMatch(left -> left.getName().equals(pool.getName()))) {
-                commit(api, DeleteCascadeRequest.newBuilder().setKind(ObjectKind.OBJECT_KIND_POOL).setName(pool.getName()));
+            if (export(api).getPoolsList().stream()
+                    .anyMatch(left -> left.getName().equals(pool.getName()))) {
+                commit(
+                        api,
+                        DeleteCascadeRequest.newBuilder()
+                                .setKind(ObjectKind.OBJECT_KIND_POOL)
+                                .setName(pool.getName()));
             }
         }
         awaitConvergence();
