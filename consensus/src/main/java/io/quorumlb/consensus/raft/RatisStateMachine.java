@@ -11,6 +11,7 @@ import io.quorumlb.consensus.wire.UnreadableEntryException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.ClosedByInterruptException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -34,7 +35,6 @@ import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +54,7 @@ final class RatisStateMachine extends BaseStateMachine {
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisStateMachine.class);
     private static final long SNAPSHOT_RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final Duration RELOAD_LIMIT = Duration.ofSeconds(30);
 
     private final EventStream events;
     private final LeadershipTracker leadership;
@@ -73,6 +74,9 @@ final class RatisStateMachine extends BaseStateMachine {
     private long snapshotIndex;
     /** The snapshot that another thread encodes; used only by the apply thread. */
     private Optional<CompletableFuture<SnapshotStore.Encoded>> encoding = Optional.empty();
+
+    /** The Raft log index of the snapshot that was loaded last. */
+    private volatile long loadedIndex = RaftLog.INVALID_LOG_INDEX;
 
     private volatile long idleAt = RaftLog.INVALID_LOG_INDEX;
 
@@ -150,10 +154,11 @@ final class RatisStateMachine extends BaseStateMachine {
             notifyLogFailed(e, null);
             throw new UncheckedIOException(e);
         }
-        LifeCycle cycle = getLifeCycle();
-        if (cycle.compareAndTransition(LifeCycle.State.RUNNING, LifeCycle.State.PAUSING)) {
-            cycle.transition(LifeCycle.State.PAUSED);
-        }
+        SnapshotPause.begin(getLifeCycle(), this::isReloaded, RELOAD_LIMIT);
+    }
+
+    private boolean isReloaded() {
+        return info().stream().allMatch(division -> division.getLastAppliedIndex() >= loadedIndex);
     }
 
     @Override
@@ -176,6 +181,7 @@ final class RatisStateMachine extends BaseStateMachine {
             snapshotIndex = snapshot.get().index();
             events.publish(new LogEvent.Advanced(snapshotIndex, state));
             setLastAppliedTermIndex(snapshot.get().at());
+            loadedIndex = snapshot.get().at().getIndex();
             membership.applied(snapshot.get().at().getIndex(), state.nodes());
         }
     }
