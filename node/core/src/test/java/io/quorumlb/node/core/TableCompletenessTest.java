@@ -255,6 +255,7 @@ class TableCompletenessTest {
         // A long check interval keeps the node in service. A return to service would repeat the transfer anyway.
         var monitor = TestObjects.monitor(TestObjects.http("/health"), LIMIT.multipliedBy(2), SECOND, 2, 3);
         sim.log.operator(new Command.UpdatePool("app", PoolFields.MONITOR.to(monitor)));
+        sim.log.operator(new Command.UpdatePool("web", PoolFields.MONITOR.to(monitor)));
         sim.run(SECOND);
         n3().ovs.flows.clear();
         sim.restartControllers(N3);
