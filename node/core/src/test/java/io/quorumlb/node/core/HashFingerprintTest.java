@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.node.core.install.HashFingerprint;
+import io.quorumlb.node.core.install.state.SwitchState.Phase;
 import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.ovs.hash.Fingerprint;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.slot.SlotFunctions;
@@ -74,6 +76,48 @@ class HashFingerprintTest {
         cluster.run(Duration.ofSeconds(3));
         node.ovs.reachable = true;
         cluster.until(() -> !outOfService(cluster), Duration.ofSeconds(30));
+    }
+
+    /** A restarted switch has no group yet, so a measurement would show that it lacks the datapath hash. */
+    @Test
+    void restartedSwitchIsMeasuredOnlyOnceItHasTheGroupAgain() {
+        var cluster = SimCluster.converged();
+        NodeDriver node = cluster.node(ClusterFixture.N3);
+        node.muted.add(NodeEffect.ReadSwitch.class);
+        cluster.until(() -> node.state().datapath().phase() == Phase.READING, Duration.ofSeconds(10));
+        int before = node.wanted(NodeEffect.TakeFingerprint.class).size();
+        cluster.run(Duration.ofSeconds(6));
+
+        node.ovs.flows.clear();
+        node.ovs.groups.clear();
+        node.deliver(new NodeEvent.SwitchLost("connection reset"));
+        cluster.run(Duration.ofMillis(300));
+        assertEquals(before, node.wanted(NodeEffect.TakeFingerprint.class).size());
+
+        node.muted.clear();
+        node.deliver(new NodeEvent.SwitchFailed("connection reset"));
+        cluster.until(() -> node.wanted(NodeEffect.TakeFingerprint.class).size() > before, Duration.ofSeconds(2));
+        assertTrue(node.ovs.groups.containsKey(SlotFunctions.FINGERPRINT_GROUP));
+    }
+
+    @Test
+    void measurementThatASwitchRestartInterruptsIsIgnoredAndRepeated() {
+        var cluster = SimCluster.converged();
+        NodeDriver node = cluster.node(ClusterFixture.N3);
+        int before = node.wanted(NodeEffect.TakeFingerprint.class).size();
+        node.muted.add(NodeEffect.TakeFingerprint.class);
+        node.deliver(new NodeEvent.SwitchLost("connection reset"));
+        cluster.until(() -> node.wanted(NodeEffect.TakeFingerprint.class).size() > before, Duration.ofSeconds(10));
+        long interrupted =
+                node.wanted(NodeEffect.TakeFingerprint.class).getLast().number();
+
+        node.deliver(new NodeEvent.SwitchLost("connection reset"));
+        node.deliver(new NodeEvent.FingerprintTaken(interrupted, TABLE_ONLY));
+        cluster.run(Duration.ofSeconds(1));
+
+        assertEquals(
+                Optional.of(Fingerprint.predicted()), node.state().fingerprint().known());
+        assertEquals(before + 2, node.wanted(NodeEffect.TakeFingerprint.class).size());
     }
 
     @Test

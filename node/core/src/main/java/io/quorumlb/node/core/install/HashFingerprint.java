@@ -6,6 +6,7 @@ import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
+import io.quorumlb.node.core.install.state.SwitchState.Phase;
 import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -53,7 +54,7 @@ public final class HashFingerprint {
     private HashFingerprint() {}
 
     public static void invalidate(StepContext step) {
-        step.setFingerprint(step.fingerprint().invalidated());
+        step.setFingerprint(step.fingerprint().invalidated(step.now));
     }
 
     public static void onTaken(StepContext step, long number, Fingerprint fingerprint) {
@@ -111,7 +112,9 @@ public final class HashFingerprint {
 
     public static void tick(StepContext step) {
         step.datapath().snapshot().ifPresent(snapshot -> {
+            // During a call, the dump may be that of a switch that has since restarted and lost the group.
             if (step.fingerprint().needed()
+                    && step.datapath().phase() == Phase.IDLE
                     && step.now.reached(step.fingerprint().tryAt())
                     && isPrepared(snapshot)) {
                 step.setFingerprint(step.fingerprint().requested(step.now.plus(REQUEST_TIMEOUT)));

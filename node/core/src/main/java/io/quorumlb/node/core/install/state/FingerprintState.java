@@ -13,7 +13,6 @@ import java.util.Optional;
  * @param knownSince the time of the first fingerprint
  * @param accepted true once it matched the majority's, or the grace period passed without a mismatch
  * @param number the number of the last request
- * @param inFlight true while that request is in flight
  * @param tryAt the earliest time of the next request, which is also the timeout of the current one
  * @param needed true if the running switch has no complete fingerprint
  * @param problem the error of the last attempt or the mismatch; empty if there is neither
@@ -25,7 +24,6 @@ public record FingerprintState(
         Optional<MonotonicTime> knownSince,
         boolean accepted,
         long number,
-        boolean inFlight,
         MonotonicTime tryAt,
         boolean needed,
         String problem,
@@ -33,45 +31,34 @@ public record FingerprintState(
         implements FingerprintStateBuilder.With {
     public static FingerprintState initial(MonotonicTime now) {
         return new FingerprintState(
-                Optional.empty(), Optional.empty(), false, 0, false, now, true, "", DecisionInputs.NOTHING);
+                Optional.empty(), Optional.empty(), false, 0, now, true, "", DecisionInputs.NOTHING);
     }
 
-    /** Requires a new fingerprint, because the switch may have restarted. */
-    public FingerprintState invalidated() {
-        return with().inFlight(false).needed(true).build();
+    /** Requires a new fingerprint. A measurement in flight may reach an empty switch, so its result is ignored. */
+    public FingerprintState invalidated(MonotonicTime next) {
+        return with().number(number + 1).tryAt(next).needed(true).build();
     }
 
     public FingerprintState requested(MonotonicTime until) {
-        return with().number(number + 1)
-                .inFlight(true)
-                .tryAt(until)
-                .needed(true)
-                .build();
+        return with().number(number + 1).tryAt(until).needed(true).build();
     }
 
     /** Records a result. An incomplete one is measured again, because a busy host can cause that. */
     public FingerprintState taken(Fingerprint fingerprint, MonotonicTime now, MonotonicTime next) {
         return with().known(Optional.of(fingerprint))
                 .knownSince(knownSince.or(() -> Optional.of(now)))
-                .inFlight(false)
                 .tryAt(next)
                 .needed(!fingerprint.isComplete())
                 .build();
     }
 
-    /** Records that packets are not marked. A measurement in flight may be older, so its result is ignored. */
+    /** Records that packets are not marked. */
     public FingerprintState withoutMarks(String reason, MonotonicTime next) {
-        return invalidated()
-                .with()
-                .known(known.map(fingerprint -> fingerprint.withMarkError(reason)))
-                .number(number + 1)
-                .tryAt(next)
-                .build();
+        return invalidated(next).withKnown(known.map(fingerprint -> fingerprint.withMarkError(reason)));
     }
 
     public FingerprintState failed(String reason, MonotonicTime next) {
-        return with().inFlight(false)
-                .tryAt(next)
+        return with().tryAt(next)
                 .needed(true)
                 .problem(known.isEmpty() ? reason : problem)
                 .build();
