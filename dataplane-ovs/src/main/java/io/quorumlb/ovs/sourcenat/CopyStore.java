@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -34,8 +35,10 @@ final class CopyStore {
     private final List<ClientSide> deletions = new ArrayList<>();
     private final List<NatConnection> creations = new ArrayList<>();
     private final List<Change> changes = new ArrayList<>();
+    private final Consumer<Tuple> onNewer;
 
-    private CopyStore(NatTable table, NatScope scope, int now) {
+    private CopyStore(NatTable table, NatScope scope, int now, Consumer<Tuple> onNewer) {
+        this.onNewer = onNewer;
         this.now = now;
         this.table = table;
         this.scope = scope;
@@ -45,20 +48,22 @@ final class CopyStore {
      * Stores copies in their order.
      *
      * @param now the time on the clock of the stamps
+     * @param onNewer gets the request of each connection whose ports a peer still uses for an older one
      */
-    static void store(NatTable table, NatScope scope, int now, List<NatCopy> copies) throws DatapathException {
+    static void store(NatTable table, NatScope scope, int now, List<NatCopy> copies, Consumer<Tuple> onNewer)
+            throws DatapathException {
         Set<Tuple> tuples = new HashSet<>();
         int first = 0;
         for (int index = 0; index < copies.size(); index++) {
             NatCopy copy = copies.get(index);
             if (tuples.contains(copy.request()) || tuples.contains(copy.reply())) {
-                new CopyStore(table, scope, now).storeIndependent(copies.subList(first, index));
+                new CopyStore(table, scope, now, onNewer).storeIndependent(copies.subList(first, index));
                 first = index;
                 tuples.clear();
             }
             tuples.addAll(List.of(copy.request(), copy.reply()));
         }
-        new CopyStore(table, scope, now).storeIndependent(copies.subList(first, copies.size()));
+        new CopyStore(table, scope, now, onNewer).storeIndependent(copies.subList(first, copies.size()));
     }
 
     private void storeIndependent(List<NatCopy> copies) throws DatapathException {
@@ -117,6 +122,11 @@ final class CopyStore {
         if (wins) {
             rivals.forEach(rival -> deletions.add(rival.client()));
             creations.add(scope.connection(copy));
+        } else if (copy.fresh() && !copy.clientFin() && !copy.memberFin()) {
+            rivals.stream()
+                    .map(NatConnection::client)
+                    .filter(rival -> rival.is(COPIED) && !yields(rival, copy))
+                    .forEach(rival -> onNewer.accept(rival.request()));
         }
     }
 

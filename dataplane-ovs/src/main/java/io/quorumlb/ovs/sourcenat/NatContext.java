@@ -1,9 +1,11 @@
 package io.quorumlb.ovs.sourcenat;
 
 import io.quorumlb.ovs.connection.NatStatus;
+import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.NatSwitch;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -102,8 +104,10 @@ final class NatContext {
                 .toList();
     }
 
-    void store(List<NatCopy> copies) throws DatapathException {
+    /** Returns the requests of the connections that the sender lacks, because it still forwards older ones. */
+    List<Tuple> store(List<NatCopy> copies) throws DatapathException {
         copies.forEach(copy -> stamps.observe(copy.stamp()));
+        List<Tuple> newer = new ArrayList<>();
         CopyStore.store(
                 table(),
                 scope(),
@@ -112,8 +116,10 @@ final class NatContext {
                 copies.stream()
                         .filter(copy -> copy.isClosed()
                                 || !scope().isReset(scope().rules().resets(), copy))
-                        .toList());
+                        .toList(),
+                newer::add);
         received += copies.size();
+        return newer;
     }
 
     void countSent(int copies) {

@@ -182,7 +182,7 @@ final class NatSession implements AutoCloseable {
         // A connection that the index lacks would lose against any copy.
         var _ = readPackets();
         request.copies().forEach(refresh::onCopy);
-        context.store(request.copies().stream().map(this::corrected).toList());
+        context.store(request.copies().stream().map(this::corrected).toList()).forEach(announcer::checkNow);
         clients.receive(request.clients());
         Map<Boolean, List<NatConnection>> byYouth = Stream.concat(
                         table.byRequest(request.wanted()).stream(), table.byReply(request.wanted()).stream())

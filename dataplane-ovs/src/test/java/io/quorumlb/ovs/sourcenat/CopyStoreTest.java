@@ -212,7 +212,7 @@ class CopyStoreTest {
     }
 
     private void store(NatCopy... copies) throws DatapathException {
-        CopyStore.store(table, scope, NOW, List.of(copies));
+        CopyStore.store(table, scope, NOW, List.of(copies), _ -> {});
     }
 
     private ClientSide clientSide(NatCopy copy) throws DatapathException {

@@ -153,6 +153,40 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
         awaitCopied(open);
     }
 
+    /** Node 1 discards the replies to the older flow's source port, and no packet makes it repeat its copy. */
+    @Test
+    void nodeThatForwardsAnOlderFlowFromTheSameClientPortGetsTheNewerOne() throws DatapathException {
+        serve(pool(1));
+        int port = nextPort++;
+        String flow = datagram(port);
+        awaitEverywhere(port, _ -> true);
+        NatCopy newer = net.node(2).nat().copy(port).orElseThrow();
+        var older = new NatCopy(
+                newer.request(),
+                newer.reply()
+                        .reversed()
+                        .from(newer.reply().destination(), newer.reply().destinationPort() ^ 1)
+                        .reversed(),
+                newer.member(),
+                newer.stamp() - 80,
+                false,
+                false,
+                newer.sender(),
+                newer.link(),
+                newer.seconds(),
+                false);
+        net.node(2).stopController();
+        net.node(2).ovs().appctl("dpctl/flush-conntrack");
+        var _ = net.node(2).datapath();
+        Conditions.await(() -> !net.node(2).nat().replicator().status().peers().isEmpty());
+        var _ = net.node(2).nat().replicator().receive(new NatPeers.Request(List.of(older), List.of()));
+        steer(2, 1);
+
+        Conditions.await(() -> !attemptDatagram(port).equals(FlatHost.TIMEOUT));
+
+        assertEquals(flow, datagram(port));
+    }
+
     @Test
     void shortConnectionsAndSingleDnsExchangesAreNotCopied() throws DatapathException {
         List<ServedListener> listeners = new ArrayList<>(listeners(POOL));
