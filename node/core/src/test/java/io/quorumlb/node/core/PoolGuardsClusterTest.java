@@ -121,6 +121,26 @@ class PoolGuardsClusterTest {
         assertEquals(List.of("mass-failure-held"), holds(ClusterFixture.N2));
     }
 
+    /** Its results arrive one by one, so the first must not look like the failure of one member. */
+    @Test
+    void blindObserverThatReturnsChangesNothing() {
+        long before = cluster.generation();
+        blind(ClusterFixture.N2);
+        blind(ClusterFixture.N3);
+        cluster.run(Duration.ofSeconds(10));
+        NodeDriver away = cluster.node(ClusterFixture.N2);
+        away.frozen = true;
+        cluster.run(Duration.ofSeconds(10));
+        assertEquals(List.of(), holds(ClusterFixture.N1));
+
+        away.silent.addAll(List.of(2, 3, 4));
+        away.frozen = false;
+        cluster.run(Duration.ofSeconds(10));
+
+        assertEquals(before, cluster.generation());
+        assertEquals(List.of("mass-failure-held"), holds(ClusterFixture.N1));
+    }
+
     @Test
     void unanimousFailureOfAllMembersAppliesAtOnce() {
         ALL.forEach(member -> cluster.answers(member, false));

@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * The verdict history of one member.
  *
  * @param decided the last verdict that was up or down
- * @param decidedAt the time of that verdict
+ * @param decidedAt the time of that verdict, or at which a verdict of down regained its majority
  * @param penalty the flap penalty as of {@code penaltyAt}
  * @param penaltyAt the time of the last verdict change
  * @param seen the fresh observation of each voter
@@ -118,7 +118,9 @@ public record MemberHistory(
                             : new Seen(observation.health(), now));
         });
         if (health.equals(decided)) {
-            return new MemberHistory(decided, decidedAt, penalty, penaltyAt, next, enabled, undecided);
+            // A returning voter reports its members one by one, so a dispute has to wait for the others again.
+            boolean regained = verdict instanceof Verdict.Down && undecidedSince.isPresent();
+            return new MemberHistory(decided, regained ? now : decidedAt, penalty, penaltyAt, next, enabled, undecided);
         }
         boolean flip = decided.isPresent() && counted.isPresent();
         return flip
