@@ -133,10 +133,10 @@ controller() { docker exec "quorumlb-$1" cat /run/quorumlb/controller.pid 2> /de
 metrics() { docker exec "quorumlb-$1" curl -sf http://127.0.0.1:7480/metrics || true; }
 # metric NODE NAME: prints the sum of a metric's series.
 metric() { metrics "$1" | awk -v name="$2" '{ split($1, key, "{") } key[1] == name { sum += $2 } END { print sum + 0 }'; }
-# verified NODE: succeeds if the node has verified every pool's table and announces its VIPs.
+# verified NODE: succeeds if the node has verified every pool's table and, unless it is the witness, announces its VIPs.
 verified() {
-  metrics "$1" | awk '/^quorumlb_pool_converged[{]/ { ++pools; verified += $2 } /^quorumlb_announced / { announced = $2 }
-    END { exit !(pools > 0 && verified == pools && announced == 1) }'
+  metrics "$1" | awk -v self="quorumlb_witness_up{node=\"$1\"}" '/^quorumlb_pool_converged[{]/ { ++pools; verified += $2 } /^quorumlb_announced / { announced = $2 }
+    $1 == self { witness = 1 } END { exit !(pools > 0 && verified == pools && (announced == 1 || witness)) }'
 }
 
 # since MICROSECONDS: prints the time elapsed since a value of ${EPOCHREALTIME/./}.
