@@ -330,6 +330,13 @@ final class BreakCauses {
      */
     Optional<String> find(Connection connection) {
         Span breaking = breaking(connection);
+        return findWithin(connection, breaking)
+                .or(() -> findTimeout(connection, breaking))
+                .or(() -> findEarlyChange(connection, breaking));
+    }
+
+    /** Returns the name of a fault or change that may have ended a connection within a time. */
+    Optional<String> findWithin(Connection connection, Span breaking) {
         return exemptions.stream()
                 .filter(it -> it.cause().span().overlaps(breaking)
                         && (connection.member().isEmpty()
@@ -337,9 +344,7 @@ final class BreakCauses {
                                 : it.cause().concerns(connection.member()))
                         && it.applies().test(connection))
                 .map(it -> it.cause().name())
-                .findFirst()
-                .or(() -> findTimeout(connection, breaking))
-                .or(() -> findEarlyChange(connection, breaking));
+                .findFirst();
     }
 
     /** A fault of a member that was removed long ago does not explain the reset of a new connection. */

@@ -7,11 +7,8 @@ record Causes(Service service, MemberFaults members, Primaries primaries, Outage
         var members = new MemberFaults(service, run);
         var paths = new TrafficPaths(service, run);
         var primaries = new Primaries(service, members, paths, run);
+        var breaks = new BreakCauses(service, members, paths, primaries, run);
         return new Causes(
-                service,
-                members,
-                primaries,
-                new OutageCauses(service, members, paths, primaries, run),
-                new BreakCauses(service, members, paths, primaries, run));
+                service, members, primaries, new OutageCauses(service, members, paths, primaries, breaks, run), breaks);
     }
 }

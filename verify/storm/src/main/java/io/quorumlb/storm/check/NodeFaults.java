@@ -277,10 +277,12 @@ final class NodeFaults {
 
     /** Returns the cut links that kept a node from refilling its connection table, having no other forwarder to ask. */
     List<Impairment> cutsFromAllTables(Impairment loss) {
-        return of(Set.of(Kind.CUT_GOSSIP)).stream()
+        boolean emptied = loss.kind() == Kind.RESTART_OVS || loss.kind() == Kind.WIPE_FLOWS;
+        return of(emptied ? EnumSet.of(Kind.CUT_GOSSIP, Kind.PARTITION_CONTROL) : EnumSet.of(Kind.CUT_GOSSIP)).stream()
                 .filter(cut -> cut.node().equals(loss.node()) && cut.span().overlaps(loss.span()))
                 .filter(cut -> reports.nodesAt(loss.span().from()).keySet().stream()
                         .allMatch(node -> reports.isWitness(node)
+                                || cut.kind() == Kind.PARTITION_CONTROL
                                 || cut.episode().targets().contains(node)
                                 || of(OUT_OF_TRAFFIC).stream()
                                         .anyMatch(other -> other.node().equals(node)

@@ -3,6 +3,7 @@ package io.quorumlb.storm.check;
 import static io.quorumlb.storm.check.Span.SECOND;
 
 import io.quorumlb.proto.v1.EmptyPolicy;
+import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.storm.check.Finding.Step;
 import io.quorumlb.storm.check.MemberFaults.Fault;
 import io.quorumlb.storm.check.NodeFaults.Impairment;
@@ -27,22 +28,25 @@ final class OutageCauses {
     private final TrafficPaths paths;
     private final List<Cause> forNew = new ArrayList<>();
     private final List<Cause> forEstablished = new ArrayList<>();
-    private final List<Cause> forFragments;
+    private final BreakCauses breaks;
+    private final List<Impairment> lostControllers;
 
-    OutageCauses(Service service, MemberFaults members, TrafficPaths paths, Primaries primaries, Run run) {
+    OutageCauses(
+            Service service,
+            MemberFaults members,
+            TrafficPaths paths,
+            Primaries primaries,
+            BreakCauses breaks,
+            Run run) {
+        this.breaks = breaks;
         this.run = run;
         this.service = service;
         this.members = members;
         this.paths = paths;
         members.all().forEach(this::addMemberFault);
         primaries.outages().forEach(this::addForAll);
-        forFragments = run.nodes.of(NodeFaults.CONTROLLER_LOST).stream()
+        lostControllers = run.nodes.of(NodeFaults.CONTROLLER_LOST).stream()
                 .filter(lost -> paths.carriesEstablished(lost.node(), lost.span()))
-                .map(lost -> new Cause(
-                        "fragments without a controller",
-                        lost.span().widen(0, Bounds.TOLERANCE),
-                        "",
-                        lost.episode().began()))
                 .toList();
         List<Span> noNodeLeft = run.nodes.noNodeLeft();
         run.nodes.all().forEach(impairment -> addNodeFault(impairment, noNodeLeft));
@@ -216,7 +220,9 @@ final class OutageCauses {
         Stream<Cause> own = forEstablished.stream()
                 .filter(cause -> cause.concerns(loss.connection().member()));
         if (loss.connection().pattern() == Connection.Pattern.FRAGMENTED) {
-            own = Stream.concat(own, forFragments.stream());
+            own = Stream.concat(own, withoutController("fragments"));
+        } else if (isReleased(loss)) {
+            own = Stream.concat(own, withoutController("released flow"));
         }
         // A UDP flow that has lost its member is new again.
         Connection connection = loss.connection();
@@ -224,5 +230,28 @@ final class OutageCauses {
                 && connection.outcome() != Outcome.OK
                 && loss.span().from() >= connection.lastRequest();
         return moved ? Stream.concat(own, forNew.stream()) : own;
+    }
+
+    private Stream<Cause> withoutController(String what) {
+        return lostControllers.stream()
+                .map(lost -> new Cause(
+                        what + " without a controller",
+                        lost.span().widen(0, Bounds.TOLERANCE),
+                        "",
+                        lost.episode().began()));
+    }
+
+    /** Only the controller can delete the entries of a source NAT flow that lost its member while it was silent. */
+    private boolean isReleased(Loss loss) {
+        Connection flow = loss.connection();
+        long sent = loss.span().from();
+        long idle = service.poolsDuring(Span.at(sent))
+                .mapToLong(Bounds::udpIdle)
+                .max()
+                .orElse(0);
+        return flow.transport() == Transport.UDP
+                && paths.hasMode(Forwarding.FORWARDING_SOURCE_NAT, loss.span())
+                && breaks.findWithin(flow, new Span(Math.max(flow.at(), sent - idle), sent))
+                        .isPresent();
     }
 }

@@ -133,6 +133,11 @@ class ConnectionRuleTest {
                 reset(scenario.fault(Kind.CUT_GOSSIP, 25, 40, "n1", "n2").fault(Kind.RESTART_OVS, 30, 31, "n1"));
         assertAllowed("second node failure", cut.apply(sourceNat().withWitness("n3")));
         assertForbidden(cut.apply(sourceNat()));
+        assertAllowed(
+                "second node failure",
+                reset(sourceNat().fault(Kind.PARTITION_CONTROL, 25, 40, "n1").fault(Kind.RESTART_OVS, 30, 31, "n1")));
+        assertForbidden(
+                reset(sourceNat().fault(Kind.PARTITION_CONTROL, 25, 40, "n1").fault(Kind.UNPLUG_NODE, 30, 35, "n1")));
     }
 
     @Test

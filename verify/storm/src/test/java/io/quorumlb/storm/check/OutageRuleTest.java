@@ -51,9 +51,25 @@ class OutageRuleTest {
     @Test
     void onlyFragmentsStallWithoutAController() {
         Supplier<Scenario> killed = () -> new Scenario().fault(Kind.KILL_CONTROLLER, 30, 40, "n2");
-        assertAllowed("fragments without a controller", killed.get().stalledFragments(31, 41));
-        assertForbidden(killed.get().stalledFragments(31, 45));
+        assertAllowed(
+                "fragments without a controller", killed.get().stalledFlow(Connection.Pattern.FRAGMENTED, 31, 41));
+        assertForbidden(killed.get().stalledFlow(Connection.Pattern.FRAGMENTED, 31, 45));
         assertForbidden(killed.get().stalled("be1", 31, 41));
+    }
+
+    @Test
+    void sourceNatFlowThatHasLostItsMemberWaitsForItsController() {
+        Function<Forwarding, Scenario> killed = mode -> new Scenario(120, pool -> pool.setForwarding(mode))
+                .fault(Kind.KILL_CONTROLLER, 30, 40, "n2")
+                .drain(20, "be1");
+        Supplier<Scenario> released =
+                () -> killed.apply(Forwarding.FORWARDING_SOURCE_NAT).delete(28, "be1");
+        Connection.Pattern idle = Connection.Pattern.IDLE;
+        assertAllowed("released flow without a controller", released.get().stalledFlow(idle, 31, 41));
+        assertForbidden(released.get().stalledFlow(idle, 31, 45));
+        assertForbidden(killed.apply(Forwarding.FORWARDING_SOURCE_NAT).stalledFlow(idle, 31, 41));
+        assertForbidden(
+                killed.apply(Forwarding.FORWARDING_NAT).delete(28, "be1").stalledFlow(idle, 31, 41));
     }
 
     @Test

@@ -424,15 +424,15 @@ public final class Scenario {
                 served(micros(from - 5), micros(to), member, List.of(new Connection.Stall(micros(from), micros(to)))));
     }
 
-    /** Adds a flow of fragmented datagrams with one late response. */
-    Scenario stalledFragments(double from, double to) {
+    /** Adds a UDP flow to be1 with one late response, five seconds after its first. */
+    Scenario stalledFlow(Connection.Pattern pattern, double from, double to) {
         return add(served(
                 micros(from - 5),
                 micros(to),
                 "be1",
                 List.of(new Connection.Stall(micros(from), micros(to))),
                 Transport.UDP,
-                Connection.Pattern.FRAGMENTED));
+                pattern));
     }
 
     private static Connection served(long at, long end, String member, List<Connection.Stall> stalls) {
