@@ -24,7 +24,7 @@ final class ClusterAdmission {
     private final Path log;
     private final StartupGate startWait;
 
-    private ClusterAdmission(NodeConfiguration configuration, NodeSettings settings, StartupGate startWait) {
+    ClusterAdmission(NodeConfiguration configuration, NodeSettings settings, StartupGate startWait) {
         this.startWait = startWait;
         this.configuration = configuration;
         this.settings = settings;
@@ -39,10 +39,24 @@ final class ClusterAdmission {
     static LogDirectory await(NodeConfiguration configuration, NodeSettings settings, StartupGate startWait)
             throws IOException, InterruptedException {
         Optional<LogDirectory> present = LogDirectory.read(configuration.raft().directory());
-        return present.isPresent() ? present.get() : new ClusterAdmission(configuration, settings, startWait).await();
+        if (present.isPresent()) {
+            return present.get();
+        }
+        try (PeerAccess access =
+                PeerAccess.open(configuration.peers(), settings.self(), settings.nodes(), _ -> {}, _ -> {})) {
+            return new ClusterAdmission(configuration, settings, startWait)
+                    .await(() -> MembershipQuery.query(
+                            settings, configuration.peerAddresses(settings.membership()), access::channelCredentials));
+        }
     }
 
-    private LogDirectory await() throws IOException, InterruptedException {
+    /** Asks the other nodes for their membership; empty if none of them reports one. */
+    @FunctionalInterface
+    interface Peers {
+        Optional<MembershipQuery.Result> query() throws InterruptedException;
+    }
+
+    LogDirectory await(Peers peers) throws IOException, InterruptedException {
         Optional<LogDirectory> prepared = LogDirectory.prepared(log);
         // The survivor of a recovery bootstraps the new cluster even if it had joined the old one.
         boolean recovered = ClusterBootstrap.read(log).nodes().contains(settings.self());
@@ -52,26 +66,24 @@ final class ClusterAdmission {
                                 .isEmpty());
         // A restored node ignores nodes left over from the cluster that the restore replaces.
         String restored = bootstraps ? ClusterBootstrap.read(log).identity() : "";
-        try (PeerAccess peers =
-                PeerAccess.open(configuration.peers(), settings.self(), settings.nodes(), _ -> {}, _ -> {})) {
-            while (true) {
-                var nodes = MembershipQuery.query(
-                                settings, configuration.peerAddresses(settings.membership()), peers::channelCredentials)
-                        .filter(known -> restored.isEmpty() || known.identity().equals(restored));
-                if (nodes.isEmpty() && bootstraps) {
-                    return LogDirectory.create(log, LogStart.FOUND);
-                }
-                String reason = nodes.map(known -> rejectionReason(known.nodes(), prepared))
-                        .orElse("none of the nodes %s responds".formatted(settings.nodes()));
-                if (reason.isEmpty()) {
-                    ClusterNode self =
-                            Objects.requireNonNull(nodes.orElseThrow().nodes().get(settings.self()));
-                    LogDirectory directory = LogDirectory.create(log, LogStart.JOIN, self.enrollment());
-                    ClusterBootstrap.join(log, nodes.orElseThrow().identity());
-                    return directory;
-                }
-                startWait.pause("to be admitted to cluster %s: %s".formatted(settings.clusterId(), reason));
+        while (true) {
+            var nodes = peers.query()
+                    .filter(known -> restored.isEmpty() || known.identity().equals(restored));
+            if (nodes.isEmpty() && bootstraps) {
+                return LogDirectory.create(log, LogStart.FOUND);
             }
+            // The cluster still exists if its nodes stop responding.
+            bootstraps = false;
+            String reason = nodes.map(known -> rejectionReason(known.nodes(), prepared))
+                    .orElse("none of the nodes %s responds".formatted(settings.nodes()));
+            if (reason.isEmpty()) {
+                ClusterNode self =
+                        Objects.requireNonNull(nodes.orElseThrow().nodes().get(settings.self()));
+                LogDirectory directory = LogDirectory.create(log, LogStart.JOIN, self.enrollment());
+                ClusterBootstrap.join(log, nodes.orElseThrow().identity());
+                return directory;
+            }
+            startWait.pause("to be admitted to cluster %s: %s".formatted(settings.clusterId(), reason));
         }
     }
 

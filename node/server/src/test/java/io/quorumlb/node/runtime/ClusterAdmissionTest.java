@@ -14,9 +14,14 @@ import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.node.config.ConfigurationFile;
 import io.quorumlb.node.config.ConfigurationFileTest;
 import io.quorumlb.node.config.NodeConfiguration;
+import io.quorumlb.node.peer.MembershipQuery;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,13 +30,39 @@ class ClusterAdmissionTest {
     @TempDir
     private Path directory;
 
-    @Test
-    void nodeThatHadJoinedBootstrapsTheRecoveredCluster() throws Exception {
-        NodeConfiguration written = ConfigurationFile.parse(
+    private NodeConfiguration configuration() throws Exception {
+        return ConfigurationFile.parse(
                 "node.yaml",
                 ConfigurationFileTest.GOOD
                         .replace("172.30.0.", "127.0.8.")
                         .replace("/var/lib/quorumlb", directory.toString()));
+    }
+
+    private static Optional<MembershipQuery.Result> knownWithDisk(NodeConfiguration node, String disk) {
+        var self = new ClusterNode(node.self(), node.address(), VotingRole.VOTER, disk);
+        return Optional.of(new MembershipQuery.Result("", new TreeMap<>(Map.of(node.self(), self)), true));
+    }
+
+    /** It would vote with an empty log, under an ID that has voted before. */
+    @Test
+    void nodeThatHasLostItsLogKeepsWaitingWhileItsPeersDoNotRespond() throws Exception {
+        NodeConfiguration node = configuration();
+        Iterator<Optional<MembershipQuery.Result>> responses = List.of(
+                        knownWithDisk(node, "lost"), Optional.<MembershipQuery.Result>empty(), knownWithDisk(node, ""))
+                .iterator();
+
+        try (var startWait = new StartupGate(node)) {
+            assertEquals(
+                    LogStart.JOIN,
+                    new ClusterAdmission(node, node.settings(1), startWait)
+                            .await(responses::next)
+                            .start());
+        }
+    }
+
+    @Test
+    void nodeThatHadJoinedBootstrapsTheRecoveredCluster() throws Exception {
+        NodeConfiguration written = configuration();
         LogDirectory joined = LogDirectory.create(written.log(), LogStart.JOIN, Enrollment.of(1));
         ClusterBootstrap.recover(
                 written.log(),
