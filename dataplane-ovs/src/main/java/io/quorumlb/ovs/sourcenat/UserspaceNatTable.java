@@ -8,6 +8,7 @@ import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.KNOWN;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.MEMBER_FIN;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.REPORTING;
 
+import io.quorumlb.linux.conntrack.ConntrackEntry;
 import io.quorumlb.ovs.flow.ConntrackTimeouts;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.Field;
@@ -117,6 +118,8 @@ public final class UserspaceNatTable implements NatTable {
         bridge.list(
                 zones.clientSide(),
                 entry -> ClientSide.of(entry)
+                        // The mark lacks a FIN that has passed another node.
+                        .map(client -> isClosed(entry) ? client.marked(CLOSED, 0) : client)
                         .filter(UserspaceNatTable::wasReported)
                         .ifPresent(client -> clients.put(client.translated(), client.marked(REPORTING, 0))));
         if (!clients.isEmpty()) {
@@ -131,6 +134,10 @@ public final class UserspaceNatTable implements NatTable {
         }
         long end = nanoTime.getAsLong();
         reloadAt = end + Math.min(RELOAD_INTERVAL_MAX, (end - start) * RELOAD_INTERVAL_PER_LISTING_TIME);
+    }
+
+    private static boolean isClosed(ConntrackEntry entry) {
+        return entry.tcp() == ConntrackEntry.TcpState.CLOSED && entry.secondsLeft() <= CLOSED_POLICY_SECONDS;
     }
 
     /** The switch lists a connection as established from its SYN-ACK on, which a SYN flood gets too. */
@@ -370,8 +377,14 @@ public final class UserspaceNatTable implements NatTable {
         requests.addAll(packets.deleteMemberSide(client.translated()));
     }
 
+    /** In a restarted switch, an update from the old index would create an entry without a member, which causes a reset. */
     private void execute(List<PacketInResponse> requests) throws DatapathException {
         for (int first = 0; first < requests.size(); first += REQUESTS_PER_BATCH) {
+            if (bridge.session() != session) {
+                throw new DatapathException(
+                        DatapathException.Outcome.UNREACHABLE,
+                        "the switch may have restarted since its source NAT connections were listed");
+            }
             bridge.execute(requests.subList(first, Math.min(requests.size(), first + REQUESTS_PER_BATCH)));
         }
     }

@@ -350,6 +350,22 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
         assertEquals(FlatHost.OK, next.echo(100));
     }
 
+    /** As a half-closed one, it would return to the other nodes once their copies have expired. */
+    @Test
+    void restartedControllerKnowsThatAConnectionHasClosedOnTwoNodes() throws DatapathException {
+        serve(pool(1));
+        Connection ended = connect(net.client(), 80);
+        awaitCopied(ended);
+        steer(2, 1);
+        net.client().finish(ended.greeting());
+        awaitClosed(ended.port());
+
+        net.node(1).stopController();
+        var _ = net.node(1).datapath();
+
+        assertTrue(net.node(1).nat().await(ended.port(), _ -> true).isClosed());
+    }
+
     @Test
     void duplicateSynBreaksNoConnection() throws DatapathException {
         serve(pool(1));
