@@ -19,9 +19,6 @@ final class Overload {
 
     private static final double PRESSURE_PERCENT = 90;
 
-    /** A thread that waits this long for a CPU within one sample can miss a heartbeat. */
-    private static final long CONTROLLER_WAIT = 600_000;
-
     /** A needless failover or health change has effects for so long. */
     private static final long AFTERMATH = 5 * SECOND;
 
@@ -43,7 +40,7 @@ final class Overload {
                 .without(samples.stream().map(Overload::span)).stream().filter(gap -> gap.length() > UNSAMPLED_MAX);
         Stream<Span> late = samples.stream().filter(Overload::isOverloaded).map(Overload::span);
         Stream<Span> starved = history.all(ControllerLoad.class).stream()
-                .filter(load -> load.waited() >= CONTROLLER_WAIT)
+                .filter(ControllerLoad::isStarved)
                 .map(load -> new Span(load.at(), load.end()));
         lagging = Span.union(Stream.concat(unsampled, late));
         spans = Span.union(Stream.concat(lagging.stream(), starved));

@@ -8,4 +8,9 @@ package io.quorumlb.storm.history;
  * @param end its end
  * @param waited the time, in microseconds, that the controller's most delayed thread was runnable without running
  */
-public record ControllerLoad(long at, long end, String node, long waited) implements Event {}
+public record ControllerLoad(long at, long end, String node, long waited) implements Event {
+    /** Returns true if the thread waited long enough to miss a heartbeat. */
+    public boolean isStarved() {
+        return waited >= 600_000;
+    }
+}

@@ -46,8 +46,9 @@ public final class Workload {
         calm = true;
     }
 
+    /** Returns true between the bursts, and while the host has no CPU time left for changes. */
     public boolean isCalm() {
-        return calm;
+        return calm || recorder.isOverloaded();
     }
 
     /** Starts all clients, for a cluster with the given slot function. */
@@ -70,7 +71,7 @@ public final class Workload {
         while (!stop.await(Duration.ofNanos(1_000 * (TICK_MICROS - recorder.now() % TICK_MICROS))
                 .plus(dice.millis(0, 20)))) {
             // Most other writes change flows on every switch, which is costly on a small host.
-            if (calm || dice.percent(50)) {
+            if (isCalm() || dice.percent(50)) {
                 client.writeLabels(stop);
             } else {
                 client.writeAnything(stop);
@@ -91,7 +92,7 @@ public final class Workload {
         ApiClient api = api(name);
         workers.start(name, stop -> {
             while (!stop.await(dice.millis(500, pauseMillisMax))) {
-                if (!calm) {
+                if (!isCalm()) {
                     ServiceChanges.Change change = changes.next();
                     var _ = api.resolve(change.write());
                     var _ = stop.await(dice.millis(200, 5_000));

@@ -2,6 +2,7 @@ package io.quorumlb.storm.run.record;
 
 import io.quorumlb.storm.history.Call;
 import io.quorumlb.storm.history.Connection;
+import io.quorumlb.storm.history.ControllerLoad;
 import io.quorumlb.storm.history.Disruption;
 import io.quorumlb.storm.history.Event;
 import io.quorumlb.storm.history.HistoryWriter;
@@ -18,6 +19,7 @@ public final class Recorder {
     private final AtomicInteger unansweredCalls = new AtomicInteger();
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicInteger failedConnections = new AtomicInteger();
+    private final OverloadBudget overload = new OverloadBudget();
 
     private Recorder(Optional<HistoryWriter> history) {
         this.history = history;
@@ -54,7 +56,14 @@ public final class Recorder {
             if (connection.outcome() != Connection.Outcome.OK) {
                 failedConnections.incrementAndGet();
             }
+        } else if (event instanceof ControllerLoad load) {
+            overload.add(load);
         }
+    }
+
+    /** See {@link OverloadBudget#isExceeded}. */
+    public boolean isOverloaded() {
+        return overload.isExceeded(now());
     }
 
     /** Records the beginning of a disruption, at a time before its first action, and returns that event. */
