@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -42,6 +43,9 @@ final class RaftPortAuthenticator implements GrpcServices.Customizer, ServerInte
     private static final Status OTHER_PEER =
             Status.UNAVAILABLE.withDescription("a different Raft peer now runs at this address");
 
+    private static final Status EMPTY_LOG = Status.UNAVAILABLE.withDescription(
+            "this node's Raft log is empty, and the node could not verify that it has never had another");
+
     /** A peer has a few long-lived calls, plus short ones during elections. */
     private static final int CALLS_PER_CONNECTION_MAX = 128;
 
@@ -55,6 +59,7 @@ final class RaftPortAuthenticator implements GrpcServices.Customizer, ServerInte
     private final ByteString group;
     private final ByteString self;
     private final Optional<RaftTls> tls;
+    private final Predicate<String> respondsTo;
     private final Consumer<RejectedPeer> rejectionListener;
     private final LongAdder rejected = new LongAdder();
 
@@ -63,13 +68,19 @@ final class RaftPortAuthenticator implements GrpcServices.Customizer, ServerInte
      *
      * @param settings the settings of the Raft group behind the port
      * @param tls the TLS configuration; empty for plain text only
+     * @param respondsTo tells whether the server may process a message from the named node; may block
      * @param rejectionListener receives each rejection
      */
-    RaftPortAuthenticator(RaftSettings settings, Optional<RaftTls> tls, Consumer<RejectedPeer> rejectionListener) {
+    RaftPortAuthenticator(
+            RaftSettings settings,
+            Optional<RaftTls> tls,
+            Predicate<String> respondsTo,
+            Consumer<RejectedPeer> rejectionListener) {
         this.cluster = settings.clusterId();
         this.group = RatisServers.groupId(settings).toByteString();
         this.self = PeerIds.of(settings).toByteString();
         this.tls = tls;
+        this.respondsTo = respondsTo;
         this.rejectionListener = rejectionListener;
     }
 
@@ -159,6 +170,9 @@ final class RaftPortAuthenticator implements GrpcServices.Customizer, ServerInte
                 // Expected while a replacement runs at the address of its predecessor, so it is not reported.
                 ended = true;
                 call.close(OTHER_PEER, new Metadata());
+            } else if (!respondsTo.test(sender)) {
+                ended = true;
+                call.close(EMPTY_LOG, new Metadata());
             } else {
                 super.onMessage(message);
             }

@@ -30,6 +30,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -60,7 +61,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A node that lost its directory must not restart under its old ID. The current leader would not resend entries that
  * it believes the node has, so the node would stay without state, and the node could vote twice in one term. It must be
- * removed and added again.
+ * removed and added again. Until that is ruled out, a node with an empty log does not respond; see {@link EmptyLogGate}.
  */
 public final class RatisLog implements ReplicatedLog {
     private static final Logger LOG = LoggerFactory.getLogger(RatisLog.class);
@@ -107,12 +108,12 @@ public final class RatisLog implements ReplicatedLog {
             RaftSettings settings,
             RaftTuning tuning,
             Optional<RaftTls> tls,
+            Predicate<String> isFirstLog,
             Consumer<RejectedPeer> rejectionListener,
             Consumer<LogEvent> consumer)
             throws RaftStartException {
         this.settings = settings;
         group = RatisServers.groupId(settings);
-        authenticator = new RaftPortAuthenticator(settings, tls, rejectionListener);
         events = new EventStream(event -> {
             if (event instanceof LogEvent.LeadershipChanged(var now) && !(now instanceof Leadership.Leading)) {
                 queue.onLeadershipLost();
@@ -130,6 +131,11 @@ public final class RatisLog implements ReplicatedLog {
                 leadership,
                 submissions,
                 membership);
+        authenticator = new RaftPortAuthenticator(
+                settings,
+                tls,
+                new EmptyLogGate(settings.start(), stateMachine::hasEntries, isFirstLog),
+                rejectionListener);
         server = RatisServers.start(settings, tuning, READ_TIMEOUT, stateMachine, tls, authenticator);
         storedCommitIndex = commitIndex();
         leadershipTransfer = new RaftLeadershipTransfer(settings, server, stateMachine, submissions, threads);
@@ -155,6 +161,8 @@ public final class RatisLog implements ReplicatedLog {
      * later entries follow in the background.
      *
      * @param tls the TLS configuration between nodes; empty for plain text
+     * @param isFirstLog asks the named node whether this may be the local node's first log; called only while the log is
+     *     empty, from many threads, and may block
      * @param rejectionListener receives each caller rejected at the Raft port; called from many threads, must not block
      * @param events receives every event, one at a time, on Raft threads; must neither block nor close the log
      * @throws RaftStartException naming the directory or port and the next step; nothing is left running
@@ -162,20 +170,22 @@ public final class RatisLog implements ReplicatedLog {
     public static RatisLog open(
             RaftSettings settings,
             Optional<RaftTls> tls,
+            Predicate<String> isFirstLog,
             Consumer<RejectedPeer> rejectionListener,
             Consumer<LogEvent> events)
             throws RaftStartException {
-        return open(settings, RaftTuning.DEFAULT, tls, rejectionListener, events);
+        return open(settings, RaftTuning.DEFAULT, tls, isFirstLog, rejectionListener, events);
     }
 
     static RatisLog open(
             RaftSettings settings,
             RaftTuning tuning,
             Optional<RaftTls> tls,
+            Predicate<String> isFirstLog,
             Consumer<RejectedPeer> rejectionListener,
             Consumer<LogEvent> events)
             throws RaftStartException {
-        RatisLog log = new RatisLog(settings, tuning, tls, rejectionListener, events);
+        RatisLog log = new RatisLog(settings, tuning, tls, isFirstLog, rejectionListener, events);
         log.disk.start();
         long period = Math.max(1, settings.electionMin().toMillis() / CHECKS_PER_ELECTION);
         var _ = log.monitor.scheduleWithFixedDelay(log::check, 0, period, TimeUnit.MILLISECONDS);

@@ -102,11 +102,21 @@ final class RatisStateMachine extends BaseStateMachine {
 
     /** Returns the server's division info; empty until the server is running. */
     Optional<DivisionInfo> info() {
+        return division().map(RaftServer.Division::getInfo);
+    }
+
+    /** Returns true if the server has started, and has more than the empty initial snapshot. */
+    boolean hasEntries() {
+        return division()
+                .filter(started -> started.getInfo().getLifeCycleState().isRunning())
+                .filter(started -> started.getRaftLog().getNextIndex() > SnapshotStore.INITIAL_ENTRY.getIndex() + 1)
+                .isPresent();
+    }
+
+    private Optional<RaftServer.Division> division() {
         RaftServer server = getServer().getNow(null);
         try {
-            return server == null
-                    ? Optional.empty()
-                    : Optional.of(server.getDivision(getGroupId()).getInfo());
+            return server == null ? Optional.empty() : Optional.of(server.getDivision(getGroupId()));
         } catch (IOException e) {
             LOG.debug("no division yet", e);
             return Optional.empty();

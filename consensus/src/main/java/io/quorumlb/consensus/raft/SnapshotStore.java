@@ -30,7 +30,7 @@ final class SnapshotStore {
      * <p>Ratis 3.3 treats a follower's entry 0 as committed on the first heartbeat that names no previous entry, even
      * if a candidate that later lost wrote it. Such a node could never catch up.
      */
-    private static final TermIndex INITIAL_ENTRY = TermIndex.valueOf(0, 0);
+    static final TermIndex INITIAL_ENTRY = TermIndex.valueOf(0, 0);
 
     /**
      * Ratis 3.3 treats a log that ends in term 0 as empty, so its node gets no vote from a node that has committed an

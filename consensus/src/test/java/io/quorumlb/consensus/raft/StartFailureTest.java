@@ -59,7 +59,7 @@ class StartFailureTest {
         RaftSettings settings = TestCluster.settings(N1, peers, at);
         var error = assertThrows(
                 RaftStartException.class,
-                () -> RatisLog.open(settings, RaftTuning.DEFAULT, Optional.empty(), _ -> {}, _ -> {}));
+                () -> RatisLog.open(settings, RaftTuning.DEFAULT, Optional.empty(), _ -> true, _ -> {}, _ -> {}));
         List<Thread> left =
                 keepingTheJvm().filter(Predicate.not(before::contains)).toList();
         for (Thread thread : left) {
@@ -133,7 +133,12 @@ class StartFailureTest {
     @Test
     void aDirectoryInUseIsNamed() throws Exception {
         try (var _ = RatisLog.open(
-                TestCluster.settings(N1, peers, directory), RaftTuning.DEFAULT, Optional.empty(), _ -> {}, _ -> {})) {
+                TestCluster.settings(N1, peers, directory),
+                RaftTuning.DEFAULT,
+                Optional.empty(),
+                _ -> true,
+                _ -> {},
+                _ -> {})) {
             SortedMap<NodeId, String> used = peers;
             peers = TestCluster.freePorts();
             assertFalse(used.equals(peers));

@@ -54,12 +54,16 @@ final class TestNode {
     }
 
     void open() throws RaftStartException {
+        open(_ -> true);
+    }
+
+    void open(Predicate<String> isFirstLog) throws RaftStartException {
         synchronized (this) {
             events.clear();
             leadership = new Leadership.Searching(0);
             state = ClusterState.empty();
         }
-        log = RatisLog.open(settings, tuning, Optional.empty(), rejectedPeers, this::record);
+        log = RatisLog.open(settings, tuning, Optional.empty(), isFirstLog, rejectedPeers, this::record);
     }
 
     /** Opens it again after its log has failed, as its supervisor would: that log closes by itself, and lets go of the folder last. */

@@ -19,6 +19,6 @@ public final class TunedLogs {
             RaftSettings settings, long snapshotEntries, long segmentBytes, Consumer<LogEvent> events)
             throws RaftStartException {
         return RatisLog.open(
-                settings, new RaftTuning(snapshotEntries, segmentBytes), Optional.empty(), _ -> {}, events);
+                settings, new RaftTuning(snapshotEntries, segmentBytes), Optional.empty(), _ -> true, _ -> {}, events);
     }
 }

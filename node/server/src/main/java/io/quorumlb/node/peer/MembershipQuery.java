@@ -2,6 +2,7 @@ package io.quorumlb.node.peer;
 
 import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
@@ -18,8 +19,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -54,8 +55,21 @@ public final class MembershipQuery {
             SortedMap<NodeId, InetSocketAddress> addresses,
             Function<NodeId, ChannelCredentials> credentials)
             throws InterruptedException {
+        return queryAny(settings, addresses, credentials)
+                .filter(result -> !result.nodes().isEmpty());
+    }
+
+    /**
+     * Like {@link #query}, but empty only if no node responds. The result lists no nodes if none of the responding nodes
+     * has a committed membership.
+     */
+    public static Optional<Result> queryAny(
+            NodeSettings settings,
+            SortedMap<NodeId, InetSocketAddress> addresses,
+            Function<NodeId, ChannelCredentials> credentials)
+            throws InterruptedException {
         List<ManagedChannel> channels = new ArrayList<>();
-        List<CompletableFuture<Optional<GetMembershipResponse>>> responses = new ArrayList<>();
+        List<Future<GetMembershipResponse>> responses = new ArrayList<>();
         var request = GetMembershipRequest.newBuilder()
                 .setCaller(PeerAuthenticator.caller(settings))
                 .build();
@@ -66,25 +80,33 @@ public final class MembershipQuery {
                             .disableRetry()
                             .build();
                     channels.add(channel);
-                    var pending = PeerResponseObserver.membership();
-                    responses.add(pending.result());
-                    PeerServiceGrpc.newStub(channel)
+                    responses.add(PeerServiceGrpc.newFutureStub(channel)
                             .withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                            .getMembership(request, pending);
+                            .getMembership(request));
                 }
             });
             Optional<GetMembershipResponse> latest = Optional.empty();
             for (var pending : responses) {
-                latest = Stream.of(latest, pending.get())
+                latest = Stream.of(latest, await(pending))
                         .flatMap(Optional::stream)
-                        .filter(response -> response.getNodesCount() > 0)
-                        .max(Comparator.comparingLong(GetMembershipResponse::getIndex));
+                        .max(Comparator.comparing((GetMembershipResponse response) -> response.getNodesCount() > 0)
+                                .thenComparingLong(GetMembershipResponse::getIndex));
             }
             return latest.map(response -> new Result(response.getIdentity(), nodes(response), response.getCaughtUp()));
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("a peer request must not fail exceptionally", e);
         } finally {
             channels.forEach(ManagedChannel::shutdownNow);
+        }
+    }
+
+    /** A version without this request has no committed membership either. */
+    private static Optional<GetMembershipResponse> await(Future<GetMembershipResponse> pending)
+            throws InterruptedException {
+        try {
+            return Optional.of(pending.get());
+        } catch (ExecutionException e) {
+            return Status.fromThrowable(e).getCode() == Status.Code.UNIMPLEMENTED
+                    ? Optional.of(GetMembershipResponse.getDefaultInstance())
+                    : Optional.empty();
         }
     }
 

@@ -2,7 +2,6 @@ package io.quorumlb.node.peer;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.quorumlb.proto.v1.GetMembershipResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -22,11 +21,6 @@ final class PeerResponseObserver<R, T> implements StreamObserver<R> {
     PeerResponseObserver(Function<R, T> convert, Function<String, T> fallback) {
         this.convert = convert;
         this.fallback = fallback;
-    }
-
-    /** Returns an observer for a membership request; its result is empty if the peer does not respond. */
-    static PeerResponseObserver<GetMembershipResponse, Optional<GetMembershipResponse>> membership() {
-        return new PeerResponseObserver<>(Optional::of, _ -> Optional.empty());
     }
 
     CompletableFuture<T> result() {

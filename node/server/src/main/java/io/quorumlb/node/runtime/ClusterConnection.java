@@ -50,6 +50,7 @@ final class ClusterConnection implements AutoCloseable {
             log.complete(RatisLog.open(
                     node.raft,
                     peers.raftTls(node.raft.peers()),
+                    new FirstLogCheck(node, peers),
                     node.controller.peerStatistics()::recordRejection,
                     this::onLogEvent));
         } catch (RaftStartException | RuntimeException | Error e) {

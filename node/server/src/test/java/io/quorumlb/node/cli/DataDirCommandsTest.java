@@ -102,7 +102,11 @@ class DataDirCommandsTest {
             NodeConfiguration written = ConfigurationFile.load(file(node));
             ClusterBootstrap bootstrap = ClusterBootstrap.read(written.log());
             log = RatisLog.open(
-                    written.withBootstrapNodes(bootstrap).raft(bootstrap), Optional.empty(), _ -> {}, event -> {
+                    written.withBootstrapNodes(bootstrap).raft(bootstrap),
+                    Optional.empty(),
+                    _ -> true,
+                    _ -> {},
+                    event -> {
                         if (event instanceof LogEvent.Advanced(long _, var now)) {
                             state.set(now);
                         }

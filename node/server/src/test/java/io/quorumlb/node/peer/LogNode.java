@@ -64,6 +64,7 @@ final class LogNode implements AutoCloseable {
                         Duration.ofMillis(600),
                         LogStart.FOUND),
                 peers.raftTls(addresses),
+                _ -> true,
                 refused::add,
                 this::heard);
     }

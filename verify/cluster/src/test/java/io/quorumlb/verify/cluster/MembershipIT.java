@@ -1,6 +1,7 @@
 package io.quorumlb.verify.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.proto.v1.ClusterNode;
@@ -53,7 +54,7 @@ final class MembershipIT {
         assertTrue(lbctl(lab, "node", "remove", "n3").contains("node n3 removed"));
         assertEquals(
                 List.of("n1", "n2"), nodes(lab).stream().map(ClusterNode::getId).toList());
-        awaitLog(lab, "lbctl node add n3 --address " + ADDRESS);
+        awaitLog(lab.container("n3"), "lbctl node add n3 --address " + ADDRESS);
         lbctl(lab, "node", "add", "n3", "--address", ADDRESS);
         awaitVote(lab, "n3");
         lab.awaitConverged(Lab.ALL);
@@ -71,12 +72,12 @@ final class MembershipIT {
                   printf damaged | dd of=$log bs=1 seek=40 conv=notrunc status=none
                 done
                 kill -9 $(cat /run/quorumlb/controller.pid)""");
-        awaitLog(lab, "Run 'lbnode reset' here");
-        awaitLog(lab, "controller exited with status 65");
+        awaitLog(lab.container("n3"), "Run 'lbnode reset' here");
+        awaitLog(lab.container("n3"), "controller exited with status 65");
         n3.run("/opt/lab/controller", "stop");
         n3.run("/opt/quorumlb/lbnode/bin/lbnode", "reset", "--node", "n3");
         n3.run("/opt/lab/controller", "start");
-        awaitLog(lab, "this node's Raft log is missing; run 'lbctl node replace n3'");
+        awaitLog(lab.container("n3"), "this node's Raft log is missing; run 'lbctl node replace n3'");
         assertTrue(n3.shell("curl -s http://127.0.0.1:7480/readyz")
                 .contains("not ready: waiting to be admitted to cluster"));
         lbctl(lab, "node", "replace", "n3");
@@ -84,12 +85,36 @@ final class MembershipIT {
         lab.awaitConverged(Lab.ALL);
     }
 
-    private static void awaitLog(Lab lab, String words) {
+    /** Without a responding peer, the node cannot tell the loss from the first start of a cluster. */
+    @Tag("long")
+    @Test
+    void aNodeThatStartsAloneWithoutItsLogDoesNotVote(Lab lab) {
+        for (String node : Lab.NODES) {
+            lab.container(node).run("/opt/lab/controller", "stop");
+        }
+        // The other tests give n3 an enrollment, and with it a Raft peer ID that a new log does not have.
+        Container n2 = lab.container("n2");
+        n2.run("/opt/quorumlb/lbnode/bin/lbnode", "reset", "--node", "n2");
+        n2.run("/opt/lab/controller", "start");
+        String votes = "cat /var/lib/quorumlb/raft/*/current/raft-meta 2> /dev/null || true";
         PollTimer.start()
                 .until(
-                        "the expected line in the log of n3",
-                        () -> lab.container("n3").log().contains(words)
-                                ? Optional.empty()
-                                : Optional.of("nothing yet"));
+                        "a new Raft log on n2",
+                        () -> n2.shell(votes).isBlank() ? Optional.of("none yet") : Optional.empty());
+        lab.container("n1").run("/opt/lab/controller", "start");
+        awaitLog(n2, "node n1 knows this node with another Raft log");
+        awaitLog(n2, "this node's Raft log is missing; run 'lbctl node replace n2'");
+        assertFalse(n2.shell(votes).contains("votedFor=n1"));
+        lab.container("n3").run("/opt/lab/controller", "start");
+        lbctl(lab, "node", "replace", "n2");
+        awaitVote(lab, "n2");
+        lab.awaitConverged(Lab.ALL);
+    }
+
+    private static void awaitLog(Container node, String words) {
+        PollTimer.start()
+                .until(
+                        "the expected line in the node's log",
+                        () -> node.log().contains(words) ? Optional.empty() : Optional.of("nothing yet"));
     }
 }
