@@ -1,7 +1,9 @@
 """Fills the empty conntrack table of a returning node from a peer. Needs no switch, so it also runs outside the emulated machine."""
 
+import sys
 import time
 from collections.abc import Sequence
+from pathlib import Path
 
 from kernel.cluster import Controller, count_conntrack, flush_conntrack, three_hosts
 from kernel.measure import Row
@@ -20,6 +22,9 @@ USE_LABELS = "table ip labels { chain unused { ct label set 1; }; }"
 
 def _fill(sender: Controller, receiver: Controller, connections: int) -> Row:
     """Runs in the receiver's namespace."""
+    print(f"measuring {connections:,} connections", file=sys.stderr)
+    if (limit := int(Path("/proc/sys/net/netfilter/nf_conntrack_max").read_text())) < 2 * connections + OWN_ENTRIES_MAX:
+        raise BenchError(f"nf_conntrack_max is {limit:,}, but {connections:,} connections need two entries each")
     flush_conntrack()
     if count_conntrack() > OWN_ENTRIES_MAX:
         raise BenchError("the conntrack table was not flushed")

@@ -78,6 +78,9 @@ def main() -> int:
     check_clock()
     # Linux's defaults on a host with more than 4 GB.
     run("sysctl net.netfilter.nf_conntrack_buckets=262144 net.netfilter.nf_conntrack_max=262144")
+    if "fill" in (arguments.measure or []):
+        # As 'lbnode setup' does. The limit is writable only in the initial network namespace, which the next step leaves.
+        run(f"sysctl net.netfilter.nf_conntrack_max={1 << 20}")
     generator = measure.generator_cost()
     print(f"Linux {platform.release()}, {run('ovs-vswitchd --version').splitlines()[0]}")
     print(f"The generator's {generator:,.0f} instructions per packet are subtracted.")
@@ -95,8 +98,6 @@ def main() -> int:
     if "shared-link" in of_cluster:
         shared_link.report(generator)
     if "fill" in of_cluster:
-        # As 'lbnode setup' does.
-        run(f"sysctl net.netfilter.nf_conntrack_max={1 << 20}")
         fill.report(fill.SIZES)
     return status
 
