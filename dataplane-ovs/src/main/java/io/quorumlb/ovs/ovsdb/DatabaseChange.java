@@ -22,6 +22,17 @@ public sealed interface DatabaseChange {
         }
     }
 
+    /**
+     * Adds IPv6 sources to the prefix tracking of the bridge's flow tables. Without it, one flow that matches a source
+     * address gives every IPv6 client a datapath flow of its own. Tables that have a configuration keep it.
+     */
+    record TrackIpv6Sources() implements DatabaseChange {
+        /** Returns true for a version before 3.5, from which Open vSwitch tracks them by default. */
+        public static boolean isNeededBy(String version) {
+            return version.matches("(2\\.[0-9]+|3\\.[0-4])([^0-9].*)?");
+        }
+    }
+
     /** Removes the bridge with all its ports. */
     record RemoveBridge() implements DatabaseChange {}
 

@@ -26,6 +26,7 @@ final class OvsdbTransaction {
     private static final String OTHER_CONFIG = "other_config";
     private static final String INSERT = "insert";
     private static final String DELETE = "delete";
+    private static final int FLOW_TABLES = 254;
 
     private final ArrayNode operations = JSON.createArrayNode();
     private int names;
@@ -64,6 +65,7 @@ final class OvsdbTransaction {
     void add(String bridge, SortedMap<String, String> ids, DatabaseChange change) {
         switch (change) {
             case DatabaseChange.AddBridge added -> addBridge(bridge, added);
+            case DatabaseChange.TrackIpv6Sources() -> trackIpv6Sources(bridge);
             case DatabaseChange.RemoveBridge() -> // OVSDB garbage-collects unreferenced rows
                 mutate(onAll("mutate", SWITCH), "bridges", DELETE, reference("uuid", ids.getOrDefault("", "")));
             case DatabaseChange.AddPort added -> {
@@ -105,6 +107,18 @@ final class OvsdbTransaction {
         row.set(OTHER_CONFIG, map(new TreeMap<>(Map.of("disable-in-band", "true"))));
         row.set(EXTERNAL_IDS, map(added.externalIds()));
         mutate(onAll("mutate", SWITCH), "bridges", INSERT, insert(BRIDGE, row));
+    }
+
+    private void trackIpv6Sources(String bridge) {
+        // The limit is three fields, and the first two are the default.
+        JsonNode configuration = insert(
+                "Flow_Table", JSON.createObjectNode().set("prefixes", set(List.of("ip_dst", "ip_src", "ipv6_src"))));
+        ArrayNode tables = JSON.createArrayNode().add("map");
+        ArrayNode pairs = tables.addArray();
+        for (int table = 0; table < FLOW_TABLES; table++) {
+            pairs.addArray().add(table).add(configuration);
+        }
+        mutate(on("mutate", BRIDGE, bridge), "flow_tables", INSERT, tables);
     }
 
     private JsonNode insertPort(DatabaseChange.AddPort port) {

@@ -2,8 +2,13 @@ package io.quorumlb.ovs.testbed;
 
 import io.quorumlb.linux.datapath.ConntrackSysctl;
 import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.ovsdb.BridgeEditor;
+import io.quorumlb.ovs.ovsdb.DatabaseChange;
+import io.quorumlb.testing.Await;
 import io.quorumlb.testing.Namespace;
 import io.quorumlb.testing.OvsTools;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,6 +44,14 @@ public final class PrivateSwitch implements AutoCloseable {
     public static PrivateSwitch inNamespace(Path directory, Namespace namespace) {
         DatapathType type = onKernel() ? DatapathType.SYSTEM : DatapathType.NETDEV;
         var ovs = new PrivateSwitch(directory, namespace.inside("ovs-vswitchd"), type.ovsName());
+        // As 'lbnode setup' does.
+        try (var database = BridgeEditor.open(directory.resolve("db.sock"), BRIDGE, Await.HANG)) {
+            if (DatabaseChange.TrackIpv6Sources.isNeededBy(ovs.version())) {
+                database.change(List.of(new DatabaseChange.TrackIpv6Sources()));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         if (onKernel()) {
             // As a controller does. The UDP timeout allows for the slow virtual machine.
             namespace.run(Stream.concat(
@@ -63,6 +76,11 @@ public final class PrivateSwitch implements AutoCloseable {
         database = this.directory.startDatabase();
         vswitchd = startVswitchd();
         vsctl("add-br", BRIDGE, "--", "set", "bridge", BRIDGE, "datapath_type=" + datapathType, "fail_mode=secure");
+    }
+
+    /** Returns the version of the running ovs-vswitchd. */
+    public String version() {
+        return appctl("version").lines().findFirst().orElseThrow().replaceAll(".* ", "");
     }
 
     /** Returns the directory of its sockets. */

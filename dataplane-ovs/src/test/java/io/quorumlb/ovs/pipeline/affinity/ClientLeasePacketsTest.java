@@ -141,6 +141,8 @@ public class ClientLeasePacketsTest {
         int missed = nextClient++;
         Greeting open = network.farClient().connectFrom(client(missed), vip(), PORT);
         await(() -> !hasLease());
+        // The megaflows of the lease outlast it until they are revalidated.
+        node.ovs().appctl("revalidator/purge");
         int learned = crowd(FIRST);
         awaitEntries(learned, 1, 2, 3);
 
@@ -177,7 +179,8 @@ public class ClientLeasePacketsTest {
 
     @Test
     void packetsOfALastingConnectionKeepAllEntriesAndSilenceEndsThem() throws Exception {
-        timeout = Duration.ofSeconds(FlatNetwork.SLOWNESS);
+        // A lease needs a listing of all shards per sixteenth of the timeout, which a slow machine must manage too.
+        timeout = Duration.ofSeconds((long) FlatNetwork.SLOWNESS * FlatNetwork.SLOWNESS);
         serve(onFirst(), 1, 2);
         int silent = unlearnedCrowd(FIRST);
         IpAddress active = client(nextClient++);
@@ -239,8 +242,10 @@ public class ClientLeasePacketsTest {
     }
 
     /** The switch translates flows alike for both datapaths, so a trace shows what the kernel's megaflows match. */
-    @Test
-    void megaflowsMatchTheClientAddressOnlyWithoutALeaseOrInASlotWithALookupFlow() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void megaflowsMatchTheClientAddressOnlyWithoutALeaseOrInASlotWithALookupFlow(IpFamily tested) throws Exception {
+        family = tested;
         var affinity = new ClientAffinity(timeout, new TreeSet<>(List.of(member(1))));
         ServedPool served = onFirst().with(PoolTracking.IDLE.with(affinity));
         SwitchIntent intent = AffinityFixture.intent(1, vip(), PORT, served).withSlotFunction(SlotFunction.PACKET_MARK);
@@ -260,22 +265,26 @@ public class ClientLeasePacketsTest {
 
     /** Returns true if a megaflow for a new client's SYN in this slot matches the client's whole address. */
     private boolean matchesAddress(int slot) {
+        String field = family == IpFamily.IPV4 ? "nw" : "ipv6";
         String trace = network.node(1)
                 .ovs()
                 .appctl(
                         "ofproto/trace",
                         PrivateSwitch.BRIDGE,
-                        "tcp,in_port=%d,pkt_mark=%d,dl_dst=%s,nw_src=%s,nw_dst=%s,nw_ttl=64,tcp_src=2000,tcp_dst=%d,tcp_flags=syn"
+                        "%s,in_port=%d,pkt_mark=%d,dl_dst=%s,%s_src=%s,%s_dst=%s,nw_ttl=64,tcp_src=2000,tcp_dst=%d,tcp_flags=syn"
                                 .formatted(
+                                        family == IpFamily.IPV4 ? "tcp" : "tcp6",
                                         FlatFixture.PORT,
                                         SlotMark.MARKER | slot,
                                         FlatFixture.nodeMac(1),
+                                        field,
                                         client(1),
+                                        field,
                                         vip(),
                                         PORT));
-        assertTrue(trace.contains("nat(dst=" + FlatFixture.member(family, 1)), trace);
+        assertTrue(trace.replace("[", "").contains("nat(dst=" + FlatFixture.member(family, 1)), trace);
         return trace.lines()
-                .anyMatch(line -> line.startsWith("Megaflow:") && line.contains("nw_src=" + client(1) + ","));
+                .anyMatch(line -> line.startsWith("Megaflow:") && line.contains(field + "_src=" + client(1) + ","));
     }
 
     /** Returns the first of some new clients, which have connected to node 1 without being learned by its switch. */

@@ -40,9 +40,17 @@ final class SwitchTasks {
                 new SetupTask(
                         "bridge %s exists (datapath %s, fail mode secure)".formatted(settings.bridge(), datapath),
                         this::hasBridge,
-                        () -> configuration.change(
-                                new DatabaseChange.AddBridge(datapath, new TreeMap<>(Map.of(CREATED, "yes"))))),
+                        () -> addBridge(datapath)),
                 new SetupTask("the switch's thread counts are set", this::hasThreads, this::setThreads));
+    }
+
+    private void addBridge(String datapath) throws IOException {
+        var bridge = new DatabaseChange.AddBridge(datapath, new TreeMap<>(Map.of(CREATED, "yes")));
+        if (DatabaseChange.TrackIpv6Sources.isNeededBy(configuration.runningVersion())) {
+            configuration.change(bridge, new DatabaseChange.TrackIpv6Sources());
+        } else {
+            configuration.change(bridge);
+        }
     }
 
     /** An existing bridge is used if it matches, and is never modified, because that would flush its flows. */

@@ -3,6 +3,7 @@ package io.quorumlb.node.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.ovs.ovsdb.DatabaseChange;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.testing.Await;
 import io.quorumlb.testing.Namespace;
@@ -121,6 +122,9 @@ class SetupCommandTest {
                     killAfter(lines, machine, file);
                 }
                 assertDone("is ready", setup(machine, file));
+                assertEquals(
+                        DatabaseChange.TrackIpv6Sources.isNeededBy(ovs.version()),
+                        ovs.list("get", "Bridge", "br-lb", "flow_tables").contains("{0="));
                 String made = poll(machine);
                 assertTrue(made.contains("10.20.0.11/24") && made.contains("fd00:10::11/64"), made);
                 assertTrue(!made.contains("10.20.0.99") && made.contains("quorumlb_guard"), made);
