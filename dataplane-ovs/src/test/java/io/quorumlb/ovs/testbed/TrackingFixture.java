@@ -117,7 +117,12 @@ public final class TrackingFixture {
 
     /** Returns the handover of a listener that hashed the five-tuple in the first of the pools. */
     public static ListenerHandover movedFrom(Integer... pools) {
+        return movedFrom(SlotFunction.MULTIPATH, pools);
+    }
+
+    /** The same, for a listener that has used another slot function. */
+    public static ListenerHandover movedFrom(SlotFunction function, Integer... pools) {
         return new ListenerHandover(
-                pools[0], false, HashFields.FIVE_TUPLE, SlotFunction.MULTIPATH, new TreeSet<>(List.of(pools)), false);
+                pools[0], false, HashFields.FIVE_TUPLE, function, new TreeSet<>(List.of(pools)), false);
     }
 }

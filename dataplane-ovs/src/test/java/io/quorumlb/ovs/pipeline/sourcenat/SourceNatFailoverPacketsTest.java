@@ -223,6 +223,8 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
         int port = nextPort++;
         // Member sides without a client side have the ports that node 2 will choose between the two entries.
         net.node(2).stopController();
+        // On the kernel datapath only the controller responds to neighbour solicitations.
+        net.member(1).steer(gateway(family, 2), 2);
         steer(2, 1);
         for (int left = 0; left < 3; left++) {
             net.client().reset(connect(net.client(), 80).greeting());
@@ -456,6 +458,8 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
                 .lines()
                 .filter(line -> !line.contains(
                         "ct(commit,zone=" + new ConntrackZones.Unconfigured().clientSide() + ",mark=0x88"))
+                // The kernel's slot flow for a first datagram recirculates before it commits.
+                .filter(line -> !(line.contains("ct_state(+new") && line.contains("ct_mark(0/")))
                 .toList();
         assertTrue(flows.stream().anyMatch(line -> line.contains("ct(commit")), flows::toString);
         Pattern ports = Pattern.compile("=(%d|%d)[,)]".formatted(open.port(), udpPort));

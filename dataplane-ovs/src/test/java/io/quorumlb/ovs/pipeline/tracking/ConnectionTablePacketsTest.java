@@ -232,7 +232,8 @@ public class ConnectionTablePacketsTest {
         List<Greeting> interim = connect(1, SECOND);
         ServedPool other = handingOver(epoch, FlatFixture.pool(OTHER_POOL, Forwarding.DIRECT, family, PORT, 1));
         serve(
-                List.of(listener(1, OTHER_POOL, Protocol.TCP).with(TrackingFixture.movedFrom(POOL, OTHER_POOL))),
+                List.of(listener(1, OTHER_POOL, Protocol.TCP)
+                        .with(TrackingFixture.movedFrom(function, POOL, OTHER_POOL))),
                 draining,
                 other);
         List<Greeting> newer = connect(2, FIRST);
@@ -497,7 +498,7 @@ public class ConnectionTablePacketsTest {
 
     private static Optional<String> entry(FlatNode node, String protocol, int clientPort) {
         return node.ovs()
-                .appctl("dpctl/dump-conntrack", "-s")
+                .appctl("dpctl/dump-conntrack", "-m", "-s")
                 .lines()
                 .filter(line -> line.startsWith(protocol)
                         && line.contains("sport=%d,dport=%d".formatted(clientPort, PORT))
