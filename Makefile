@@ -64,7 +64,7 @@ compile:
 test: compile ## run the linters and all tests but the long ones, including the lab with real packets (as root)
 	@$(call run_tests,-T3 -Pcluster -Dspotless.check.skip)
 
-test-all: test ## run test, test-long, test-kernel, test-kubernetes, test-package and test-client (about two hours on two cores)
+test-all: test ## run test, test-long, test-kernel, test-kubernetes, test-package and test-client (about six hours on two cores)
 	@$(MAKE) --no-print-directory --keep-going -j1 test-long test-kernel test-kubernetes test-package test-client
 
 test-long: compile ## run the tests tagged "long"; TESTS="TraceIT FaultsIT" selects classes
