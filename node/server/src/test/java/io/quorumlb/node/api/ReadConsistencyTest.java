@@ -102,6 +102,26 @@ class ReadConsistencyTest {
     }
 
     @Test
+    void aLaggingNodeDoesNotCallARequestInvalidThatOnlyItsOwnStateRejects() throws Exception {
+        String update =
+                "pool { name: 'new' monitor { %s } } update_mask { paths: 'monitor.%s' } options { request_id: '%s' }";
+        call(
+                site.node.channel,
+                "CreatePool",
+                "pool { name: 'new' forwarding: FORWARDING_SOURCE_NAT monitor { type: MONITOR_TYPE_TCP interval_millis: 1000 timeout_millis: 500 } }");
+        try (var slow = new LaggingNode(site.node, new ChangeJournal())) {
+            site.node.log.barrier(CompletableFuture.completedFuture(false));
+            for (String request : List.of(
+                    update.formatted("address: PROBE_ADDRESS_VIP", "address", "r1"),
+                    update.formatted("timeout_millis: 5000", "timeout_millis", "r2"))) {
+                refused(Code.UNAVAILABLE, "Local result", () -> call(slow.channel, "UpdatePool", request));
+            }
+            String malformed = update.formatted("", "colour", "r3");
+            refused(Code.INVALID_ARGUMENT, "colour", () -> call(slow.channel, "UpdatePool", malformed));
+        }
+    }
+
+    @Test
     void aLinearizableReadWaitsUntilTheAppliedEntriesArePublished() throws Exception {
         try (var slow = new LaggingNode(site.node, site.node.journal)) {
             var _ = site.node.commit(Command.setMemberWeight("web", "be2", 7));

@@ -48,7 +48,7 @@ public final class VipMoveHandler {
                 : Optional.of(NodeNames.find(
                         "node", request.getNode(), watch.current().settings().nodes()));
         if (named.filter(watch.current().settings().membership()::isWitness).isPresent()) {
-            throw ApiErrors.invalid(
+            throw ApiErrors.invalidInState(
                     "node",
                     "node '%s' is a witness and cannot own a VIP: choose one of %s"
                             .formatted(named.get(), watch.current().settings().forwarders()));

@@ -10,6 +10,7 @@ import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.error.ApiErrors;
+import io.quorumlb.node.api.error.StateRejection;
 import io.quorumlb.node.api.request.ListQuery;
 import io.quorumlb.node.api.write.AuditChanges;
 import io.quorumlb.node.api.write.WritePlan;
@@ -36,7 +37,8 @@ final class ApplyHandler {
             change = (checksBase ? context.expecting(base) : context).simulate(diff.batch());
         } catch (StatusRuntimeException first) {
             RoleThreads.throwIfCancelled();
-            throw ApplyErrors.complete(first, request, context.state());
+            StatusRuntimeException all = ApplyErrors.complete(first, request, context.state());
+            throw first instanceof StateRejection ? new StateRejection(all) : all;
         }
         List<ObjectChange> objects = request.getBrief()
                 ? ObjectChanges.brief(diff)

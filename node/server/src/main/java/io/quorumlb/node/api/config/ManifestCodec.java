@@ -165,7 +165,7 @@ public final class ManifestCodec {
         }
         LoadBalancer loadBalancer = validated(path, () -> LoadBalancerCodec.fromWire(cleared.build()));
         LoadBalancerCommands.vipConflict(loadBalancer, state).ifPresent(conflict -> {
-            throw ApiErrors.invalid(path + ".vip", path + ": " + conflict);
+            throw ApiErrors.invalidInState(path + ".vip", path + ": " + conflict);
         });
         return loadBalancer;
     }
@@ -176,7 +176,7 @@ public final class ManifestCodec {
                 path, message.toBuilder().clearId().clearRevision().build(), vips);
         Listener listener = validated(path, () -> ModelCodec.fromWire(RequestDefaults.fill(cleared)));
         VipCheck.conflict(state, listener.vip()).ifPresent(conflict -> {
-            throw ApiErrors.invalid(path + ".vip", path + ": " + conflict);
+            throw ApiErrors.invalidInState(path + ".vip", path + ": " + conflict);
         });
         return new CreateListener(requireName(path + ".pool", message.getPool()), listener);
     }

@@ -68,7 +68,7 @@ public final class ManifestPlanner {
             return SegmentInference.complete(given, model, pruned);
         } catch (InvalidFieldException e) {
             String object = e.field().substring(0, e.field().lastIndexOf('.'));
-            throw ApiErrors.invalid(e.field(), object + ": " + e.getMessage());
+            throw ApiErrors.invalidInState(e.field(), object + ": " + e.getMessage());
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.quorumlb.node.api.config;
 
 import com.google.protobuf.Message;
+import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.field.PoolFields;
@@ -16,6 +17,7 @@ import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.consensus.wire.PoolCodec;
 import io.quorumlb.node.api.call.ProbeSecrets;
 import io.quorumlb.node.api.error.ApiErrors;
+import io.quorumlb.node.api.error.StateRejection;
 import io.quorumlb.node.api.pool.Listings;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.RequestDefaults;
@@ -29,6 +31,7 @@ import io.quorumlb.proto.v1.UpdateMemberResponse;
 import io.quorumlb.proto.v1.UpdatePoolRequest;
 import io.quorumlb.proto.v1.UpdatePoolResponse;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Plans UpdatePool and UpdateMember. The masked values are merged into the object as this node has it, so the log
@@ -52,7 +55,7 @@ final class UpdateHandler {
                 pool.name(),
                 state.cluster().model())));
         var update = new Command.UpdatePool(
-                pool.name(), Commands.validated("pool", () -> PoolCodec.patch(merged, mask.wholeFields())));
+                pool.name(), validatedMerge("pool", () -> PoolCodec.patch(merged, mask.wholeFields())));
         ConfigChange change = context.simulate(command(context, update, update.split()));
         List<ObjectChange> objects = change.objects();
         return plan(
@@ -85,7 +88,7 @@ final class UpdateHandler {
                 .orElseThrow(() -> ApiErrors.notFound("member.name", ObjectRef.member(pool.name(), values.getName())));
         var merged = ModelCodec.toWire(member, model).toBuilder();
         mask.mergeInto(merged);
-        Patch<Member> patch = Commands.validated("member", () -> MemberCodec.patch(merged, mask.wholeFields()));
+        Patch<Member> patch = validatedMerge("member", () -> MemberCodec.patch(merged, mask.wholeFields()));
         var update = new Command.UpdateMember(pool.name(), member.name(), patch);
         ConfigChange change = context.simulate(command(context, update, update.split()));
         List<ObjectChange> objects = change.objects();
@@ -97,6 +100,15 @@ final class UpdateHandler {
                         .addAllPools(change.pools(objects))
                         .addAllWarnings(warnings(pool, member, patch))
                         .addAllWarnings(change.warnings()));
+    }
+
+    /** Validates a merged object, whose other fields may have changed since this node's state. */
+    private static <T> T validatedMerge(String field, Supplier<T> conversion) {
+        try {
+            return Commands.validated(field, conversion);
+        } catch (StatusRuntimeException rejection) {
+            throw new StateRejection(rejection);
+        }
     }
 
     private static WritePlan plan(ConfigChange change, ConfigObject target, Message.Builder response) {

@@ -37,7 +37,12 @@ public final class ApiErrors {
 
     /** Returns the error for a malformed request. */
     public static StatusRuntimeException invalid(String field, String message) {
-        return rejected(new Outcome.Rejected(Cause.INVALID, field, message));
+        return rejected(new Outcome.Rejected(Cause.INVALID, field, message), new TreeMap<>());
+    }
+
+    /** Returns the error for a value that is invalid only together with this node's state. */
+    public static StatusRuntimeException invalidInState(String field, String message) {
+        return new StateRejection(invalid(field, message));
     }
 
     /**
@@ -76,7 +81,7 @@ public final class ApiErrors {
 
     /** Returns the error for a rejection by the state machine. */
     public static StatusRuntimeException rejected(Outcome.Rejected rejection) {
-        return rejected(rejection, RejectionDetailCodec.toWire(rejection));
+        return new StateRejection(rejected(rejection, RejectionDetailCodec.toWire(rejection)));
     }
 
     private static StatusRuntimeException rejected(Outcome.Rejected rejection, SortedMap<String, String> metadata) {

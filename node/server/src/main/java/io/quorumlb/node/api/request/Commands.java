@@ -187,7 +187,7 @@ public final class Commands {
         VipCheck.conflict(state, listener.vip())
                 .or(() -> VipCheck.unannounceable(state, state.cluster().model(), listener.vip()))
                 .ifPresent(reason -> {
-                    throw ApiErrors.invalid("listener.vip", reason);
+                    throw ApiErrors.invalidInState("listener.vip", reason);
                 });
         return new Command.CreateListener(requireName("listener.pool", message.getPool()), listener);
     }

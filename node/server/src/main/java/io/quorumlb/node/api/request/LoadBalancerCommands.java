@@ -37,7 +37,7 @@ public final class LoadBalancerCommands {
                 request.getLoadBalancer().toBuilder().clearId().clearRevision().build();
         LoadBalancer loadBalancer = Commands.validated("load_balancer", () -> LoadBalancerCodec.fromWire(message));
         vipConflict(loadBalancer, state).ifPresent(conflict -> {
-            throw ApiErrors.invalid("load_balancer.vip", conflict);
+            throw ApiErrors.invalidInState("load_balancer.vip", conflict);
         });
         return new Command.CreateLoadBalancer(loadBalancer);
     }

@@ -40,7 +40,7 @@ public final class InferredCreates {
                     .members()
                     .getFirst();
         } catch (InvalidFieldException e) {
-            throw ApiErrors.invalid("member.segment", String.valueOf(e.getMessage()));
+            throw ApiErrors.invalidInState("member.segment", String.valueOf(e.getMessage()));
         }
     }
 

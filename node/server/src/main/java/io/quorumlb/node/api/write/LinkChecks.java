@@ -37,8 +37,8 @@ public final class LinkChecks {
     static StatusRuntimeException rejection(Command command, LinkCheck.Conflict conflict) {
         String path = "%s[%s]".formatted(conflict.kind().plural(), conflict.name());
         return command instanceof Command.Batch
-                ? ApiErrors.invalid(path + "." + conflict.field(), path + ": " + conflict.message())
-                : ApiErrors.invalid(
+                ? ApiErrors.invalidInState(path + "." + conflict.field(), path + ": " + conflict.message())
+                : ApiErrors.invalidInState(
                         conflict.kind().name().toLowerCase(Locale.ROOT) + "." + conflict.field(), conflict.message());
     }
 }

@@ -17,6 +17,7 @@ import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.consensus.wire.OriginCodec;
 import io.quorumlb.node.api.call.ReadConsistency;
 import io.quorumlb.node.api.error.ApiErrors;
+import io.quorumlb.node.api.error.StateRejection;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.state.StateWatch;
@@ -264,7 +265,8 @@ public final class WriteExecutor {
     }
 
     private static boolean isMalformed(StatusRuntimeException rejection) {
-        return rejection.getStatus().getCode() == Status.Code.INVALID_ARGUMENT;
+        return rejection.getStatus().getCode() == Status.Code.INVALID_ARGUMENT
+                && !(rejection instanceof StateRejection);
     }
 
     private static boolean dependsOnState(StatusRuntimeException rejection) {
