@@ -1,5 +1,8 @@
 package io.quorumlb.node.core;
 
+import io.quorumlb.maglev.HashAlgoVersion;
+import io.quorumlb.consensus.machine.state.ClusterState;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -80,6 +83,34 @@ class FlowReconcilerTest {
         assertEquals(0, fresh.report().datapath().flowModsSent());
         assertEquals(before, n2.ovs.flows);
         assertEquals(List.of(), fresh.wanted(NodeEffect.Withdraw.class), "its routes were never in question");
+    }
+
+    /** The first dump is interpreted with a state in which the pool had another algorithm and fewer slots. */
+    @Test
+    void restartFromAnOlderStateConvergesWhileAnotherPoolIsRepaired() {
+        ClusterState older = cluster.log.state();
+        cluster.log.operator(
+                new Command.CreatePool(TestObjects.pool(0, "spare", HashAlgoVersion.V2, 256, ClusterFixture.MONITOR)));
+        var spare = (Command.CreateMember) ClusterFixture.createMember("be1", "p2", MemberKey.parse("10.20.0.2:8081"));
+        cluster.log.operator(new Command.CreateMember("spare", "p2", spare.member()));
+        cluster.answers(5, true);
+        cluster.log.operator(new Command.PreparePoolUpgrade("web", HashAlgoVersion.V2, 2048));
+        cluster.run(Duration.ofSeconds(10));
+
+        ClusterState current = cluster.log.state();
+        cluster.log.load(older);
+        cluster.log.cutOff.add(ClusterFixture.N2);
+        NodeDriver fresh = restarted();
+        cluster.log.load(current);
+        var spareSlot = new FlowKey(PipelineTable.SLOTS.id(), 100, Match.of().with(Field.REG0, 2).with(Field.REG1, 17));
+        assertNotNull(fresh.ovs.flows.remove(spareSlot));
+        cluster.run(SECOND);
+        cluster.log.reconnect(ClusterFixture.N2);
+        cluster.run(Duration.ofSeconds(5));
+
+        assertTrue(fresh.ovs.flows.containsKey(spareSlot));
+        assertEquals(fresh.web().expected(), fresh.web().installed());
+        assertEquals(InstallState.CONVERGED, fresh.web().state());
     }
 
     @Test

@@ -433,6 +433,10 @@ public final class FlowReconciler {
                     step.now.plus(CHANGE_RETRY),
                     difference.affected(),
                     difference.complete());
+            if (difference.scope().isEmpty()) {
+                // Only the changed pools are verified from here on, and the dump may precede the table definitions.
+                step.setDatapath(step.datapath().withInstalled(InstalledDigests.of(step, snapshot)));
+            }
             step.setDatapath(step.datapath().changing(next, difference.scope()));
             step.emit(new NodeEffect.ChangeSwitch(delta));
         }
