@@ -53,7 +53,7 @@ public final class PrivateSwitch implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         if (onKernel()) {
-            // As a controller does. The UDP timeout allows for the slow virtual machine.
+            // As a controller does. UDP flows stay idle for minutes while a client waits for lost first replies.
             namespace.run(Stream.concat(
                             Stream.of("sysctl", "-qw"),
                             Stream.of(ConntrackSysctl.values())
@@ -61,9 +61,7 @@ public final class PrivateSwitch implements AutoCloseable {
                                             + Math.max(
                                                     sysctl.usual(),
                                                     sysctl.minimum(
-                                                            Duration.ofHours(1),
-                                                            Duration.ofMinutes(2),
-                                                            Duration.ZERO))))
+                                                            Duration.ofHours(1), Duration.ofHours(1), Duration.ZERO))))
                     .toArray(String[]::new));
         }
         return ovs;

@@ -289,10 +289,10 @@ final class Lab implements AutoCloseable {
         });
     }
 
-    /** Recreates the lab without its data, with an additional compose file. */
-    void recreate(String override) {
+    /** Recreates the lab without its data, with any additional compose files. */
+    void recreate(String... additional) {
         LabScript.run("cluster-compose/compose", "down", "--volumes");
-        String overrides = System.getenv().getOrDefault("QUORUMLB_OVERRIDES", "") + " " + override;
+        String overrides = System.getenv().getOrDefault("QUORUMLB_OVERRIDES", "") + " " + String.join(" ", additional);
         LabScript.run(Map.of("QUORUMLB_OVERRIDES", overrides), "cluster-compose/up");
         disableFlapGuard();
     }

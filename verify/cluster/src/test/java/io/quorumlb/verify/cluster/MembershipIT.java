@@ -106,7 +106,11 @@ final class MembershipIT {
         awaitLog(n2, "this node's Raft log is missing; run 'lbctl node replace n2'");
         assertFalse(n2.shell(votes).contains("votedFor=n1"));
         lab.container("n3").run("/opt/lab/controller", "start");
-        lbctl(lab, "node", "replace", "n2");
+        // The call fails until n1 and n3 have elected a leader.
+        PollTimer.start().until("n2 is replaced", () -> {
+            lbctl(lab, "node", "replace", "n2");
+            return Optional.empty();
+        });
         awaitVote(lab, "n2");
         lab.awaitConverged(Lab.ALL);
     }

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,12 @@ final class StormIT {
         return new Run(process.waitFor(), output.toString());
     }
 
+    /** The storm creates the lab's pools again, with other IDs and digests than the other tests expect. */
+    @AfterEach
+    void recreateLab(Lab lab) {
+        lab.recreate();
+    }
+
     private static Path history(String name) {
         return Repository.path("verify/cluster/target/storms", name + ".jsonl");
     }
@@ -62,13 +69,12 @@ final class StormIT {
     }
 
     @Test
-    void shortStormIsValidAndLeavesTheLabAsItWas(Lab lab) throws Exception {
+    void shortStormIsValidAndRestoresTheConfiguration(Lab lab) throws Exception {
         lab.awaitGatewaysReturned();
         String before = configuration(lab);
         Run run = storm(history("product"));
 
         assertFalse(run.output().contains("error: ") || run.output().contains("cannot restore"), run.output());
-        lab.awaitConverged(Lab.ALL);
         assertEquals(before, configuration(lab));
         List<String> served = Files.readAllLines(history("product")).stream()
                 .filter(line -> line.contains("\"outcome\":\"OK\""))
@@ -85,17 +91,9 @@ final class StormIT {
     @Test
     void controllersThatIgnoreRequestIdsMakeTheStormInvalid(Lab lab, @TempDir Path directory) throws Exception {
         Path jar = PlantedBug.build(Repository.path("node/target/lbnode/lib"), directory);
-        Run run;
-        try {
-            Lab.NODES.forEach(node -> lab.container(node).copyIn(jar, LIBRARIES));
-            restartControllers(lab);
-            run = storm(history("planted-bug"));
-        } finally {
-            lab.heal();
-            // The running controllers keep the deleted file open.
-            Lab.NODES.forEach(node -> lab.container(node).run("rm", "-f", LIBRARIES + PlantedBug.JAR));
-            restartControllers(lab);
-        }
+        Lab.NODES.forEach(node -> lab.container(node).copyIn(jar, LIBRARIES));
+        restartControllers(lab);
+        Run run = storm(history("planted-bug"));
         assertEquals(1, run.exitCode(), run.output());
         assertTrue(run.output().matches("(?s).*violation \\((writes|retries)\\).*"), run.output());
         assertTrue(Files.exists(history("planted-bug").resolveSibling("planted-bug.html")));
