@@ -1,14 +1,17 @@
 package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.report.state.TableStatus;
 import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.sourcenat.NatCopy;
 import io.quorumlb.simulated.ovs.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Delivers the controllers' probes and resets to the source NAT connections, and checks those periodically. */
@@ -17,6 +20,7 @@ final class SourceNatChecks {
     private static final Duration FIRST_LISTING = Duration.ofSeconds(1);
 
     private final World world;
+    private final Map<String, Long> fillingAt = new HashMap<>();
     private final List<SourceNatConnection> connections = new ArrayList<>();
     /** The requests of the connections that have closed too early to be copied. */
     private final Set<Tuple> closedEarly = new HashSet<>();
@@ -33,6 +37,10 @@ final class SourceNatChecks {
             connections.removeIf(SourceNatConnection::isOver);
             exclusions.refresh();
             connections.forEach(SourceNatConnection::check);
+            world.forwarders().stream()
+                    .filter(node -> node.running()
+                            && node.state().datapath().table().report().status() == TableStatus.FILLING)
+                    .forEach(node -> fillingAt.put(node.id.value(), world.now()));
             if (exclusions.isUndisturbedSince(world.now()) && !exclusions.hasChangedMode()) {
                 world.forwarders()
                         .forEach(node -> node.sourceNat().ifPresent(it -> check(node, it.replicator.status())));
@@ -51,12 +59,20 @@ final class SourceNatChecks {
             // API clients add a node that never starts.
             return;
         }
-        if (status.unprotected() > 0 || status.peers().values().stream().anyMatch(NatStatus.Peer::behind)) {
+        if (status.unprotected() > 0
+                || status.peers().entrySet().stream()
+                        .anyMatch(peer -> peer.getValue().behind() && !wasFilling(peer.getKey()))) {
             throw new InvariantViolation(
                     Invariant.CONNECTIONS_BECOME_PROTECTED,
                     "%s reports %s at %d ms, although no node has a fault"
                             .formatted(node.id, status, world.now() / 1_000_000));
         }
+    }
+
+    /** A node gets no listing while it fills its table, which takes one transfer per peer if none is complete. */
+    private boolean wasFilling(String node) {
+        Long at = fillingAt.get(node);
+        return at != null && world.now() - at < FIRST_LISTING.multipliedBy(2).toNanos();
     }
 
     void add(SourceNatConnection connection) {

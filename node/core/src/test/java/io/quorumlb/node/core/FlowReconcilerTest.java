@@ -1,17 +1,17 @@
 package io.quorumlb.node.core;
 
-import io.quorumlb.maglev.HashAlgoVersion;
-import io.quorumlb.consensus.machine.state.ClusterState;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.maglev.Digest;
+import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
@@ -102,7 +102,8 @@ class FlowReconcilerTest {
         cluster.log.cutOff.add(ClusterFixture.N2);
         NodeDriver fresh = restarted();
         cluster.log.load(current);
-        var spareSlot = new FlowKey(PipelineTable.SLOTS.id(), 100, Match.of().with(Field.REG0, 2).with(Field.REG1, 17));
+        var spareSlot = new FlowKey(
+                PipelineTable.SLOTS.id(), 100, Match.of().with(Field.REG0, 2).with(Field.REG1, 17));
         assertNotNull(fresh.ovs.flows.remove(spareSlot));
         cluster.run(SECOND);
         cluster.log.reconnect(ClusterFixture.N2);

@@ -60,6 +60,8 @@ final class RunbookIT {
             Pattern.compile("lbctl pool member-setup \\S+ --vip .*"),
             // need the CA of a later page, and a webhook; the tests of lbctl cover them
             Pattern.compile("lbctl (ca issue \\S+ --for tenant|webhook set NAME) .*"),
+            // waits for healthy members; MemberRunTest
+            Pattern.compile("lbctl member run .* -- .*"),
             // never ends
             Pattern.compile("lbctl watch"),
             // would point this node's lbctl at another cluster
@@ -123,6 +125,7 @@ final class RunbookIT {
                     + " && lbctl listener create tried 10.99.0.20:80 --pool tried"
                     // The revision that the documented undo commands revert.
                     + " && lbctl member weight tried/be3 90");
+            node.shell(IN_SCRATCH_DIRECTORY + "cat > site.yaml <<'SITE'\n" + Files.readString(MANIFEST) + "\nSITE");
             String revision =
                     node.shell("lbctl history | awk 'NR == 2 { print $1 }'").strip();
             assertTrue(revision.matches("[0-9]+"), revision);
