@@ -210,7 +210,7 @@ class MemberRunTest {
         var running = start("busy1/m1", GATED);
         awaitFile("started.m1");
 
-        cluster.run("member enable busy1/m1").endsWith(ExitCode.FAILURE).prints("which will enable it");
+        cluster.run("member enable busy1/m1").endsWith(ExitCode.FAILURE).prints("out of service for run");
         run("busy1/m1 --timeout 2s", "touch wrong").endsWith(ExitCode.FAILURE).prints("is claimed by run");
         run("busy1/m2 --timeout 2s", "touch wrong")
                 .endsWith(ExitCode.FAILURE)
