@@ -223,10 +223,12 @@ public final class NetworkReconciler implements AutoCloseable {
         return "";
     }
 
+    /** The filters that skip the veth pair require a port of the kernel datapath, so they follow the port. */
     private void repairPort(SharedLink link) throws IOException, LinuxException {
         try (var configuration = OvsdbSession.open(settings)) {
             new SharedLinkTasks(settings, configuration, link).port().action().run();
         }
+        link.device().repairFilters();
     }
 
     private void reconcileSysctls() {

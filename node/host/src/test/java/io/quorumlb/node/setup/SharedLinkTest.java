@@ -314,7 +314,7 @@ class SharedLinkTest {
 
     private void awaitRepaired() {
         await("the link is repaired", () -> lab.agent.run("check lan0").equals("complete"));
-        lab.expect(BOTH, "read lan0");
+        await("the filters are exact", () -> lab.agent.run("read lan0").equals(BOTH));
     }
 
     @Test
