@@ -179,10 +179,11 @@ public class ClientLeasePacketsTest {
 
     @Test
     void packetsOfALastingConnectionKeepAllEntriesAndSilenceEndsThem() throws Exception {
-        // A lease needs a listing of all shards per sixteenth of the timeout, which a slow machine must manage too.
         timeout = Duration.ofSeconds((long) FlatNetwork.SLOWNESS * FlatNetwork.SLOWNESS);
         serve(onFirst(), 1, 2);
-        int silent = unlearnedCrowd(FIRST);
+        // A lease needs a listing of all shards per sixteenth of the timeout. The emulated machine may need longer, and
+        // its switch then learns the clients: the result must be the same.
+        int silent = PrivateSwitch.onKernel() ? crowd(FIRST) : unlearnedCrowd(FIRST);
         IpAddress active = client(nextClient++);
         Greeting lasting = network.farClient().connectFrom(active, vip(), PORT);
         awaitEntries(silent, 1, 3);
