@@ -124,7 +124,7 @@ public final class BackupFile {
         int at = checked;
         while (lines.isEmpty() || !lines.getLast().name().equals(CHECKSUM)) {
             end = lineEnd(file, at);
-            if (end == file.length) {
+            if (end >= file.length) {
                 throw wrongLength();
             }
             lines.add(HeaderLine.parse(text(file, at, end)));

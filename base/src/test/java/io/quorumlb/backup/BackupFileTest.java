@@ -70,7 +70,15 @@ class BackupFileTest {
                         """), text);
     }
 
-    /** However a file is bent, or where it is cut: one sentence says so, and nothing is taken of it. */
+    @Test
+    void backupThatEndsAtAnyByteIsRejected() {
+        byte[] good = BackupFile.of(HEADER, state(1)).write(Optional.empty());
+        for (int length = 0; length < good.length; length++) {
+            String error = refusal(Arrays.copyOf(good, length));
+            assertTrue(error.matches("is damaged: .*|is not a quorumlb backup.*"), error);
+        }
+    }
+
     @ParameterizedTest
     @MethodSource("seeds")
     void corruptOrTruncatedBackupIsRejected(int seed) {

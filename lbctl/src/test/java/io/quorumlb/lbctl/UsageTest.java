@@ -132,11 +132,12 @@ class UsageTest {
         assertEquals(CommandResult.line("--help").out(), result.err());
     }
 
-    @Test
-    void wrongVariableIsNamed() {
-        CommandResult.with(Map.of(GlobalOptions.ENDPOINTS_VARIABLE, "n1;n2"), Console.Colour.OFF, "cluster status")
+    @ParameterizedTest
+    @ValueSource(strings = {"n1;n2", "[fd00:: 2]:7403"})
+    void wrongVariableIsNamed(String endpoints) {
+        CommandResult.with(Map.of(GlobalOptions.ENDPOINTS_VARIABLE, endpoints), Console.Colour.OFF, "cluster status")
                 .endsWith(ExitCode.USAGE)
-                .prints("LBCTL_ENDPOINTS: 'n1;n2' is not HOST:PORT");
+                .prints("LBCTL_ENDPOINTS: '%s' is not HOST:PORT".formatted(endpoints));
     }
 
     @ParameterizedTest

@@ -70,6 +70,10 @@ final class DatabaseHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext from, ByteBuf json) throws IOException {
+        if (!failure.isEmpty()) {
+            // The decoder still delivers the messages that followed the invalid one in the same read.
+            return;
+        }
         lastReceivedNanos = System.nanoTime();
         JsonNode message;
         try (var in = new ByteBufInputStream(json)) {

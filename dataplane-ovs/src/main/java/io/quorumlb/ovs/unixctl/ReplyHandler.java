@@ -30,6 +30,10 @@ final class ReplyHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext from, ByteBuf json) throws IOException {
+        if (hasEnded()) {
+            // The decoder still delivers the messages that followed the invalid one in the same read.
+            return;
+        }
         Reply reply;
         try (var in = new ByteBufInputStream(json)) {
             reply = Reply.parse(in);
@@ -53,6 +57,10 @@ final class ReplyHandler extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     public void channelInactive(ChannelHandlerContext closed) {
         end(new IOException("the daemon closed the connection"));
+    }
+
+    private synchronized boolean hasEnded() {
+        return ended != null;
     }
 
     private synchronized void end(IOException cause) {

@@ -25,8 +25,9 @@ public record Endpoint(String host, int port, Scheme scheme) {
         UNSPECIFIED
     }
 
+    private static final String NOT_IN_HOST = "\\[\\]\\p{javaWhitespace}\\p{Cntrl}";
     private static final Pattern SYNTAX =
-            Pattern.compile("(https?://)?(?:\\[([^\\]]+)\\]|([^:\\[\\]\\s]+)):(\\d{1,5})/?");
+            Pattern.compile("(https?://)?(?:\\[([^%1$s]+)\\]|([^:%1$s]+)):(\\d{1,5})/?".formatted(NOT_IN_HOST));
     private static final int PORT_MAX = 65_535;
     private static final String UNIX = "unix:";
 
