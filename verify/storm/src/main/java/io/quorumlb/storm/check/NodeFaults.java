@@ -302,11 +302,20 @@ final class NodeFaults {
 
     /** Returns the times at which every node was out of traffic. Nodes that are merely blind never all leave. */
     List<Span> noNodeLeft() {
+        return allForwarders(OUT_OF_TRAFFIC);
+    }
+
+    /** Returns the times at which no node could take over another's traffic, for which it also needs its controller. */
+    List<Span> noSuccessor() {
+        return allForwarders(with(OUT_OF_TRAFFIC, CONTROLLER_LOST.toArray(Kind[]::new)));
+    }
+
+    private List<Span> allForwarders(Set<Kind> kinds) {
         List<Span> otherFaults = of(OUT_OF_TRAFFIC).stream()
                 .filter(it -> it.kind() != Kind.BLIND_OBSERVER)
                 .map(Impairment::span)
                 .toList();
-        return affecting(OUT_OF_TRAFFIC, Share.FORWARDERS).stream()
+        return affecting(kinds, Share.FORWARDERS).stream()
                 .filter(span -> span.overlapsAny(otherFaults))
                 .toList();
     }

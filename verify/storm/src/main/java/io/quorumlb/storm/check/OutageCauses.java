@@ -48,9 +48,9 @@ final class OutageCauses {
         lostControllers = run.nodes.of(NodeFaults.CONTROLLER_LOST).stream()
                 .filter(lost -> paths.carriesEstablished(lost.node(), lost.span()))
                 .toList();
-        List<Span> noNodeLeft = run.nodes.noNodeLeft();
-        run.nodes.all().forEach(impairment -> addNodeFault(impairment, noNodeLeft));
-        for (Span span : noNodeLeft) {
+        List<Span> noSuccessor = run.nodes.noSuccessor();
+        run.nodes.all().forEach(impairment -> addNodeFault(impairment, noSuccessor));
+        for (Span span : run.nodes.noNodeLeft()) {
             // A node's report does not show when the router has its routes again.
             addForAll(new Cause(
                     "no node left",
@@ -111,14 +111,14 @@ final class OutageCauses {
                                 && connection.member().equals(host));
     }
 
-    private void addNodeFault(Impairment impairment, List<Span> noNodeLeft) {
+    private void addNodeFault(Impairment impairment, List<Span> noSuccessor) {
         Episode episode = impairment.episode();
         if (!NodeFaults.SWITCH_LOST.contains(episode.kind()) && episode.kind() != Kind.PARTITION_CLIENT) {
             return;
         }
         // In the BGP layout, the members of direct pools also reply through the gateway addresses.
         List<Span> stalls = new ArrayList<>(run.nodes.commitStalls());
-        stalls.addAll(noNodeLeft);
+        stalls.addAll(noSuccessor);
         long reaction = Bounds.FAILOVER;
         boolean emptied = episode.kind() == Kind.RESTART_OVS || episode.kind() == Kind.WIPE_FLOWS;
         if (emptied || episode.kind() == Kind.PARTITION_CLIENT) {
@@ -215,13 +215,15 @@ final class OutageCauses {
     /** Returns the causes that could apply to a loss at some time. */
     Stream<Cause> candidates(Loss loss) {
         if (loss.isNew()) {
-            return forNew.stream();
+            return reusesReleasedPort(loss)
+                    ? Stream.concat(forNew.stream(), withoutController("released flow"))
+                    : forNew.stream();
         }
         Stream<Cause> own = forEstablished.stream()
                 .filter(cause -> cause.concerns(loss.connection().member()));
         if (loss.connection().pattern() == Connection.Pattern.FRAGMENTED) {
             own = Stream.concat(own, withoutController("fragments"));
-        } else if (isReleased(loss)) {
+        } else if (isReleased(loss.connection(), loss)) {
             own = Stream.concat(own, withoutController("released flow"));
         }
         // A UDP flow that has lost its member is new again.
@@ -242,16 +244,31 @@ final class OutageCauses {
     }
 
     /** Only the controller can delete the entries of a source NAT flow that lost its member while it was silent. */
-    private boolean isReleased(Loss loss) {
-        Connection flow = loss.connection();
+    private boolean isReleased(Connection flow, Loss loss) {
         long sent = loss.span().from();
-        long idle = service.poolsDuring(Span.at(sent))
+        return flow.transport() == Transport.UDP
+                && paths.hasMode(Forwarding.FORWARDING_SOURCE_NAT, loss.span())
+                && breaks.findWithin(flow, new Span(Math.max(flow.at(), sent - udpIdle(sent)), sent))
+                        .isPresent();
+    }
+
+    /** To a switch, a new UDP flow from the port of a recent one is that flow. */
+    private boolean reusesReleasedPort(Loss loss) {
+        Connection flow = loss.connection();
+        if (flow.transport() != Transport.UDP || flow.source().isEmpty()) {
+            return false;
+        }
+        var recent = new Span(flow.at() - udpIdle(flow.at()), flow.at());
+        return service.connections.stream()
+                .anyMatch(earlier -> earlier.source().equals(flow.source())
+                        && recent.contains(earlier.end())
+                        && isReleased(earlier, loss));
+    }
+
+    private long udpIdle(long time) {
+        return service.poolsDuring(Span.at(time))
                 .mapToLong(Bounds::udpIdle)
                 .max()
                 .orElse(0);
-        return flow.transport() == Transport.UDP
-                && paths.hasMode(Forwarding.FORWARDING_SOURCE_NAT, loss.span())
-                && breaks.findWithin(flow, new Span(Math.max(flow.at(), sent - idle), sent))
-                        .isPresent();
     }
 }

@@ -73,6 +73,28 @@ class OutageRuleTest {
     }
 
     @Test
+    void newFlowFromThePortOfAReleasedOneWaitsForTheController() {
+        Function<String, Scenario> earlierOn =
+                member -> new Scenario(120, pool -> pool.setForwarding(Forwarding.FORWARDING_SOURCE_NAT))
+                        .fault(Kind.KILL_CONTROLLER, 30, 40, "n2")
+                        .drain(20, "be1")
+                        .delete(28, "be1")
+                        .exchange(5000, member, 15, 15.1);
+        assertAllowed(
+                "released flow without a controller", earlierOn.apply("be1").exchange(5000, "be2", 35, 40));
+        assertForbidden(earlierOn.apply("be1").exchange(5001, "be2", 35, 40));
+        assertForbidden(earlierOn.apply("be2").exchange(5000, "be2", 35, 40));
+    }
+
+    @Test
+    void failoverWaitsForTheControllerOfTheOnlyNodeThatCanTakeOver() {
+        Supplier<Scenario> cut =
+                () -> new Scenario().fault(Kind.MAINTENANCE, 20, 60, "n1").fault(Kind.PARTITION_CLIENT, 30, 60, "n3");
+        assertForbidden(cut.get().failing(30, 42, Outcome.TIMEOUT));
+        assertBound("node fault", 42, 50, () -> cut.get().fault(Kind.KILL_CONTROLLER, 29, 38, "n2"));
+    }
+
+    @Test
     void storyShowsTheBoundThatWasExceeded() {
         Finding finding =
                 assertForbidden(scenario.fault(Kind.KILL_MEMBER, 30, 60, "be1").failing(30, 36, Outcome.REFUSED));

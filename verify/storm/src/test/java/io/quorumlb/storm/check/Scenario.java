@@ -435,6 +435,24 @@ public final class Scenario {
                 pattern));
     }
 
+    /** Adds a UDP flow from a client port with one request, and the time of its response. */
+    Scenario exchange(int port, String member, double from, double to) {
+        return add(new Connection(
+                micros(from),
+                micros(to),
+                "web",
+                Transport.UDP,
+                Connection.Pattern.SHORT,
+                "10.40.0.10:" + port,
+                OptionalLong.of(micros(to)),
+                member,
+                OptionalLong.of(micros(to)),
+                micros(from),
+                Outcome.OK,
+                "",
+                to - from < 1 ? List.of() : List.of(new Connection.Stall(micros(from), micros(to)))));
+    }
+
     private static Connection served(long at, long end, String member, List<Connection.Stall> stalls) {
         return served(at, end, member, stalls, Transport.TCP, Connection.Pattern.SHORT);
     }
