@@ -11,7 +11,7 @@ import java.util.TreeSet;
 /** An OVSDB change for the bridge that a {@link BridgeEditor} edits. */
 public sealed interface DatabaseChange {
     /**
-     * Creates the bridge with fail mode secure, OpenFlow 1.5 only and in-band control disabled.
+     * Creates the bridge with fail mode secure, OpenFlow 1.5 only, no in-band control and the longest packet-in queue.
      *
      * @param datapathType such as {@code netdev}
      * @param externalIds the bridge's {@code external_ids}

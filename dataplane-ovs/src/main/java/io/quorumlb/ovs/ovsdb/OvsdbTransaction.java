@@ -28,6 +28,9 @@ final class OvsdbTransaction {
     private static final String DELETE = "delete";
     private static final int FLOW_TABLES = 254;
 
+    /** The maximum. A burst of source NAT connections overflows the default of 100 packet-ins. */
+    private static final String PACKET_IN_QUEUE = "512";
+
     private final ArrayNode operations = JSON.createArrayNode();
     private int names;
 
@@ -104,7 +107,9 @@ final class OvsdbTransaction {
                 .put("fail_mode", "secure")
                 .put("protocols", "OpenFlow15");
         row.set("ports", port);
-        row.set(OTHER_CONFIG, map(new TreeMap<>(Map.of("disable-in-band", "true"))));
+        row.set(
+                OTHER_CONFIG,
+                map(new TreeMap<>(Map.of("disable-in-band", "true", "controller-queue-size", PACKET_IN_QUEUE))));
         row.set(EXTERNAL_IDS, map(added.externalIds()));
         mutate(onAll("mutate", SWITCH), "bridges", INSERT, insert(BRIDGE, row));
     }

@@ -44,10 +44,11 @@ public final class UserspaceNatTable implements NatTable {
     /** The timeout policy's time for a closed connection. */
     private static final int CLOSED_POLICY_SECONDS = 65;
 
-    private static final int LOSS_CHECK_SECONDS = 2;
+    /** A connection whose report is lost must still be copied within a second. */
+    private static final long LOSS_CHECK = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** Other packet-ins can displace the only report. */
-    private static final int QUIET_LOSS_CHECK_SECONDS = 30;
+    private static final long QUIET_LOSS_CHECK = TimeUnit.SECONDS.toNanos(30);
 
     /** The time between two listings is this many times that of the first, in which the switch did not forward. */
     private static final int RELOAD_INTERVAL_PER_LISTING_TIME = 50;
@@ -111,8 +112,8 @@ public final class UserspaceNatTable implements NatTable {
     private void load() throws DatapathException {
         losses = bridge.losses();
         session = bridge.session();
-        lossesCheckedAt = seconds.getAsLong();
         long start = nanoTime.getAsLong();
+        lossesCheckedAt = start;
         index.clear();
         Map<Tuple, ClientSide> clients = new HashMap<>();
         bridge.list(
@@ -252,8 +253,8 @@ public final class UserspaceNatTable implements NatTable {
     }
 
     private boolean hasLostReports() throws DatapathException {
-        long now = seconds.getAsLong();
-        if (now - lossesCheckedAt < (reported ? LOSS_CHECK_SECONDS : QUIET_LOSS_CHECK_SECONDS)) {
+        long now = nanoTime.getAsLong();
+        if (now - lossesCheckedAt < (reported ? LOSS_CHECK : QUIET_LOSS_CHECK)) {
             return false;
         }
         lossesCheckedAt = now;

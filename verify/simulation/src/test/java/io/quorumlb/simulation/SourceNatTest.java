@@ -60,6 +60,23 @@ class SourceNatTest {
     }
 
     @Test
+    void burstThatLosesReportsIsCopiedWithinASecond() {
+        world.run(Duration.ofSeconds(3));
+        ClientConnection reported = open(1);
+        world.run(Duration.ofMillis(100));
+        opener.ovs.loseReports(100, dice);
+        ClientConnection lost = open(2);
+        opener.ovs.loseReports(0, dice);
+        // The reports that have filled the queue arrive after the loss.
+        var _ = open(3);
+
+        world.run(Duration.ofSeconds(1));
+
+        assertEquals(world.nodes(), holders(reported));
+        assertEquals(world.nodes(), holders(lost));
+    }
+
+    @Test
     void connectionOpenedWhileItsSwitchIsDisconnectedIsCopiedAndNotReset() {
         opener.ovs.cut();
         ClientConnection connection = open(1);

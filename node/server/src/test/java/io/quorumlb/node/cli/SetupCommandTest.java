@@ -125,6 +125,8 @@ class SetupCommandTest {
                 assertEquals(
                         DatabaseChange.TrackIpv6Sources.isNeededBy(ovs.version()),
                         ovs.list("get", "Bridge", "br-lb", "flow_tables").contains("{0="));
+                assertTrue(
+                        ovs.list("get", "Bridge", "br-lb", "other_config").contains("controller-queue-size=\"512\""));
                 String made = poll(machine);
                 assertTrue(made.contains("10.20.0.11/24") && made.contains("fd00:10::11/64"), made);
                 assertTrue(!made.contains("10.20.0.99") && made.contains("quorumlb_guard"), made);
