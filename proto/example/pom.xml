@@ -16,7 +16,7 @@
     <dependency>
       <groupId>io.quorumlb</groupId>
       <artifactId>client</artifactId>
-      <version>1.0.0-SNAPSHOT</version>
+      <version>1.1.0-SNAPSHOT</version>
     </dependency>
   </dependencies>
 

@@ -17,7 +17,7 @@
     <dependency>
       <groupId>io.quorumlb</groupId>
       <artifactId>proto</artifactId>
-      <version>1.0.0-SNAPSHOT</version>
+      <version>1.1.0-SNAPSHOT</version>
     </dependency>
     <!-- The gRPC transport; grpc-netty and grpc-okhttp also work. -->
     <dependency>
