@@ -83,7 +83,7 @@ final class AffinityRule {
 
     /** Returns the cause of a change. While the nodes learn of a member's loss, the client can also return to it. */
     private Optional<String> find(String from, String to, Span time, long since) {
-        if (isLost(from, time) || isLost(to, time)) {
+        if (isLost(from, time) || isLeaving(to, time)) {
             return Optional.of("member lost");
         }
         if (causes.members().mayBeEmpty(time.from()) || causes.members().mayBeEmpty(time.to())) {
@@ -91,12 +91,16 @@ final class AffinityRule {
         }
         Span recorded = new Span(since, since + YOUNG);
         if (run.nodes.all().stream()
-                .anyMatch(fault -> fault.span().overlaps(recorded)
+                .anyMatch(fault -> !fault.staysInStep()
+                        && fault.span().overlaps(recorded)
+                        && causes.paths().carriesNew(fault.node(), recorded)
                         && fault.span().widen(0, Bounds.LEAVING).overlaps(time))) {
             return Optional.of("node failed while the client was new");
         }
         if (run.nodes.of(NodeFaults.SWITCH_LOST).stream()
-                .anyMatch(loss -> time.overlapsAny(run.nodes.secondFailures(loss)))) {
+                .flatMap(loss -> run.nodes.secondFailures(loss).stream())
+                .anyMatch(failure -> failure.span().overlaps(time)
+                        && (!failure.intactNode() || recorded.to() >= failure.since()))) {
             return Optional.of("second node failure");
         }
         return run.nodes.noNodeLeft().stream()
@@ -109,5 +113,14 @@ final class AffinityRule {
         return time.overlapsAny(causes.members().ineligible(host))
                 || causes.service().during(time.widen(Bounds.UDP_LEARNING, 0)).stream()
                         .anyMatch(settings -> !settings.present().contains(host));
+    }
+
+    /** Returns true if only some nodes may know of a member's loss. One that is added or recovers gets no client. */
+    private boolean isLeaving(String host, Span time) {
+        List<Boolean> present = causes.service().during(time.widen(Bounds.UDP_LEARNING, 0)).stream()
+                .map(settings -> settings.present().contains(host))
+                .toList();
+        return present.indexOf(true) < present.lastIndexOf(false)
+                || time.overlapsAny(causes.members().leaving(host));
     }
 }

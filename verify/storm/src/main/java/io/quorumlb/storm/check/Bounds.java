@@ -4,6 +4,7 @@ import static io.quorumlb.storm.check.Span.SECOND;
 
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.PoolGuards;
 
 /** The reaction times that the documentation states, in microseconds. Each names its page in docs/. */
 final class Bounds {
@@ -64,6 +65,9 @@ final class Bounds {
     /** internals/storm-checker.md: the cluster converges after the last disruption has ended. */
     static final long CONVERGENCE = 45 * SECOND;
 
+    /** configuration/pools.md: the points for each change of a member's verdict. */
+    private static final int FLAP_PENALTY = 1_000;
+
     private Bounds() {}
 
     static long millis(long millis) {
@@ -92,6 +96,14 @@ final class Bounds {
     static long probe(Pool pool) {
         return millis(
                 pool.getMonitor().getIntervalMillis() + (long) pool.getMonitor().getTimeoutMillis());
+    }
+
+    /** Returns the time in which the highest flap penalty decays to the reuse threshold. */
+    static long damping(Pool pool) {
+        PoolGuards guards = pool.getGuards();
+        double highest = 2.0 * guards.getFlapLimit() + FLAP_PENALTY;
+        double halfLives = Math.log(highest / Math.max(1, guards.getFlapReuse())) / Math.log(2);
+        return guards.getFlapLimit() == 0 ? 0 : (long) (halfLives * millis(guards.getFlapHalfLifeMillis()));
     }
 
     static long tcpIdle(Pool pool) {

@@ -15,6 +15,7 @@ import io.quorumlb.proto.v1.Segment;
 import io.quorumlb.storm.check.Finding.Step;
 import io.quorumlb.storm.check.MemberFaults.Fault;
 import io.quorumlb.storm.check.NodeFaults.Impairment;
+import io.quorumlb.storm.check.NodeFaults.SecondFailure;
 import io.quorumlb.storm.check.Revisions.Revision;
 import io.quorumlb.storm.history.Connection;
 import io.quorumlb.storm.history.Connection.Transport;
@@ -60,7 +61,7 @@ final class BreakCauses {
     private final List<Span> generations;
     private final List<Span> verdicts;
     private final List<Span> listenerChanges;
-    private final List<Span> newPools;
+    private final Map<String, List<Span>> creations = new HashMap<>();
     private final List<Exemption> exemptions = new ArrayList<>();
 
     /** A cause, and a further condition on the connections that it may break. */
@@ -75,8 +76,6 @@ final class BreakCauses {
         verdicts = service.generations(
                 generation -> generation.getCause() != GenerationCause.GENERATION_CAUSE_CONFIGURATION);
         listenerChanges = service.listenerChanges();
-        newPools = run.log.timesOf(event -> event.getPool().getKind() == ChangeKind.CHANGE_KIND_CREATED
-                && service.pools.contains(event.getPool().getPool().getName()));
         members.all().forEach(this::addMemberFault);
         primaries.breaks().forEach(cause -> exemptions.add(new Exemption(cause, _ -> true)));
         members.falseVerdicts()
@@ -154,12 +153,14 @@ final class BreakCauses {
                     connection -> !paths.hasMode(Forwarding.FORWARDING_SOURCE_NAT, life(connection)));
         }
         if (NodeFaults.SWITCH_LOST.contains(fault.kind())) {
-            add(
-                    "second node failure",
-                    run.nodes.secondFailures(fault),
-                    "",
-                    origin,
-                    connection -> paths.isTracked(life(connection)));
+            for (SecondFailure failure : run.nodes.secondFailures(fault)) {
+                add(
+                        "second node failure",
+                        List.of(failure.span()),
+                        "",
+                        origin,
+                        connection -> paths.isTracked(life(connection)) && !isSupplied(connection, failure));
+            }
             addUnprotected(fault);
         }
         if (!fault.stale().isEmpty() && paths.carriesEstablished(fault.node(), fault.stale())) {
@@ -176,6 +177,14 @@ final class BreakCauses {
                             origin,
                             connection -> connection.established().orElse(connection.end()) >= missed.from()));
         }
+    }
+
+    /** An intact node has the source NAT connections from before both failures. Other modes may copy theirs later. */
+    private boolean isSupplied(Connection connection, SecondFailure failure) {
+        return failure.intactNode()
+                && connection.established().orElse(connection.end()) < failure.since() - Bounds.COPY
+                && service.poolsDuring(life(connection))
+                        .allMatch(pool -> Service.mode(pool) == Forwarding.FORWARDING_SOURCE_NAT);
     }
 
     /** A lost switch takes the source NAT connections with it that its controller could not copy. */
@@ -268,13 +277,17 @@ final class BreakCauses {
                 add("drained member deleted", applying(change), host, change.origin(), inPool);
                 if (Service.mode(pool) != Forwarding.FORWARDING_SOURCE_NAT) {
                     // Its connections follow their slots, which lead to the same server if that is added again.
+                    // The next handover does not protect them.
                     long deleted = change.time().to();
                     add(
                             "drained member deleted",
                             List.of(new Span(deleted, Span.NEVER)),
                             host,
                             change.origin(),
-                            inPool.and(connection -> connection.at() < deleted));
+                            inPool.and(connection -> connection.at() < deleted
+                                    && service.has(host, breaking(connection))
+                                    && paths.isTracked(breaking(connection)
+                                            .widen(Bounds.INSTALL + Bounds.TOLERANCE, Bounds.TRACKING))));
                 }
             }
         }
@@ -389,11 +402,19 @@ final class BreakCauses {
             return Optional.of("single exchange");
         }
         long startup = Bounds.POOL_STARTUP + service.longest(opening, Bounds::probe) + Bounds.INSTALL;
-        return newPools.stream()
+        return service.poolsDuring(Span.at(connection.at()))
+                        .flatMap(pool -> creations(pool.getName()).stream())
                         .map(created -> created.widen(0, startup))
                         .anyMatch(start -> start.contains(connection.at()) && start.overlaps(breaking))
                 ? Optional.of("new pool")
                 : Optional.empty();
+    }
+
+    private List<Span> creations(String pool) {
+        return creations.computeIfAbsent(
+                pool,
+                _ -> run.log.timesOf(event -> event.getPool().getKind() == ChangeKind.CHANGE_KIND_CREATED
+                        && event.getPool().getPool().getName().equals(pool)));
     }
 
     /** Source NAT copies a DNS or NTP flow only from its second exchange. On another node it follows its slot. */
@@ -413,7 +434,7 @@ final class BreakCauses {
                 && run.nodes.all().stream()
                         .filter(fault ->
                                 NodeFaults.SWITCH_LOST.contains(fault.kind()) || fault.kind() == Kind.PARTITION_CLIENT)
-                        .noneMatch(fault -> fault.span().overlaps(opening));
+                        .noneMatch(fault -> fault.span().overlaps(opening) && paths.carriesNew(fault.node(), opening));
     }
 
     /** Returns the causes that could have broken a connection at some time. */

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** How the faults of member hosts affect one listener. */
 final class MemberFaults {
@@ -106,9 +107,29 @@ final class MemberFaults {
         });
     }
 
+    /** Returns the times at which some switches may have dropped a host because of its health, and others not yet. */
+    List<Span> leaving(String host) {
+        Stream<Span> onsets = faults.stream()
+                .filter(fault -> fault.host().equals(host))
+                .map(fault -> fault.kind() == Kind.FLAP_MEMBER || fault.kind() == Kind.CHANGE_MAC || isUndetectable(fault)
+                        ? fault.down()
+                        : new Span(fault.episode().begin(), fault.episode().active()));
+        return Span.union(Stream.concat(onsets, falseVerdicts.stream())
+                .flatMap(
+                        onset -> run
+                                .nodes
+                                .lag(onset, service.longest(onset, Bounds::detection), run.nodes.verdictStalls())
+                                .stream()));
+    }
+
     /** Returns true if a guard may have kept a member out for flapping. It never keeps out the last healthy one. */
     boolean isDamped(Span time) {
-        return time.overlapsAny(damped);
+        // The report can only confirm a hold that a failure has caused.
+        return time.overlapsAny(damped)
+                && service.during(time).stream()
+                        .flatMap(settings -> settings.present().stream())
+                        .anyMatch(host -> time.widen(service.longest(time, Bounds::damping), 0)
+                                .overlapsAny(ineligible(host)));
     }
 
     /** Returns true if the listener may have had too few healthy, enabled members at a time. */

@@ -7,11 +7,14 @@ import io.quorumlb.proto.v1.VotingRole;
 import io.quorumlb.storm.history.Call;
 import io.quorumlb.storm.history.Disruption.Kind;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -71,8 +74,21 @@ final class NodeFaults {
             Kind.PARTITION_CLIENT,
             Kind.BLIND_OBSERVER);
 
-    private static final Set<Kind> CHANGES_LEADER =
-            EnumSet.of(Kind.TRANSFER_LEADERSHIP, Kind.MAINTENANCE, Kind.ADD_NODE, Kind.REMOVE_NODE, Kind.REPLACE_NODE);
+    /** These may cause an election at any point, or none. */
+    private static final Set<Kind> CHANGES_LEADER = EnumSet.of(
+            Kind.TRANSFER_LEADERSHIP,
+            Kind.MAINTENANCE,
+            Kind.ADD_NODE,
+            Kind.REMOVE_NODE,
+            Kind.REPLACE_NODE,
+            Kind.SLOW_NODE_LINK);
+
+    /** The node still applies the Raft log, keeps its tables and reaches its peers. */
+    private static final Set<Kind> IN_STEP = EnumSet.of(
+            Kind.BGP_LOSS, Kind.BLIND_OBSERVER, Kind.MAINTENANCE, Kind.TRANSFER_LEADERSHIP, Kind.RENEW_CERTIFICATE);
+
+    private static final Set<Kind> LATE_VOTE = with(NO_VERDICT, Kind.SLOW_NODE_LINK, Kind.ADD_NODE, Kind.REMOVE_NODE);
+    private static final Set<Kind> NO_TABLE_SOURCE = with(FIRST_FAILURES, OUT_OF_TRAFFIC.toArray(Kind[]::new));
 
     private static final Set<InstallState> RECOVERED =
             EnumSet.of(InstallState.INSTALL_STATE_CONVERGED, InstallState.INSTALL_STATE_INSTALLING);
@@ -95,6 +111,11 @@ final class NodeFaults {
             return episode.kind();
         }
 
+        /** Returns true if the node's controller and switch keep working, although it may leave traffic. */
+        boolean staysInStep() {
+            return IN_STEP.contains(kind());
+        }
+
         /** Returns the time in which the node's switch may forward with outdated flows; empty if there is none. */
         Span stale() {
             if (kind() == Kind.PAUSE_NODE || kind() == Kind.UNPLUG_NODE) {
@@ -115,7 +136,7 @@ final class NodeFaults {
                 impairments.stream().filter(it -> !reports.isWitness(it.node())).toList();
         List<Span> elections = Stream.concat(
                         episodes.stream().flatMap(episode -> election(episode).stream()),
-                        ofAnyNode(CHANGES_LEADER).stream().flatMap(this::plannedElections))
+                        ofAnyNode(CHANGES_LEADER).stream().flatMap(this::reportedElections))
                 .toList();
         commitStalls = Span.union(Stream.concat(elections.stream(), affecting(NO_VOTE, Share.QUORUM).stream()));
         verdictStalls = Span.union(Stream.concat(
@@ -168,15 +189,19 @@ final class NodeFaults {
     private Optional<Span> election(Episode episode) {
         Kind kind = episode.kind();
 
-        boolean slows = kind == Kind.SLOW_DISK || kind == Kind.SLOW_NODE_LINK || kind == Kind.FILL_DISK;
-        Span injection = new Span(episode.begin(), slows ? episode.healed() : episode.active());
-        boolean hitsLeader = (slows || NO_VOTE.contains(kind))
-                && reports.around(injection)
-                        .flatMap(sample -> sample.own().stream())
-                        .anyMatch(report -> episode.targets().contains(report.getLeader()));
-        if (!hitsLeader) {
+        boolean slows = kind == Kind.SLOW_DISK || kind == Kind.FILL_DISK;
+        Span fault = new Span(episode.begin(), slows ? episode.healed() : episode.active());
+        OptionalLong lastLed = reports.around(fault)
+                .filter(sample -> sample.own()
+                        .filter(report -> episode.targets().contains(report.getLeader()))
+                        .isPresent())
+                .mapToLong(sample -> sample.call().end())
+                .max();
+        if (!NO_VOTE.contains(kind) || lastLed.isEmpty()) {
             return Optional.empty();
         }
+        // A disk delays commits only while its node leads.
+        Span injection = slows ? fault.intersect(new Span(0, lastLed.getAsLong() + Reports.POLL_REACH)) : fault;
         // Each split vote takes another term.
         var terms = reports.around(injection.widen(0, ELECTION_ROUNDS_MAX * Bounds.ELECTION))
                 .flatMap(sample -> sample.own().stream())
@@ -187,10 +212,10 @@ final class NodeFaults {
                 0, Math.clamp(terms.getMax() - terms.getMin(), 1, ELECTION_ROUNDS_MAX) * Bounds.ELECTION));
     }
 
-    /** An operation may change the leader at any point, so the reports have to show when. */
-    private Stream<Span> plannedElections(Impairment operation) {
+    /** A disruption may change the leader at any point, so the reports have to show when. */
+    private Stream<Span> reportedElections(Impairment disruption) {
         return reports.elections().stream()
-                .filter(operation.span().widen(0, Bounds.SETTLING)::overlaps)
+                .filter(disruption.span().widen(0, Bounds.SETTLING)::overlaps)
                 .map(election -> new Span(
                         Math.max(election.from(), election.to() - ELECTION_ROUNDS_MAX * Bounds.ELECTION),
                         election.to()));
@@ -262,17 +287,47 @@ final class NodeFaults {
         return impairments.stream().filter(it -> kinds.contains(it.kind())).toList();
     }
 
-    /** Returns the times at which a lost switch's entries may be missing, because the other nodes could not supply them. */
-    List<Span> secondFailures(Impairment loss) {
+    /**
+     * A lost switch, together with a failure that keeps another node from supplying its table or from receiving copies.
+     *
+     * @param span the time in which entries may be missing
+     * @param since the beginning of the earlier failure
+     * @param intactNode true if a third forwarder stayed in traffic, and can supply all entries from before that
+     */
+    record SecondFailure(Span span, long since, boolean intactNode) {}
+
+    /** Returns the failures that coincided with the loss of a switch. */
+    List<SecondFailure> secondFailures(Impairment loss) {
         Span span = loss.span();
         Stream<Impairment> others = of(FIRST_FAILURES).stream()
                 .filter(other ->
                         !other.node().equals(loss.node()) && other.span().overlaps(span));
-        return Stream.concat(others, cutsFromAllTables(loss).stream())
-                .map(other -> new Span(
-                        Math.max(span.from(), other.span().from()),
-                        Math.max(span.to(), other.span().to()) + Bounds.LEAVING))
+        List<Impairment> cuts = cutsFromAllTables(loss);
+        return Stream.concat(others, cuts.stream())
+                .map(other -> {
+                    long end = Math.max(span.to(), other.span().to());
+                    Span both = new Span(Math.max(span.from(), other.span().from()), end);
+                    return new SecondFailure(
+                            both.widen(0, Bounds.LEAVING),
+                            Math.min(span.from(), other.span().from()),
+                            cuts.isEmpty() && hasIntactNode(both, List.of(loss.node(), other.node())));
+                })
                 .toList();
+    }
+
+    private boolean hasIntactNode(Span time, List<String> failed) {
+        return reports.nodesAt(time.from()).keySet().stream()
+                .filter(node -> !reports.isWitness(node) && !failed.contains(node))
+                .anyMatch(node -> ofForwarders.stream()
+                        .filter(fault -> fault.node().equals(node) && fault.span().overlaps(time))
+                        .noneMatch(fault -> NO_TABLE_SOURCE.contains(fault.kind())
+                                || (fault.kind() == Kind.CUT_GOSSIP
+                                        && !Collections.disjoint(fault.episode().targets(), failed))));
+    }
+
+    /** Returns true if a voter's observation may have been late or wrong during a time. */
+    boolean hasLateVote(Span time) {
+        return ofAnyNode(LATE_VOTE).stream().anyMatch(fault -> fault.span().overlaps(time));
     }
 
     /** Returns the cut links that kept a node from refilling its connection table, having no other forwarder to ask. */
@@ -346,11 +401,17 @@ final class NodeFaults {
      * as a node that missed the reaction forwards.
      */
     List<Span> lag(Span event, long time, List<Span> stalls) {
+        return lag(event, time, stalls, (_, _) -> true);
+    }
+
+    /** Returns the same for the nodes that matter at the time at which their flows are outdated. */
+    List<Span> lag(Span event, long time, List<Span> stalls, BiPredicate<String, Span> matters) {
         Span reaction = new Span(event.from(), deadline(event.to(), time, stalls));
         return Span.union(Stream.concat(
                 Stream.of(reaction),
                 ofForwarders.stream()
                         .filter(it -> it.span().overlaps(reaction))
-                        .map(it -> it.stale().intersect(new Span(event.from(), Span.NEVER)))));
+                        .flatMap(it -> Stream.of(it.stale().intersect(new Span(event.from(), Span.NEVER)))
+                                .filter(stale -> !stale.isEmpty() && matters.test(it.node(), stale)))));
     }
 }

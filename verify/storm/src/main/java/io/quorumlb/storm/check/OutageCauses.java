@@ -59,11 +59,11 @@ final class OutageCauses {
                     new Step(span.from(), "every node is out of traffic")));
         }
         for (Span change : service.listenerChanges()) {
-            run.nodes
-                    .lag(change, Bounds.TRACKING + Bounds.INSTALL, run.nodes.commitStalls())
+            paths.lag(change, Bounds.TRACKING + Bounds.INSTALL, run.nodes.commitStalls())
                     .forEach(span -> forNew.add(
                             new Cause("listener changed", span, "", new Step(change.to(), "the listener is changed"))));
         }
+        primaries.lapses(loss -> find(loss).isPresent()).forEach(this::addForAll);
     }
 
     private void addForAll(Cause cause) {
@@ -87,12 +87,11 @@ final class OutageCauses {
         } else if (fault.kind() != Kind.FLAP_MEMBER && !members.isUndetectable(fault)) {
             // A voter whose observation is late disputes the verdict, for one probe.
             long detection = service.longest(injection, Bounds::detection)
-                    + (run.nodes.withWitnesses().stream()
-                                    .anyMatch(node -> node.span().overlaps(injection.widen(0, Bounds.SETTLING)))
+                    + (run.nodes.hasLateVote(injection.widen(0, Bounds.SETTLING))
                             ? service.longest(injection, Bounds::probe)
                             : 0);
             undetected = onsets.stream()
-                    .flatMap(onset -> run.nodes.lag(onset, detection, run.nodes.verdictStalls()).stream())
+                    .flatMap(onset -> paths.lag(onset, detection, run.nodes.verdictStalls()).stream())
                     .map(fault.down()::intersect)
                     .toList();
         }
@@ -182,10 +181,7 @@ final class OutageCauses {
         if ((followsSlots || withdraws(settings)) && members.mayBeEmpty(start.from())) {
             return Optional.of("no healthy member");
         }
-        if (loss.isNew()
-                && settings.stream()
-                        .flatMap(it -> it.listener().stream())
-                        .anyMatch(it -> it.getMaxNewConnectionsPerSecond() > 0)) {
+        if (loss.isNew() && service.mayExceedRate(start)) {
             return Optional.of("connection rate limit");
         }
         return Optional.empty();

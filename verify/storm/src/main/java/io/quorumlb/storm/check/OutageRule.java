@@ -13,7 +13,7 @@ import java.util.Optional;
 /** New connections fail, and requests stall, only for a documented cause and within its time bound. */
 final class OutageRule {
     /** Losses that start within this time of each other are one outage. */
-    private static final long TOGETHER = 2 * SECOND;
+    static final long TOGETHER = 2 * SECOND;
 
     /** Any network loses a packet now and then. This many delayed requests, or one long delay, are an outage. */
     private static final int DELAYS_MIN = 3;

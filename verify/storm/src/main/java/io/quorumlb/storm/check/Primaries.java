@@ -11,13 +11,17 @@ import io.quorumlb.storm.history.Disruption.Kind;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The changes of a listener's primary, and the client errors that docs/configuration/single-primary.md allows. */
 final class Primaries {
-    /** A node's lease can lapse for as long as these last. */
-    private static final Set<Kind> SLOW = EnumSet.of(Kind.SLOW_DISK, Kind.SLOW_NODE_LINK);
+    /** A node's lease can lapse at any time while these last. */
+    private static final Set<Kind> LINGERING =
+            EnumSet.of(Kind.SLOW_DISK, Kind.SLOW_NODE_LINK, Kind.FILL_DISK, Kind.CLOCK_STEP);
 
     /** A lease outlasts a shorter time without a leader. */
     private static final long STALL_MIN = 3 * SECOND / 2;
@@ -29,8 +33,26 @@ final class Primaries {
     private final boolean applies;
     private final List<Change> changes = new ArrayList<>();
 
-    /** The commits of a fence and of the admission that followed it, which may be {@link Span#NEVER}. */
-    private record Change(Span fence, Span admission) {
+    /**
+     * The commits of a fence and of the admission that followed it, which may be {@link Span#NEVER}.
+     *
+     * @param primaries the hosts that responded since the previous admission; empty if none did
+     */
+    private record Change(Span fence, Span admission, Set<String> primaries) {
+        boolean mayFence(String host) {
+            return primaries.isEmpty() || primaries.contains(host);
+        }
+
+        /** Returns true if a change of the accepting members, by pool, may have taken the primary out. */
+        boolean mayFollow(Map<String, Set<String>> before, Map<String, Set<String>> after) {
+            return primaries.isEmpty()
+                    || before.entrySet().stream()
+                            .anyMatch(pool -> pool.getValue().stream()
+                                    .anyMatch(host -> primaries.contains(host)
+                                            && !after.getOrDefault(pool.getKey(), Set.of())
+                                                    .contains(host)));
+        }
+
         Step origin() {
             return new Step(fence.to(), "the primary is fenced");
         }
@@ -56,9 +78,16 @@ final class Primaries {
     private void add(GenerationEvent generation, Span time) {
         boolean fenced = !changes.isEmpty() && changes.getLast().admission().from() == Span.NEVER;
         if (generation.getEligible() == 0 && !fenced) {
-            changes.add(new Change(time, Span.at(Span.NEVER)));
+            var term = new Span(changes.isEmpty() ? 0 : changes.getLast().admission().from(), time.to());
+            Set<String> primaries = service.connections.stream()
+                    .flatMap(Contact::first)
+                    .filter(contact -> term.overlaps(contact.time()))
+                    .map(Contact::host)
+                    .collect(Collectors.toSet());
+            changes.add(new Change(time, Span.at(Span.NEVER), primaries));
         } else if (generation.getEligible() > 0 && fenced) {
-            changes.add(new Change(changes.removeLast().fence(), time));
+            Change change = changes.removeLast();
+            changes.add(new Change(change.fence(), time, change.primaries()));
         }
     }
 
@@ -96,53 +125,82 @@ final class Primaries {
                 .flatMap(causes -> causes);
     }
 
-    /** A fence needs a failure, a change of the members or a promotion. */
     private Stream<Change> justified() {
-        Stream<Span> failures =
-                Stream.concat(members.all().stream().map(MemberFaults.Fault::down), members.falseVerdicts().stream());
+        return changes.stream().filter(this::isJustified);
+    }
+
+    /** A fence needs the failure or the removal of the primary, or a promotion. */
+    private boolean isJustified(Change change) {
+        Stream<Span> failures = members.all().stream()
+                .filter(fault -> change.mayFence(fault.host()))
+                .map(MemberFaults.Fault::down);
         Stream<Span> promotions = run.writes.stream()
                 .filter(write ->
                         write.request() instanceof PromoteMemberRequest it && service.pools.contains(it.getPool()))
                 .map(write -> new Span(
                         write.attempts().getFirst().at(),
                         write.attempts().getLast().end()));
-        List<Span> reasons = Stream.of(failures, promotions, service.memberChanges().stream())
+        return Stream.of(
+                        failures,
+                        members.falseVerdicts().stream(),
+                        promotions,
+                        service.memberChanges(change::mayFollow).stream())
                 .flatMap(spans -> spans)
                 .flatMap(
-                        reason -> run
-                                .nodes
-                                .lag(reason, service.longest(reason, Bounds::detection), run.nodes.verdictStalls())
-                                .stream())
-                .toList();
-        return changes.stream().filter(change -> change.fence().overlapsAny(reasons));
+                        reason ->
+                                paths
+                                        .lag(reason, service.longest(reason, Bounds::detection), run.nodes.verdictStalls())
+                                        .stream())
+                .anyMatch(change.fence()::overlaps);
     }
 
     /** The successor waits for every node to verify the fence, or else for that node's lease. */
     private Stream<Cause> fenced(Change change) {
         Span fence = change.fence();
-        boolean waits =
-                run.nodes.all().stream().anyMatch(fault -> fault.span().overlaps(fence.widen(0, Bounds.FENCE_WAIT)));
-        return run
-                .nodes
+        boolean waits = run.nodes.all().stream()
+                .anyMatch(fault -> !fault.staysInStep() && fault.span().overlaps(fence.widen(0, Bounds.FENCE_WAIT)));
+        return paths
                 .lag(fence, (waits ? Bounds.FENCE_WAIT : Bounds.INSTALL) + Bounds.INSTALL, run.nodes.verdictStalls())
                 .stream()
                 .map(span -> new Cause("primary changed", span, "", change.origin()));
     }
 
-    /** A node whose lease lapses drops its packets until its traffic has moved. */
+    /** A node that loses the Raft log loses its lease with it. */
     private Stream<Cause> withoutLease(Impairment fault) {
-        if (fault.stale().isEmpty() && !SLOW.contains(fault.kind()) && fault.kind() != Kind.CUT_GOSSIP) {
-            return Stream.empty();
+        boolean lapses = !fault.stale().isEmpty() || fault.kind() == Kind.CUT_GOSSIP;
+        return lapses && !LINGERING.contains(fault.kind())
+                ? withoutLease(fault, new Span(fault.episode().begin(), fault.episode().active()))
+                : Stream.empty();
+    }
+
+    /**
+     * Returns the causes for the leases that lapsed in the course of a fault. No event shows when that happened, so
+     * each series of losses counts as one lapse.
+     *
+     * @param explained tests whether a loss has another cause
+     */
+    List<Cause> lapses(Predicate<Loss> explained) {
+        if (!applies) {
+            return List.of();
         }
+        List<Span> series = Span.union(service.connections.stream()
+                .flatMap(connection -> Loss.of(connection).stream())
+                .filter(explained.negate())
+                .map(loss -> Span.at(loss.span().from()).widen(0, OutageRule.TOGETHER)));
+        return run.nodes.of(LINGERING).stream()
+                .flatMap(fault -> series.stream().flatMap(losses -> withoutLease(fault, Span.at(losses.from()))))
+                .toList();
+    }
+
+    /** A node whose lease lapses drops the requests that reach it, until its traffic has moved. */
+    private Stream<Cause> withoutLease(Impairment fault, Span onset) {
         Span span = fault.span().widen(0, Bounds.INSTALL + Bounds.TOLERANCE);
         long reaction = paths.isOwned(span) ? Bounds.LEASE + Bounds.FAILOVER : Bounds.WATCHDOG;
-        long end = SLOW.contains(fault.kind()) || fault.kind() == Kind.CLOCK_STEP || fault.kind() == Kind.FILL_DISK
-                ? span.to()
-                : NodeFaults.deadline(fault.episode().active(), reaction, run.nodes.commitStalls());
-        return Stream.of(new Cause(
-                "no lease",
-                span.intersect(new Span(span.from(), end)),
-                "",
-                fault.episode().began()));
+        List<Span> stalls = new ArrayList<>(run.nodes.commitStalls());
+        stalls.addAll(run.nodes.noSuccessor());
+        Span lapse = span.intersect(new Span(onset.from(), NodeFaults.deadline(onset.to(), reaction, stalls)));
+        return !lapse.isEmpty() && paths.getsRequests(fault.node(), lapse)
+                ? Stream.of(new Cause("no lease", lapse, "", fault.episode().began()))
+                : Stream.empty();
     }
 }

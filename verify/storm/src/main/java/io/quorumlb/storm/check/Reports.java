@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /** The responses to the status polls, in the order of their calls. */
 final class Reports {
     /** A poll shows the state for this time before and after it. */
-    private static final long POLL_REACH = 2 * SECOND;
+    static final long POLL_REACH = 2 * SECOND;
 
     private final List<Cluster> clusters = new ArrayList<>();
     private final List<Services> services = new ArrayList<>();

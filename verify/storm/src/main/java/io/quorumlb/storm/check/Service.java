@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -141,17 +142,36 @@ final class Service {
                 .toList();
     }
 
-    /** Returns the times at which the members that accept new connections were changed. */
-    List<Span> memberChanges() {
+    /** Returns the times at which the members that accept new connections, by pool, changed in a matching way. */
+    List<Span> memberChanges(BiPredicate<Map<String, Set<String>>, Map<String, Set<String>>> matches) {
         List<Span> changes = new ArrayList<>();
         run.revisions.forEachChange((before, after) -> {
-            if (!settings(before.configuration())
-                    .accepting()
-                    .equals(settings(after.configuration()).accepting())) {
+            Map<String, Set<String>> old = settings(before.configuration()).accepting();
+            Map<String, Set<String>> now = settings(after.configuration()).accepting();
+            if (!old.equals(now) && matches.test(old, now)) {
                 changes.add(after.time());
             }
         });
         return changes;
+    }
+
+    /** Returns true if a host was a member, and not held down, at some point in a time. */
+    boolean has(String host, Span time) {
+        return during(time).stream().anyMatch(settings -> settings.present().contains(host));
+    }
+
+    /** Returns true if the clients tried to open as many connections as the rate limit in the second up to a time. */
+    boolean mayExceedRate(Span time) {
+        Span second = time.widen(SECOND, 0);
+        return during(time).stream()
+                .flatMap(settings -> settings.listener().stream())
+                .mapToInt(Listener::getMaxNewConnectionsPerSecond)
+                .anyMatch(limit -> limit > 0
+                        && connections.stream()
+                                        .filter(it -> second.overlaps(
+                                                new Span(it.at(), it.established().orElse(it.end()))))
+                                        .count()
+                                >= limit);
     }
 
     Optional<Listener> listener(Configuration configuration) {

@@ -89,22 +89,22 @@ final class StatusRule {
             case SERVICE_STATE_SERVING -> {
                 Stream<Span> unobservable = causes.members().all().stream()
                         .filter(fault -> fault.down().overlaps(stretch.span())
+                                && service.has(fault.host(), fault.down().widen(Bounds.UDP_LEARNING, 0))
                                 && causes.members().isUndetectable(fault))
                         .map(MemberFaults.Fault::down);
                 List<Connection> failed = opened.stream()
                         .filter(connection -> connection.member().isEmpty() && connection.outcome() != Outcome.OK)
+                        .filter(connection -> !service.mayExceedRate(Span.at(connection.at())))
                         .toList();
-                if (stretch.status().getListener().getMaxNewConnectionsPerSecond() == 0) {
-                    // The failures of two faults in a row are not one lasting failure.
-                    Stream<Span> faults = run.episodes.stream()
-                            .filter(episode -> episode.kind().isFault())
-                            .map(episode -> Span.at(episode.begin()));
-                    lasting(
-                            failed,
-                            stretch.span().without(Stream.concat(unobservable, faults)),
-                            stretch,
-                            "serving while connections kept failing");
-                }
+                // The failures of two faults in a row are not one lasting failure.
+                Stream<Span> faults = run.episodes.stream()
+                        .filter(episode -> episode.kind().isFault())
+                        .map(episode -> Span.at(episode.begin()));
+                lasting(
+                        failed,
+                        stretch.span().without(Stream.concat(unobservable, faults)),
+                        stretch,
+                        "serving while connections kept failing");
             }
             case SERVICE_STATE_DOWN, SERVICE_STATE_IDLE -> {
                 // The switches of a disabled load balancer still forward, and a pool can serve with too few members.
@@ -132,12 +132,13 @@ final class StatusRule {
     /** Returns the times at which the node could not know what the switches do, or they could differ. */
     private Stream<Span> unknowable(Stretch stretch) {
         String node = stretch.samples().getFirst().call().node();
-        return Stream.concat(
-                run.nodes.commitStalls().stream(),
-                run.nodes.withWitnesses().stream()
-                        .map(fault -> fault.node().equals(node) || fault.kind() == Kind.TAMPER_FLOW
-                                ? fault.span()
-                                : fault.stale()));
+        Stream<Span> own = run.nodes.withWitnesses().stream()
+                .filter(fault -> fault.node().equals(node) && !fault.staysInStep())
+                .map(NodeFaults.Impairment::span);
+        Stream<Span> unseen = run.nodes.all().stream()
+                .flatMap(fault -> Stream.of(fault.kind() == Kind.TAMPER_FLOW ? fault.span() : fault.stale())
+                        .filter(time -> !time.isEmpty() && causes.paths().getsRequests(fault.node(), time)));
+        return Stream.of(run.nodes.commitStalls().stream(), own, unseen).flatMap(times -> times);
     }
 
     private void lasting(List<Connection> witnesses, List<Span> times, Stretch stretch, String claim) {

@@ -5,6 +5,7 @@ import io.quorumlb.proto.v1.ClusterEvent;
 import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.GatewayEvent;
 import io.quorumlb.proto.v1.Listener;
+import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Vip;
 import io.quorumlb.storm.check.NodeFaults.Impairment;
 import java.util.HashMap;
@@ -82,11 +83,14 @@ final class TrafficPaths {
         return owners(time).findAny().isPresent();
     }
 
+    /** Returns true if the clients' requests may have reached a node. */
+    boolean getsRequests(String node, Span time) {
+        return !isOwned(time) || owners(time).anyMatch(vip -> vip.getOwner().equals(node));
+    }
+
     /** Returns true if new connections may have depended on a node: for their requests, or for their replies. */
     boolean carriesNew(String node, Span time) {
-        if (!isOwned(time)
-                || owners(time).anyMatch(vip -> vip.getOwner().equals(node))
-                || hasMode(Forwarding.FORWARDING_NAT, time)) {
+        if (getsRequests(node, time) || hasMode(Forwarding.FORWARDING_NAT, time)) {
             return true;
         }
         // Source NAT replies go to the node that holds the owner's source address.
@@ -111,6 +115,19 @@ final class TrafficPaths {
     /** Returns true if established connections may have depended on a node. Source NAT replies can go to any. */
     boolean carriesEstablished(String node, Span time) {
         return hasMode(Forwarding.FORWARDING_SOURCE_NAT, time) || carriesNew(node, time);
+    }
+
+    /**
+     * Returns the times at which new connections may pass a switch that does not reflect an event yet. A node that
+     * misses the event loses its lease, and forwards nothing to a single-primary pool.
+     */
+    List<Span> lag(Span event, long time, List<Span> stalls) {
+        return run.nodes.lag(
+                event,
+                time,
+                stalls,
+                (node, stale) ->
+                        carriesNew(node, stale) && !service.poolsDuring(stale).allMatch(Pool::getSinglePrimary));
     }
 
     boolean hasMode(Forwarding mode, Span time) {

@@ -13,6 +13,7 @@ import io.quorumlb.storm.history.Connection.Outcome;
 import io.quorumlb.storm.history.Connection.Transport;
 import io.quorumlb.storm.history.Disruption.Kind;
 import io.quorumlb.storm.history.History;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -108,7 +109,9 @@ class ConnectionRuleTest {
     @Test
     void secondFailureBreaksTrackedConnectionsOnlyBeforeTheFirstNodeHasRecovered() {
         UnaryOperator<Scenario> both =
-                scenario -> reset(scenario.fault(Kind.RESTART_OVS, 20, 22, "n2").fault(Kind.UNPLUG_NODE, 30, 40, "n3"));
+                scenario -> reset(scenario.withWitness("n1")
+                        .fault(Kind.RESTART_OVS, 20, 22, "n2")
+                        .fault(Kind.UNPLUG_NODE, 30, 40, "n3"));
         assertForbidden(both.apply(sourceNat()));
         UnaryOperator<History> filling = history -> Edits.clusters(
                 history,
@@ -125,6 +128,35 @@ class ConnectionRuleTest {
                 filling.apply(both.apply(sourceNat()).history()));
         Edits.assertViolates(
                 Rule.CONNECTIONS, "", filling.apply(both.apply(nat()).history()));
+    }
+
+    @Test
+    void intactNodeSuppliesTheSourceNatConnectionsFromBeforeTwoFailures() {
+        Supplier<Scenario> both = () ->
+                sourceNat().fault(Kind.KILL_CONTROLLER, 15, 35, "n2").fault(Kind.RESTART_OVS, 30, 31, "n3");
+        assertAllowed("second node failure", both.get().reset("be1", 14.5, 31, 32));
+        assertAllowed("second node failure", reset(both.get().withWitness("n1")));
+        assertForbidden(reset(both.get()));
+    }
+
+    @Test
+    void youngSourceNatConnectionIsLostOnlyWithItsOwnNode() {
+        Function<String, Scenario> ownedBy = owner -> sourceNat()
+                .ownedBy(owner)
+                .fault(Kind.UNPLUG_NODE, 30, 40, "n2")
+                .commit(30.4, "vip { address: '10.99.0.10' owner: 'n3' }")
+                .reset("be1", 29.5, 29.6, 32);
+        assertAllowed("handshake in flight", ownedBy.apply("n2"));
+        assertForbidden(ownedBy.apply("n1"));
+    }
+
+    @Test
+    void newPoolExcusesOnlyItsOwnConnections() {
+        IntFunction<Scenario> fallbackFrom = second -> nat().createPool(20, "spare")
+                .changeListener(second, listener -> listener.setFallbackPool("spare"))
+                .reset("be1", 24, 25, 26);
+        assertAllowed("new pool", fallbackFrom.apply(21));
+        assertForbidden(fallbackFrom.apply(60));
     }
 
     @Test
@@ -217,9 +249,14 @@ class ConnectionRuleTest {
     @Test
     void connectionThatOutlivesItsDeletedMemberIsUnprotectedExceptWithSourceNat() {
         UnaryOperator<Scenario> deleted = scenario -> scenario.drain(15, "be1").delete(20, "be1");
-        assertAllowed("drained member deleted", deleted.apply(nat()).reset("be1", 10, 80, 90));
-        assertForbidden(deleted.apply(nat()).reset("be1", 40, 80, 90));
-        assertForbidden(deleted.apply(sourceNat()).reset("be1", 10, 80, 90));
+        UnaryOperator<Scenario> back = scenario -> deleted.apply(scenario).create(25, "be1");
+        assertAllowed(
+                "drained member deleted",
+                back.apply(nat()).generation(85, CONFIGURATION).reset("be1", 10, 80, 90));
+        assertForbidden(back.apply(nat()).reset("be1", 10, 80, 90));
+        assertForbidden(deleted.apply(nat()).generation(85, CONFIGURATION).reset("be1", 10, 80, 90));
+        assertForbidden(back.apply(nat()).generation(85, CONFIGURATION).reset("be1", 40, 80, 90));
+        assertForbidden(back.apply(sourceNat()).generation(85, CONFIGURATION).reset("be1", 10, 80, 90));
     }
 
     @Test

@@ -13,6 +13,8 @@ import io.quorumlb.storm.history.Disruption.Kind;
 import io.quorumlb.storm.history.History;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
 class ConvergenceRuleTest {
@@ -69,17 +71,33 @@ class ConvergenceRuleTest {
                 Rule.CONVERGENCE,
                 "web was not reported as serving",
                 Edits.services(scenario.history(), 10, 100, degrade));
-        assertValid(Edits.clusters(
-                Edits.services(scenario.history(), 10, 100, degrade),
+        assertValid(Edits.services(
+                scenario.drain(5, "be1").drain(6, "be2").drain(7, "be3").history(), 10, 100, degrade));
+    }
+
+    @Test
+    void flappingGuardHoldsAMemberOnlyAfterAFailureAndUntilItsPenaltyHasDecayed() {
+        IntFunction<Scenario> guarded = halfLife -> new Scenario(
+                120,
+                pool -> pool.setGuards(pool.getGuards().toBuilder()
+                        .setFlapLimit(4_000)
+                        .setFlapReuse(1_500)
+                        .setFlapHalfLifeMillis(halfLife)));
+        Function<Scenario, History> held = cluster -> Edits.clusters(
+                Edits.services(
+                        cluster.history(), 10, 100, service -> service.setState(ServiceState.SERVICE_STATE_DEGRADED)),
                 10,
-                90,
+                100,
                 status -> status.getNodesBuilder(0)
                         .getReportBuilder()
                         .getPoolsBuilder(0)
                         .addHoldsBuilder()
-                        .setCode("held-down-flapping")));
-        assertValid(Edits.services(
-                scenario.drain(5, "be1").drain(6, "be2").drain(7, "be3").history(), 10, 100, degrade));
+                        .setCode("held-down-flapping"));
+        String claim = "web was not reported as serving";
+        assertValid(held.apply(guarded.apply(20_000).fault(Kind.FLAP_MEMBER, 10, 20, "be1")));
+        assertViolates(
+                Rule.CONVERGENCE, claim, held.apply(guarded.apply(5_000).fault(Kind.FLAP_MEMBER, 10, 20, "be1")));
+        assertViolates(Rule.CONVERGENCE, claim, held.apply(guarded.apply(20_000)));
     }
 
     @Test

@@ -51,6 +51,16 @@ final class Edits {
         return responses(history, from, to, GetClusterStatusResponse.Builder.class, edit);
     }
 
+    /** Makes the nodes report another leader from a time on. */
+    static History elected(History history, double from, String leader) {
+        return clusters(
+                history,
+                from,
+                Span.NEVER / (double) Span.SECOND,
+                status -> status.getNodesBuilderList()
+                        .forEach(node -> node.getReportBuilder().setLeader(leader).setTerm(2)));
+    }
+
     static History services(History history, double from, double to, Consumer<ServiceStatus.Builder> edit) {
         return responses(
                 history,

@@ -13,6 +13,7 @@ import io.quorumlb.storm.history.History;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,15 +128,7 @@ class OutageRuleTest {
                 .failing(30, 38, Outcome.REFUSED)
                 .history();
         Edits.assertViolates(Rule.OUTAGES, "", history);
-        Edits.assertAllowed(
-                Rule.OUTAGES,
-                "member fault",
-                Edits.clusters(
-                        history,
-                        32,
-                        120,
-                        status -> status.getNodesBuilderList()
-                                .forEach(node -> node.getReportBuilder().setTerm(2))));
+        Edits.assertAllowed(Rule.OUTAGES, "member fault", Edits.elected(history, 32, "n2"));
     }
 
     @Test
@@ -192,6 +185,47 @@ class OutageRuleTest {
         assertForbidden(scenario.fault(Kind.PAUSE_NODE, 20, 50, "n3")
                 .fault(Kind.KILL_MEMBER, 30, 60, "be1")
                 .failing(40, 41, Outcome.REFUSED));
+    }
+
+    @Test
+    void partitionedNodeKeepsADeadMemberOnlyForItsOwnClients() {
+        Function<String, Scenario> ownedBy =
+                owner -> new Scenario(120, pool -> pool.setForwarding(Forwarding.FORWARDING_DIRECT))
+                        .ownedBy(owner)
+                        .fault(Kind.PARTITION_LOG, 20, 50, "n3")
+                        .fault(Kind.KILL_MEMBER, 30, 60, "be1")
+                        .failing(30, 45, Outcome.REFUSED);
+        assertAllowed("member fault", ownedBy.apply("n3"));
+        assertForbidden(ownedBy.apply("n2"));
+    }
+
+    @Test
+    void onlyALateObservationDelaysAVerdictByAProbe() {
+        Function<Kind, Scenario> during = kind -> new Scenario()
+                .fault(kind, 20, 50, "n3")
+                .fault(Kind.KILL_MEMBER, 30, 60, "be1")
+                .failing(30, 35.4, Outcome.REFUSED);
+        assertAllowed("member fault", during.apply(Kind.SLOW_NODE_LINK));
+        assertForbidden(during.apply(Kind.BGP_LOSS));
+    }
+
+    @Test
+    void slowLinkOfTheLeaderDelaysAFailoverOnlyByAnElectionThatTheNodesReport() {
+        History history = scenario.fault(Kind.SLOW_NODE_LINK, 20, 50, "n1")
+                .fault(Kind.KILL_MEMBER, 30, 60, "be1")
+                .failing(30, 38, Outcome.REFUSED)
+                .history();
+        Edits.assertViolates(Rule.OUTAGES, "", history);
+        Edits.assertAllowed(Rule.OUTAGES, "member fault", Edits.elected(history, 32, "n2"));
+    }
+
+    @Test
+    void rateLimitDropsConnectionsOnlyWhileTheClientsReachIt() {
+        IntFunction<Scenario> limited = limit -> new Scenario()
+                .changeListener(5, listener -> listener.setMaxNewConnectionsPerSecond(limit))
+                .failing(30, 31, Outcome.TIMEOUT);
+        assertAllowed("connection rate limit", limited.apply(5));
+        assertForbidden(limited.apply(50));
     }
 
     @Test

@@ -7,7 +7,13 @@ import static io.quorumlb.storm.check.Edits.assertViolates;
 import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.storm.history.Connection.Outcome;
 import io.quorumlb.storm.history.Disruption.Kind;
+import io.quorumlb.storm.history.History;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class PrimaryRuleTest {
     private static Scenario pool() {
@@ -75,18 +81,71 @@ final class PrimaryRuleTest {
     }
 
     @Test
-    void theVipLeavesANodeThatHasLostItsLease() {
+    void successorDoesNotWaitForANodeThatVerifiesTheFence() {
+        assertOutage(failover(34.8).fault(Kind.MAINTENANCE, 10, 60, "n3").failing(30.3, 35, Outcome.REFUSED));
+    }
+
+    @Test
+    void nodeThatMissesAFenceDelaysTheSuccessorOnlyByItsLease() {
+        Supplier<Scenario> missed = () -> failover(34.8).fault(Kind.PARTITION_LOG, 10, 60, "n3");
         assertAllowed(
                 Rule.OUTAGES,
-                "no lease",
-                pool().fault(Kind.PARTITION_CONTROL, 30, 60, "n2")
-                        .failing(32, 35, Outcome.TIMEOUT)
-                        .history());
-        assertViolates(
+                "primary changed",
+                missed.get().failing(30.3, 36, Outcome.REFUSED).history());
+        assertOutage(missed.get().failing(30.3, 45, Outcome.REFUSED));
+    }
+
+    @Test
+    void onlyTheFailureOrRemovalOfThePrimaryJustifiesAFence() {
+        UnaryOperator<Scenario> fenced =
+                scenario -> scenario.generation(33, 0).generation(35, 1).failing(34.5, 35, Outcome.REFUSED);
+        assertAllowed(
                 Rule.OUTAGES,
-                "outage",
-                pool().fault(Kind.PARTITION_CONTROL, 30, 60, "n2")
-                        .failing(32, 40, Outcome.TIMEOUT)
-                        .history());
+                "primary changed",
+                fenced.apply(pool().drain(31, "be1")).history());
+        assertAllowed(
+                Rule.OUTAGES,
+                "primary changed",
+                fenced.apply(pool().fault(Kind.PAUSE_MEMBER, 30, 40, "be1")).history());
+        assertOutage(fenced.apply(pool().drain(31, "be2")));
+        assertOutage(fenced.apply(pool().fault(Kind.PAUSE_MEMBER, 30, 40, "be2")));
+    }
+
+    @Test
+    void theVipLeavesANodeThatHasLostItsLease() {
+        Function<String, Scenario> ownedBy =
+                owner -> pool().ownedBy(owner).fault(Kind.PARTITION_CONTROL, 30, 60, "n2");
+        assertNoLease(ownedBy.apply("n2").failing(32, 35, Outcome.TIMEOUT));
+        assertOutage(ownedBy.apply("n2").failing(32, 40, Outcome.TIMEOUT));
+        assertOutage(ownedBy.apply("n1").failing(32, 35, Outcome.TIMEOUT));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SLOW_DISK", "SLOW_NODE_LINK", "FILL_DISK"})
+    void slowNodeExcusesOnlyItsOwnRequestsAndOnlyUntilTheyHaveMoved(Kind kind) {
+        Function<String, Scenario> ownedBy = owner -> pool().ownedBy(owner).fault(kind, 30, 90, "n2");
+        assertNoLease(ownedBy.apply("n2").failing(50, 55.4, Outcome.TIMEOUT));
+        assertOutage(ownedBy.apply("n2").failing(50, 56, Outcome.TIMEOUT));
+        assertOutage(ownedBy.apply("n3").failing(50, 52, Outcome.TIMEOUT));
+        assertNoLease(ownedBy.apply("").failing(50, 61, Outcome.TIMEOUT));
+        assertOutage(ownedBy.apply("").failing(50, 62, Outcome.TIMEOUT));
+    }
+
+    @Test
+    void slowDiskStopsRenewalsOnlyWhileItsNodeLeads() {
+        History history = pool().ownedBy("n2")
+                .fault(Kind.SLOW_DISK, 30, 90, "n1")
+                .failing(50, 60, Outcome.TIMEOUT)
+                .history();
+        assertAllowed(Rule.OUTAGES, "no lease", history);
+        assertViolates(Rule.OUTAGES, "outage", Edits.elected(history, 35, "n3"));
+    }
+
+    private static void assertNoLease(Scenario scenario) {
+        assertAllowed(Rule.OUTAGES, "no lease", scenario.history());
+    }
+
+    private static void assertOutage(Scenario scenario) {
+        assertViolates(Rule.OUTAGES, "outage", scenario.history());
     }
 }

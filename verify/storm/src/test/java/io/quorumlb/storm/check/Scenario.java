@@ -108,13 +108,7 @@ public final class Scenario {
                 guards { mass_failure_percent: 50 generation_interval_millis: 200 }
                 """)).build();
         for (int host = 1; host <= 3; host++) {
-            members.put(
-                    "be" + host,
-                    parse(
-                                    Member.newBuilder(),
-                                    "name: 'be%1$d' pool: 'web' segment: 'app' address: '10.20.0.%1$d:80' weight: 1 admin: ADMIN_STATE_ENABLED"
-                                            .formatted(host))
-                            .build());
+            members.put("be" + host, member(host).build());
         }
         events.add(Call.ok(
                 0,
@@ -218,6 +212,34 @@ public final class Scenario {
                                         .setKind(ChangeKind.CHANGE_KIND_DELETED)
                                         .setMember(members.remove(member))))
                 .acknowledge(at, "n1", request);
+    }
+
+    /** Creates a member on a host, or creates it again. */
+    Scenario create(double at, String member) {
+        Member created = member(Integer.parseInt(member.substring(2)))
+                .setRevision(++revision)
+                .build();
+        members.put(member, created);
+        return commit(
+                at,
+                Optional.empty(),
+                ClusterEvent.newBuilder()
+                        .setMember(MemberEvent.newBuilder()
+                                .setKind(ChangeKind.CHANGE_KIND_CREATED)
+                                .setMember(created)));
+    }
+
+    private static Member.Builder member(int host) {
+        return parse(
+                Member.newBuilder(),
+                "name: 'be%1$d' pool: 'web' segment: 'app' address: '10.20.0.%1$d:80' weight: 1 admin: ADMIN_STATE_ENABLED"
+                        .formatted(host));
+    }
+
+    /** Creates a pool without members. */
+    Scenario createPool(double at, String name) {
+        revision++;
+        return commit(at, "pool { kind: CHANGE_KIND_CREATED pool { name: '%s' id: 2 } }".formatted(name));
     }
 
     Scenario hold(double at, String member, HeldAs as) {

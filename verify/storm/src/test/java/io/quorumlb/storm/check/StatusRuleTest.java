@@ -11,6 +11,9 @@ import io.quorumlb.storm.history.Connection;
 import io.quorumlb.storm.history.Connection.Outcome;
 import io.quorumlb.storm.history.Disruption.Kind;
 import io.quorumlb.storm.history.History;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class StatusRuleTest {
@@ -67,6 +70,35 @@ class StatusRuleTest {
                 .changeListener(5, listener -> listener.setWhenEmpty(EmptyPolicy.EMPTY_POLICY_FAIL_OPEN))
                 .history();
         assertValid(state(open, 30, 45, ServiceState.SERVICE_STATE_DOWN));
+    }
+
+    @Test
+    void nodeKnowsTheStatusDespiteFaultsOfNodesThatGetNoRequests() {
+        Function<Scenario, History> down =
+                scenario -> state(scenario.history(), 30, 45, ServiceState.SERVICE_STATE_DOWN);
+        Supplier<Scenario> killed = () -> new Scenario().fault(Kind.KILL_CONTROLLER, 29, 46, "n3");
+        String claim = "down while every connection was served";
+        assertValid(down.apply(killed.get().ownedBy("n3")));
+        assertViolates(Rule.STATUS, claim, down.apply(killed.get().ownedBy("n2")));
+        assertViolates(Rule.STATUS, claim, down.apply(killed.get().withWitness("n3")));
+        assertViolates(
+                Rule.STATUS, claim, down.apply(new Scenario().fault(Kind.RENEW_CERTIFICATE, 29, 46, "n1", "n2", "n3")));
+    }
+
+    @Test
+    void onlyASlowMemberOrAReachedRateLimitMayFailUnreported() {
+        Supplier<Scenario> failing = () -> new Scenario().failing(30, 50, Outcome.TIMEOUT);
+        IntFunction<History> limited = limit -> failing.get()
+                .changeListener(5, listener -> listener.setMaxNewConnectionsPerSecond(limit))
+                .history();
+        String claim = "serving while connections kept failing";
+        assertValid(failing.get().fault(Kind.SLOW_MEMBER_LINK, 29, 50, "be1").history());
+        assertViolates(
+                Rule.STATUS,
+                claim,
+                failing.get().fault(Kind.SLOW_MEMBER_LINK, 29, 50, "be4").history());
+        assertValid(limited.apply(5));
+        assertViolates(Rule.STATUS, claim, limited.apply(500));
     }
 
     @Test
