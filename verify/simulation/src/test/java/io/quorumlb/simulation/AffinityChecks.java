@@ -59,7 +59,7 @@ final class AffinityChecks {
                 && isPresent(binding.host)
                 && !(connection.tuple.protocol() == Protocol.UDP && isListenerLearning())
                 && traffic.exclusions
-                        .find(binding.since, binding.host, client, true)
+                        .find(binding.since, binding.host, client, true, true)
                         .isEmpty();
         if (covered && host != binding.host) {
             throw new InvariantViolation(
@@ -75,10 +75,10 @@ final class AffinityChecks {
                                     connection.history()));
         }
         if (covered) {
-            traffic.count(ConnectionTraffic.AFFINITY);
+            world.coverage.count(Measure.AFFINITY);
             int pool = pool(world.checks.canon.latest()).id();
             if (world.forwarders().stream().anyMatch(node -> node.ovs.hasClientLease(pool))) {
-                traffic.count(ConnectionTraffic.AFFINITY_LEASE);
+                world.coverage.count(Measure.AFFINITY_LEASE);
             }
         }
         if (host == binding.host) {

@@ -172,7 +172,10 @@ final class ApiClients {
                 });
             }
             case ApiEndpoint.Responded(Message response) -> {
-                first.ifPresent(done -> requireSame(request, done, response));
+                if (first.isPresent()) {
+                    world.coverage.count(Measure.API_RETRIES);
+                    requireSame(request, first.get(), response);
+                }
                 if (request.getDescriptorForType().findFieldByName("options") == null) {
                     succeeded.accept(method.getName());
                 }
@@ -201,10 +204,12 @@ final class ApiClients {
         } else if (result instanceof Outcome.Rejected refused && !awaitsNewerState(write, refused)) {
             proceed(attempt.after(refused));
         } else if (first.isPresent()) {
+            world.coverage.count(Measure.API_RETRIES);
             if (!result.equals(first.get())) {
                 throw differs(request, first.get(), result);
             }
         } else if (result instanceof Outcome.Done done) {
+            world.coverage.count(Measure.API_WRITES);
             succeeded.accept(WriteRpcs.of(request).getName());
             if (dice.percent(RETRY_PERCENT)) {
                 // Below that level an entry is identified by its command, which a retry may no longer yield.

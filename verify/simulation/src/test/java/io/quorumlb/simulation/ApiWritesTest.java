@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,48 +30,37 @@ class ApiWritesTest {
     private static final int WORLDS = 5;
     private static final int WORLDS_EXTRA = 20;
     private static final int WORLDS_LONG = 100;
+    private static final Workload API = new Workload(Profile.ANY, ClientKind.API);
 
-    /** Returns the first worlds with faults of any kind from a seed on. */
-    private static Stream<WorldSettings> worlds(long from, int count) {
-        return Stream.iterate(from, seed -> seed + 1)
-                .map(seed -> WorldSettings.drawn(seed, 3))
-                .filter(settings -> settings.kind() == WorldSettings.Kind.ANYTHING)
-                .limit(count);
-    }
-
-    private static void requireInvariants(Stream<WorldSettings> worlds, Clients clients) {
-        List<String> failures = worlds.map(
-                        settings -> Simulation.run(settings, PlantedBug.NOTHING, Transcript.none(), clients))
-                .filter(result -> result.violation().isPresent())
-                .map(FailureReport::line)
-                .toList();
-        assertEquals(List.of(), failures, "see a world with: verify/simulation/simulate SEED --clients api");
+    private static WorldSettings dedicatedNat() {
+        return API.from(1, 1, 3).findFirst().orElseThrow().settings().on(NetworkPlan.DEDICATED_NAT);
     }
 
     @Test
     void everyWriteRpcSucceedsAndEveryInvariantHolds() {
-        SortedSet<String> missing = new TreeSet<>();
-        WriteRpcs.ALL.forEach(method -> missing.add(method.getName()));
         // These worlds have no single-primary pool. SinglePrimaryTest promotes members.
-        missing.remove("PromoteMember");
+        List<String> rpcs = WriteRpcs.ALL.stream()
+                .map(method -> method.getName())
+                .filter(name -> !name.equals("PromoteMember"))
+                .toList();
+        var summary = new RunSummary();
+        summary.execute(API.from(3, WORLDS, 3));
         // Some RPCs succeed only in rare states, and every change to the product shifts what a seed draws.
-        requireInvariants(
-                Stream.concat(worlds(3, WORLDS), worlds(100, WORLDS_EXTRA).takeWhile(_ -> !missing.isEmpty())),
-                ApiClients.random(missing::remove));
-        assertEquals(Set.of(), missing, "write RPCs that no simulated client completed");
+        summary.executeUntilLogged(rpcs, API.from(100, WORLDS_EXTRA, 3));
+        summary.requirePassed();
+        assertEquals(List.of(), summary.missing(rpcs), "write RPCs that no simulated client completed");
     }
 
     @Test
     @Tag("long")
     void everyInvariantHoldsInManyMoreWorlds() {
-        requireInvariants(worlds(100, WORLDS_LONG), ApiClients.random(_ -> {}));
+        RunSummary.require(API.from(100, WORLDS_LONG, 3));
     }
 
     /** Random clients seldom leave fragments on for the VIP that the convergence check uses. */
     @Test
     void fragmentsOfAnEnabledVipAreMetered() {
-        World world =
-                Simulation.converged(worlds(1, 1).findFirst().orElseThrow().on(NetworkPlan.DEDICATED_NAT));
+        World world = Simulation.converged(dedicatedNat());
         SimNode node = world.nodes().getFirst();
         Listener udp = world.topology
                 .listener("dns", world.topology.vip())
@@ -91,7 +79,7 @@ class ApiWritesTest {
     @Test
     void listenerOfAnEmptyPoolCanBeCreatedAgain() {
         SortedSet<String> succeeded = new TreeSet<>();
-        requireInvariants(worlds(1, 1).map(settings -> settings.on(NetworkPlan.DEDICATED_NAT)), (world, operators) -> {
+        Clients script = (world, operators) -> {
             var clients = new ApiClients(world, operators, succeeded::add);
             var pool = new RequestObjects(world, new SeededRandom(1))
                     .pool("empty").toBuilder()
@@ -122,7 +110,10 @@ class ApiWritesTest {
             }
             assertTrue(world.checks.canon.latest().model().listener("again").isPresent());
             return () -> {};
-        });
+        };
+        assertEquals(
+                Optional.empty(),
+                Simulation.run(dedicatedNat(), PlantedBug.NOTHING, Transcript.none(), script).violation());
         assertEquals(Set.of("CreatePool", "CreateListener", "DeleteListener"), succeeded);
     }
 }

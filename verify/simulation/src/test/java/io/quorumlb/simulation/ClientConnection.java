@@ -6,6 +6,7 @@ import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.packet.TcpHeader;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.simulated.ovs.Packet;
 import io.quorumlb.simulated.ovs.SimulatedConntrack;
 import io.quorumlb.simulated.ovs.Verdict;
@@ -71,6 +72,7 @@ final class ClientConnection {
     private final SortedSet<NodeId> synNodes = new TreeSet<>();
     private Optional<SimNode> translator = Optional.empty();
     private boolean passedCutOffNode;
+    private boolean passedConnectionTable;
 
     ClientConnection(World world, Exclusions exclusions, Tuple tuple) {
         this.world = world;
@@ -86,6 +88,11 @@ final class ClientConnection {
 
     boolean passedCutOffNode() {
         return passedCutOffNode;
+    }
+
+    /** Returns true if the connection has used source NAT or the connection table. */
+    boolean isTracked() {
+        return hasSourceNat() || passedConnectionTable;
     }
 
     boolean hasSourceNat() {
@@ -131,6 +138,9 @@ final class ClientConnection {
     Fate request(SimNode node, int flags) {
         Packet packet = fromClient(node, flags);
         List<Verdict> verdicts = carry(node, packet);
+        passedConnectionTable |= verdicts.stream()
+                .flatMap(verdict -> verdict.path().stream())
+                .anyMatch(key -> key.table() == PipelineTable.LOOKUP.id());
         List<Socket> reached = verdicts.stream()
                 .flatMap(verdict -> socketOf(packet, verdict).stream())
                 .toList();

@@ -76,7 +76,7 @@ final class ConnectionScript {
             if (attempt < SYN_ATTEMPTS) {
                 after(RETRANSMISSION, () -> sendFirst(attempt + 1));
             } else {
-                end(ConnectionTraffic.NOT_ESTABLISHED);
+                endUnestablished();
             }
         };
         if (!(request(habit == Habit.DATAGRAMS ? ACK : SYN) instanceof Fate.Delivered)) {
@@ -101,7 +101,7 @@ final class ConnectionScript {
         sourceNat.ifPresent(SourceNatConnection::onHandshake);
         Fate fate = request(ACK);
         if (fate instanceof Fate.NoRoute) {
-            end(ConnectionTraffic.NOT_ESTABLISHED);
+            endUnestablished();
             return;
         }
         if (!(fate instanceof Fate.Delivered)) {
@@ -120,7 +120,7 @@ final class ConnectionScript {
         if (fate instanceof Fate.Delivered) {
             fate = serverFirst ? request(flags) : connection.reply(ACK);
         }
-        drops += fate instanceof Fate.Dropped ? 1 : 0;
+        drops += fate instanceof Fate.Dropped && !traffic.exclusions.mayLackLease() ? 1 : 0;
         switch (fate) {
             case Fate.Delivered _ -> {
                 drops = 0;
@@ -134,6 +134,9 @@ final class ConnectionScript {
             case Fate.Dropped _
             when world.now() < establishedAt && isCoveredWhileYoung() && isCovered() ->
                 broken("the switches drop a packet");
+            case Fate.Dropped _
+            when world.now() >= establishedAt && traffic.exclusions.mustHoldLease() && isCovered() ->
+                broken("the switches drop a packet for the primary");
             case Fate.Dropped _ when drops >= DROPS_MAX -> broken("the switches drop all retransmissions");
             case Fate.Dropped _, Fate.NoRoute _ -> after(RETRANSMISSION, () -> exchange(flags));
         }
@@ -223,7 +226,7 @@ final class ConnectionScript {
             return;
         }
         if (over || world.now() < establishedAt) {
-            end(ConnectionTraffic.NOT_ESTABLISHED);
+            endUnestablished();
             return;
         }
         finishing = true;
@@ -268,7 +271,7 @@ final class ConnectionScript {
     private Optional<Exclusions.Reason> exclusion() {
         ClientConnection.Socket socket = connection.socket().orElseThrow();
         return traffic.exclusions
-                .find(openedAt, socket.host(), socket.peer(), habit == Habit.DATAGRAMS)
+                .find(openedAt, socket.host(), socket.peer(), habit == Habit.DATAGRAMS, connection.isTracked())
                 .or(() -> Optional.of(Exclusions.Reason.IDLE_TIMEOUT).filter(_ -> exceededIdleTimeout))
                 .or(() -> Optional.of(Exclusions.Reason.NODE_CUT_OFF).filter(_ -> connection.passedCutOffNode()))
                 .or(() -> sourceNat
@@ -279,11 +282,26 @@ final class ConnectionScript {
     }
 
     private void endIntact() {
-        Optional<Exclusions.Reason> exclusion = exclusion();
-        if (exclusion.isEmpty() && outlivedItsSlot) {
-            traffic.count(ConnectionTraffic.OUTLIVED_SLOT);
+        if (world.now() < establishedAt && !isCoveredWhileYoung()) {
+            // It could have broken without an excuse, so it has checked nothing.
+            endUnestablished();
+            return;
         }
-        end(exclusion.map(ConnectionTraffic::excused).orElse(ConnectionTraffic.CHECKED));
+        exclusion().ifPresentOrElse(reason -> end(() -> world.coverage.countExcused(reason)), () -> end(this::countChecked));
+    }
+
+    private void countChecked() {
+        world.coverage.count(Measure.CONNECTIONS);
+        if (outlivedItsSlot) {
+            world.coverage.count(Measure.OUTLIVED_SLOT);
+        }
+        if (traffic.exclusions.hadFaultSince(establishedAt)) {
+            world.coverage.count(Measure.THROUGH_FAULT);
+        }
+    }
+
+    private void endUnestablished() {
+        end(world.coverage::countNotEstablished);
     }
 
     /** Ends the connection, which must have an excuse for that. */
@@ -293,7 +311,7 @@ final class ConnectionScript {
         }
         traffic.exclusions.refresh();
         if (world.now() < establishedAt && !(isCoveredWhileYoung() && isCovered())) {
-            end(ConnectionTraffic.NOT_ESTABLISHED);
+            endUnestablished();
             return;
         }
         Exclusions.Reason reason = exclusion()
@@ -313,15 +331,15 @@ final class ConnectionScript {
                                         world.now() / 1_000_000,
                                         how,
                                         connection.history())));
-        traffic.count(ConnectionTraffic.EXCUSED_AND_BROKEN);
-        end(ConnectionTraffic.excused(reason));
+        world.coverage.countBroken(reason);
+        end(() -> world.coverage.countExcused(reason));
     }
 
-    private void end(String outcome) {
+    private void end(Runnable count) {
         if (!over) {
             over = true;
             sourceNat.filter(it -> !it.isReset()).ifPresent(SourceNatConnection::close);
-            traffic.count(outcome);
+            count.run();
         }
     }
 

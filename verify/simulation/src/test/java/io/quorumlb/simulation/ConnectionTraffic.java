@@ -6,41 +6,12 @@ import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
-/** The clients of a world. They open connections to all listeners, and the traffic counts how each one ended. */
+/** The clients of a world. They open connections to all listeners. */
 final class ConnectionTraffic {
-    /** Counts the connections that the guarantee covered to their end. */
-    static final String CHECKED = "checked";
-
-    /** Counts those of the checked connections whose slot had moved to another member. */
-    static final String OUTLIVED_SLOT = "checked after their slot moved";
-
-    /** Counts the connections that had to reach their client's earlier member. */
-    static final String AFFINITY = "checked for affinity";
-
-    /** Counts those of them that opened while a controller recorded the clients. */
-    static final String AFFINITY_LEASE = "checked for affinity during a lease";
-
-    /** Counts the source NAT connections whose packets reached a second node before their copy. */
-    static final String MOVED_WHILE_YOUNG = "moved while young";
-
-    /** Counts the source NAT connections that had to stay without a copy. */
-    static final String NOT_COPIED = "too short for a copy";
-
-    /** Counts the source NAT connections of which a probe has led to a reset of both ends. */
-    static final String RESET_BY_PROBE = "reset at both ends after a probe";
-
-    static final String NOT_ESTABLISHED = "not established";
-
-    /** Counts those of the excused connections that did break. */
-    static final String EXCUSED_AND_BROKEN = "broken with an excuse";
-
     private static final int CLIENTS = 40;
     private static final List<Habit> TCP_HABITS = List.of(
             Habit.SHORT,
@@ -57,7 +28,8 @@ final class ConnectionTraffic {
     private final World world;
     private final SeededRandom dice;
     private final List<ConnectionScript> scripts = new ArrayList<>();
-    private final SortedMap<String, Integer> counts = new TreeMap<>();
+    private Duration lifetimeMax = Duration.ZERO;
+    private boolean watching;
     private boolean opening;
 
     ConnectionTraffic(World world) {
@@ -67,17 +39,17 @@ final class ConnectionTraffic {
         this.affinity = new AffinityChecks(world, this);
     }
 
-    static String excused(Exclusions.Reason reason) {
-        return "excused: " + reason;
-    }
-
-    /** Opens about the given number of connections: a fifth at once, and the rest during the faults. */
-    void start(int connections) {
+    /** Opens about the given number of connections: a fifth at once, and the rest within the period. */
+    void start(int connections, Duration period) {
+        if (!watching) {
+            watching = true;
+            exclusions.watch();
+            world.sourceNat.watch(exclusions);
+        }
         opening = true;
-        exclusions.watch();
-        world.sourceNat.watch(exclusions);
+        lifetimeMax = period;
         for (int i = 0; i < connections; i++) {
-            Duration latest = i < connections / 5 ? Duration.ofMillis(200) : world.settings.faults();
+            Duration latest = i < connections / 5 ? Duration.ofMillis(200) : period;
             world.scheduler.after(dice.between(Duration.ZERO, latest), this::openAny);
         }
     }
@@ -95,7 +67,7 @@ final class ConnectionTraffic {
             return;
         }
         Habit habit = tuple.protocol() == Protocol.UDP ? Habit.DATAGRAMS : dice.pick(TCP_HABITS);
-        Duration longest = world.settings.faults().multipliedBy(habit == Habit.IDLE ? 2 : 1);
+        Duration longest = lifetimeMax.multipliedBy(habit == Habit.IDLE ? 2 : 1);
         Duration lifetime = habit == Habit.SHORT ? dice.millis(0, 1_500) : dice.between(Duration.ofSeconds(2), longest);
         open(tuple, habit, lifetime);
     }
@@ -167,13 +139,5 @@ final class ConnectionTraffic {
 
     private static Protocol protocol(Listener listener) {
         return listener.traffic().transport().equals(Optional.of(Protocol.UDP)) ? Protocol.UDP : Protocol.TCP;
-    }
-
-    void count(String outcome) {
-        counts.merge(outcome, 1, Integer::sum);
-    }
-
-    SortedMap<String, Integer> counts() {
-        return Collections.unmodifiableSortedMap(counts);
     }
 }

@@ -1,65 +1,43 @@
 package io.quorumlb.simulation;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
-import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Checks the connection guarantee through all planned changes and one node fault at a time. */
-@Tag("slow")
 @Tag("simulation")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class ConnectionsTest {
+    private static final Workload CONNECTIONS = new Workload(Profile.CONNECTIONS);
+
+    @Test
+    void establishedConnectionsSurviveInOneWorld() {
+        RunSummary.require(CONNECTIONS.seeds(3, 1));
+    }
+
     /** The seeds cover the three forwarding modes, owned and routed VIPs, client affinity and a shared member port. */
     @Test
+    @Tag("slow")
     void establishedConnectionsSurvive() {
-        requireGuarantee(3, LongStream.of(1, 2, 3, 5, 9, 14));
+        RunSummary summary = RunSummary.require(CONNECTIONS.seeds(3, 2, 3, 5, 9, 14));
+        for (Measure rare : List.of(
+                Measure.AFFINITY,
+                Measure.AFFINITY_LEASE,
+                Measure.MOVED_WHILE_YOUNG,
+                Measure.NOT_COPIED,
+                Measure.RESET_BY_PROBE)) {
+            assertTrue(summary.checked(rare) > 0, () -> "these seeds have no " + rare);
+        }
     }
 
     @Test
     @Tag("long")
     void establishedConnectionsSurviveInManyMoreWorlds() {
-        requireGuarantee(3, LongStream.concat(LongStream.rangeClosed(6, 60), LongStream.of(4, 105)));
-    }
-
-    private static void requireGuarantee(int nodes, LongStream drawn) {
-        long[] seeds = drawn.toArray();
-        List<Simulation.Result> results = SeedRunner.run(
-                0, seeds.length, index -> WorldSettings.withConnections(seeds[(int) index], nodes), _ -> {});
-        SortedMap<String, Integer> outcomes = Simulation.Result.connections(results);
-        System.err.printf("connections: %d nodes, %d seeds: %s%n", nodes, seeds.length, outcomes);
-
-        assertEquals(
-                List.of(),
-                results.stream()
-                        .filter(result -> result.violation().isPresent())
-                        .map(FailureReport::line)
-                        .toList(),
-                "see a world with: verify/simulation/simulate SEED --nodes %d --profile connections".formatted(nodes));
-        int checked = outcomes.getOrDefault(ConnectionTraffic.CHECKED, 0);
-        int excused = Stream.of(Exclusions.Reason.values())
-                .mapToInt(reason -> outcomes.getOrDefault(ConnectionTraffic.excused(reason), 0))
-                .sum();
-        assertTrue(checked > 2 * excused, () -> "too many connections are excused: " + outcomes);
-        assertTrue(
-                outcomes.getOrDefault(ConnectionTraffic.OUTLIVED_SLOT, 0) > checked / 10,
-                () -> "too few connections depend on the table: " + outcomes);
-        assertTrue(outcomes.containsKey(ConnectionTraffic.AFFINITY), () -> "no client has affinity: " + outcomes);
-        for (String outcome : List.of(
-                ConnectionTraffic.AFFINITY_LEASE,
-                ConnectionTraffic.MOVED_WHILE_YOUNG,
-                ConnectionTraffic.NOT_COPIED,
-                ConnectionTraffic.RESET_BY_PROBE)) {
-            assertTrue(
-                    outcomes.containsKey(outcome),
-                    () -> "no source NAT connection is %s: %s".formatted(outcome, outcomes));
-        }
+        RunSummary.require(Stream.concat(CONNECTIONS.from(6, 55, 3), CONNECTIONS.seeds(3, 4, 105)));
     }
 }

@@ -52,6 +52,9 @@ final class DnsChecks {
     private void check(ClusterState after, int id) {
         Optional<Member> old = discovered(before, id);
         Optional<Member> now = discovered(after, id);
+        if (old.isPresent() || now.isPresent()) {
+            world.coverage.count(Measure.DNS_CHANGES);
+        }
         if (old.isEmpty()) {
             now.ifPresent(member -> require(
                     world.dns.responses.stream()

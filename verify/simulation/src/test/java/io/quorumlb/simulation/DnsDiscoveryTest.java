@@ -1,12 +1,9 @@
 package io.quorumlb.simulation;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -16,34 +13,25 @@ import org.junit.jupiter.api.Timeout;
 @Tag("simulation")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class DnsDiscoveryTest {
-    private static Simulation.Result run(long seed, Clients clients) {
-        return Simulation.run(WorldSettings.withConnections(seed, 3), PlantedBug.NOTHING, Transcript.none(), clients);
-    }
-
-    private static void requireInvariants(long seed) {
-        assertEquals(
-                Optional.empty(),
-                run(seed, DnsScenario.clients()).violation(),
-                "see the world with: verify/simulation/simulate %d --profile connections --clients dns"
-                        .formatted(seed));
-    }
+    private static final Workload DNS = new Workload(Profile.CONNECTIONS, ClientKind.DNS);
 
     @Test
     void everyInvariantHolds() {
-        requireInvariants(1);
+        RunSummary.require(DNS.seeds(3, 1));
     }
 
     @Test
     @Tag("long")
     void everyInvariantHoldsInMoreWorlds() {
-        LongStream.rangeClosed(2, 9).forEach(DnsDiscoveryTest::requireInvariants);
+        RunSummary.require(DNS.from(2, 8, 3));
     }
 
     @Test
     void earlyDrainIsDetected() {
-        InvariantViolation found = LongStream.rangeClosed(1, 5)
-                .boxed()
-                .flatMap(seed -> run(seed, DnsScenario.withHold(Duration.ofSeconds(1))).violation().stream())
+        InvariantViolation found = DNS.from(1, 5, 3)
+                .map(run -> Simulation.run(
+                        run.settings(), PlantedBug.NOTHING, Transcript.none(), DnsScenario.withHold(Duration.ofSeconds(1))))
+                .flatMap(result -> result.violation().stream())
                 .findFirst()
                 .orElseThrow();
 

@@ -5,6 +5,7 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.OnFailure;
+import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
@@ -46,12 +47,16 @@ final class Exclusions {
 
     /** The reasons for which a connection may break. */
     enum Reason {
+        /** Its member had a fault, and a committed generation took that member out. */
         MEMBER_FAILED,
+        /** A fence was committed, which must end the connection; see {@link PinnedClients}. */
+        PRIMARY_CHANGED,
         /** An operator deleted a member that took no new connections, which ends a drain, or removed a source address. */
         CUT_BY_OPERATOR,
         IDLE_TIMEOUT,
         /** A packet passed a node that had missed a change or was cut off from the other switches. */
         NODE_CUT_OFF,
+        /** A switch lost or missed entries that the connection may need, and another node had a fault too. */
         SECOND_FAILURE,
         MODE_CHANGED,
         /** A source NAT connection needed a copy that a fault had kept the controllers from making. */
@@ -65,6 +70,11 @@ final class Exclusions {
         record WithoutLog(NodeId node) implements Condition {}
 
         record WithoutCopies(NodeId node) implements Condition {}
+
+        record Altered(NodeId node) implements Condition {}
+
+        /** The switch has lost or missed entries, and its node has not been free of faults since. */
+        record Gap(NodeId node) implements Condition {}
 
         /** The switch keeps its connections, but the controller cannot exchange their copies. */
         record Isolated(NodeId node) implements Condition {}
@@ -87,6 +97,12 @@ final class Exclusions {
         /** The host is unhealthy in a way that ends its TCP connections. */
         record Lost(int host) implements Condition {}
 
+        /** A committed generation gives the host no new connections. */
+        record Ineligible(int host) implements Condition {}
+
+        /** The pool has a single primary, and it is not this host. */
+        record NotPrimary(int host) implements Condition {}
+
         record DeletedAfterDrain(int host) implements Condition {}
 
         record SourceRemoved(IpAddress address) implements Condition {}
@@ -97,7 +113,10 @@ final class Exclusions {
             FAULT,
             /** A node has a fault, other than a switch that has long been stopped. */
             UNSETTLED,
+            /** Two nodes have faults. */
             SECOND_FAILURE,
+            /** Two nodes have faults, and a switch has a gap. */
+            ENTRIES_AT_RISK,
             MODE_CHANGE
         }
     }
@@ -114,6 +133,7 @@ final class Exclusions {
     private final Map<Integer, MacAddress> macs = new HashMap<>();
 
     private ClusterState committed;
+    private long committedIndex;
 
     Exclusions(World world) {
         this.world = world;
@@ -122,12 +142,18 @@ final class Exclusions {
 
     /** Samples the world from now on. */
     void watch() {
+        committedIndex = world.checks.canon.lastIndex();
+        samplePeriodically();
+    }
+
+    private void samplePeriodically() {
         sample();
-        world.scheduler.after(PERIOD, this::watch);
+        world.scheduler.after(PERIOD, this::samplePeriodically);
     }
 
     private void sample() {
         sampleLog();
+        sampleGenerations();
         SortedSet<NodeId> cutOff = world.logLinks.troubledNodes(world.nodes());
         SortedSet<NodeId> unheard = world.gossip.troubledNodes(world.nodes());
         unheard.addAll(world.sourceNatLinks.troubledNodes(world.nodes()));
@@ -136,6 +162,14 @@ final class Exclusions {
             boolean troubled = withoutLog || unheard.contains(node.id) || node.ovs.losesReports();
             note(new Condition.Troubled(node.id), troubled);
             sampleReplication(node, troubled);
+            note(new Condition.Altered(node.id), node.ovs.isAltered());
+            var gap = new Condition.Gap(node.id);
+            note(
+                    gap,
+                    !node.ovs.hasForwardedFor(PERIOD)
+                            || node.ovs.isAltered()
+                            || isDisconnected(node)
+                            || (troubled && within(gap, RECOVERY)));
             if (node.ovs.wasStoppedWithin(PERIOD)) {
                 // An empty switch has no outdated flows.
                 withoutLogSince.remove(node.id);
@@ -155,6 +189,10 @@ final class Exclusions {
                                 .filter(node -> within(new Condition.Troubled(node.id), RECOVERY))
                                 .count()
                         > 1);
+        note(
+                Condition.Cluster.ENTRIES_AT_RISK,
+                within(Condition.Cluster.SECOND_FAILURE, Duration.ZERO)
+                        && world.forwarders().stream().anyMatch(node -> within(new Condition.Gap(node.id), RECOVERY)));
         for (int host = 1; host <= WorldSettings.HOSTS_MAX; host++) {
             sampleHost(host);
         }
@@ -185,6 +223,30 @@ final class Exclusions {
     /** Returns true if no node has had a fault since a time, nor was recovering from one. */
     boolean isUndisturbedSince(long nanos) {
         return !since(Condition.Cluster.FAULT, nanos - RECOVERY.toNanos());
+    }
+
+    /** Returns true if a node has had a fault since a time. */
+    boolean hadFaultSince(long nanos) {
+        return since(Condition.Cluster.FAULT, nanos);
+    }
+
+    /** Returns true if a fault may have ended a node's lease for the primary, which stalls its connections. */
+    boolean mayLackLease() {
+        return isSinglePrimary(committed) && !isUndisturbedSince(world.now());
+    }
+
+    /** Returns true if every node must forward to the primary, because none has had a fault lately. */
+    boolean mustHoldLease() {
+        if (PrimaryScenario.admittedHost(world.checks.canon.latest()).isEmpty()) {
+            return false;
+        }
+        refresh();
+        return isUndisturbedSince(world.now());
+    }
+
+    /** Returns true if another program has changed a node's flows, which may not be repaired yet. */
+    boolean wasAltered(SimNode node) {
+        return node.ovs.isAltered() || within(new Condition.Altered(node.id), CATCH_UP);
     }
 
     /** Returns true if each node has been either undisturbed or failed over since a time. */
@@ -313,6 +375,26 @@ final class Exclusions {
                         .anyMatch(pool -> model.forwardingOf(pool.id()) != pool.forwarding()));
     }
 
+    /** Reads every commit, because a generation may last for less than a period. */
+    private void sampleGenerations() {
+        for (long index = committedIndex; index <= world.checks.canon.lastIndex(); index++) {
+            ClusterState state = world.checks.canon.at(index);
+            // Some indexes have no state.
+            for (int host = 1; host <= WorldSettings.HOSTS_MAX && state.revision() > 0; host++) {
+                List<Boolean> eligible = members(state.model(), host)
+                        .map(member -> isEligible(state, member))
+                        .toList();
+                note(new Condition.Ineligible(host), eligible.isEmpty() || eligible.contains(false));
+                note(new Condition.NotPrimary(host), isSinglePrimary(state) && !eligible.contains(true));
+            }
+            committedIndex = index;
+        }
+    }
+
+    private static boolean isSinglePrimary(ClusterState state) {
+        return state.model().pool(SimTopology.POOL).filter(Pool::singlePrimary).isPresent();
+    }
+
     private static boolean isEligible(ClusterState state, Member member) {
         return state.generation(member.poolId()).stream()
                 .flatMap(generation -> generation.eligible().stream())
@@ -345,6 +427,15 @@ final class Exclusions {
                 || isDisconnected(node);
     }
 
+    /** Ends the after-effects of earlier faults. Every node must have converged, and no connection may be open. */
+    void forgetFaults() {
+        withoutLogSince.clear();
+        lastSeen.keySet()
+                .removeIf(condition -> condition instanceof Condition.Gap
+                        || condition instanceof Condition.WithoutCopies
+                        || condition == Condition.Cluster.ENTRIES_AT_RISK);
+    }
+
     /** Brings the samples up to date, for a verdict on a connection that has just broken. */
     void refresh() {
         sample();
@@ -356,12 +447,15 @@ final class Exclusions {
      * @param openedAt the time of its first packet
      * @param source its source address as its member sees it
      * @param endsWithHealth true for a UDP flow or a client's affinity, which any failed check ends
+     * @param tracked true if it depends on an entry in the switches
      */
-    Optional<Reason> find(long openedAt, int host, IpAddress source, boolean endsWithHealth) {
+    Optional<Reason> find(long openedAt, int host, IpAddress source, boolean endsWithHealth, boolean tracked) {
         long from = openedAt - INSTALLATION.toNanos();
-        if (since(
-                endsWithHealth ? new Condition.Unhealthy(host) : new Condition.Lost(host),
-                from - damping().toNanos())) {
+        if (since(new Condition.NotPrimary(host), from)) {
+            return Optional.of(Reason.PRIMARY_CHANGED);
+        }
+        Condition failure = endsWithHealth ? new Condition.Unhealthy(host) : new Condition.Lost(host);
+        if (since(failure, from - damping().toNanos()) && since(new Condition.Ineligible(host), from)) {
             return Optional.of(Reason.MEMBER_FAILED);
         }
         if (since(new Condition.DeletedAfterDrain(host), from) || since(new Condition.SourceRemoved(source), from)) {
@@ -370,6 +464,6 @@ final class Exclusions {
         if (since(Condition.Cluster.MODE_CHANGE, from)) {
             return Optional.of(Reason.MODE_CHANGED);
         }
-        return since(Condition.Cluster.SECOND_FAILURE, from) ? Optional.of(Reason.SECOND_FAILURE) : Optional.empty();
+        return tracked && since(Condition.Cluster.ENTRIES_AT_RISK, from) ? Optional.of(Reason.SECOND_FAILURE) : Optional.empty();
     }
 }

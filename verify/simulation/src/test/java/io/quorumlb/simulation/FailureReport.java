@@ -11,10 +11,15 @@ final class FailureReport {
 
     private FailureReport() {}
 
-    /** Returns the text; runs the seed again to have its transcript. */
-    static String text(Simulation.Result result, PlantedBug planted) {
+    /** Returns the violation and the command that replays it. */
+    static String withReplay(Run run, Simulation.Result result) {
+        return "FAILED %s%n  replay: %s".formatted(line(result), run.command());
+    }
+
+    /** Returns the report. Executes the run again for its transcript. */
+    static String text(Run run, Simulation.Result result) {
         Deque<String> last = new ArrayDeque<>();
-        var again = Simulation.run(result.settings(), planted, Transcript.to(line -> {
+        var again = run.execute(Transcript.to(line -> {
             last.addLast(line);
             if (last.size() > LINES) {
                 last.removeFirst();
@@ -22,14 +27,11 @@ final class FailureReport {
         }));
         String first = line(result);
         String second = line(again);
-        return "%s%n%s%nfull transcript: verify/simulation/simulate %d --nodes %d%s%s%nthe last %d lines:%n%s"
+        return "%s%n%s%nfull transcript: %s%nthe last %d lines:%n%s"
                 .formatted(
                         first,
                         first.equals(second) ? result.settings() : "NOT DETERMINISTIC, the second run gave: " + second,
-                        result.settings().seed(),
-                        result.settings().nodes(),
-                        " --profile " + result.settings().profile(),
-                        planted == PlantedBug.NOTHING ? "" : " --planted " + planted,
+                        run.command(),
                         last.size(),
                         String.join(System.lineSeparator(), last));
     }

@@ -1,10 +1,7 @@
 package io.quorumlb.simulation;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
-import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -14,34 +11,28 @@ import org.junit.jupiter.api.Timeout;
 @Tag("simulation")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class HealthChecksTest {
+    private static final Workload WEIGHTS = new Workload(Profile.WEIGHTS);
+    private static final Workload CHECKS = new Workload(Profile.CHECKS);
+
     @Test
     void invariantsHoldWithReportedWeights() {
-        requireInvariants(1, 2, seed -> WorldSettings.withReportedWeights(seed, 3));
+        RunSummary.require(WEIGHTS.from(1, 2, 3));
     }
 
     @Test
     @Tag("long")
     void invariantsHoldWithReportedWeightsInMoreWorlds() {
-        requireInvariants(3, 14, seed -> WorldSettings.withReportedWeights(seed, seed == 16 ? 11 : 3));
+        RunSummary.require(Stream.concat(WEIGHTS.from(3, 13, 3), WEIGHTS.seeds(11, 16)));
     }
 
     @Test
     void invariantsHoldWithOtherChecks() {
-        requireInvariants(1, 5, seed -> WorldSettings.withOtherChecks(seed, 3));
+        RunSummary.require(CHECKS.from(1, 5, 3));
     }
 
     @Test
     @Tag("long")
     void invariantsHoldWithoutProbesInMoreWorlds() {
-        requireInvariants(3, 20, half -> WorldSettings.withOtherChecks(2 * half, 3));
-    }
-
-    private static void requireInvariants(long first, int count, LongFunction<WorldSettings> worlds) {
-        assertEquals(
-                List.of(),
-                SeedRunner.run(first, count, worlds, _ -> {}).stream()
-                        .filter(result -> result.violation().isPresent())
-                        .map(FailureReport::line)
-                        .toList());
+        RunSummary.require(CHECKS.from(6, 40, 3).filter(run -> run.seed() % 2 == 0));
     }
 }

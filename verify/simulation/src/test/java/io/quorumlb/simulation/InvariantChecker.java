@@ -135,7 +135,11 @@ final class InvariantChecker {
             }
             long generation = generation(canon.latest());
             boolean sameTables = sameTables(canon.latest(), state);
+            boolean failsOver = !canon.latest().movedGateways().keySet().containsAll(state.movedGateways().keySet());
             if (canon.applied(node.id, index, state)) {
+                if (failsOver) {
+                    world.coverage.count(Measure.FAILOVERS);
+                }
                 world.webhooks.committed(state);
                 vips.committed(index, state);
                 committed(node, index, generation(state) != generation, sameTables);
@@ -183,6 +187,7 @@ final class InvariantChecker {
                             .formatted(node.id, index, since.toMillis()));
         }
         if (generation) {
+            world.coverage.count(Measure.GENERATIONS);
             generationsAt.addLast(new Committed(world.now(), canon.latest().revision()));
             while (world.now() - generationsAt.getFirst().at() > STORM_WITHIN.toNanos()) {
                 generationsAt.removeFirst();

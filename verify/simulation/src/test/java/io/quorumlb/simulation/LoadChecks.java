@@ -47,6 +47,7 @@ final class LoadChecks {
         if (command.cause() != GenerationCause.LOAD) {
             return;
         }
+        world.coverage.count(Measure.LOAD_ADJUSTMENTS);
         requirePause(leader, lastOfNode.getOrDefault(leader.id, 0L), CLUSTER_PAUSE);
         lastOfNode.put(leader.id, world.now());
         // A deposed leader may still propose, but only a number that is taken or that the next leader proposes too.

@@ -207,16 +207,26 @@ final class Nemesis {
 
     private void put(Duration from, Fault fault, Duration length) {
         world.scheduler.after(from, () -> {
-            if (over) {
-                return;
+            if (!over) {
+                begin(fault);
+                world.scheduler.after(length, () -> end(fault));
             }
-            world.note(() -> "FAULT " + fault.name());
-            active.add(fault);
-            world.checks.reachabilityChanges();
-            fault.on().run();
-            world.checks.reachabilityChanges();
-            world.scheduler.after(length, () -> end(fault));
         });
+    }
+
+    /** Runs the world with a fault for a time, and heals it. */
+    void inject(Fault fault, Duration length) {
+        begin(fault);
+        world.run(length);
+        end(fault);
+    }
+
+    private void begin(Fault fault) {
+        world.note(() -> "FAULT " + fault.name());
+        active.add(fault);
+        world.checks.reachabilityChanges();
+        fault.on().run();
+        world.checks.reachabilityChanges();
     }
 
     private void end(Fault fault) {

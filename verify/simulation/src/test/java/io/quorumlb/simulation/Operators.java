@@ -253,6 +253,7 @@ final class Operators {
 
     private void acknowledge(Acknowledged write) {
         acknowledged.add(write);
+        world.coverage.count(Measure.WRITES);
         require(write);
     }
 
@@ -281,9 +282,5 @@ final class Operators {
                                 .formatted(node.id, node.state().cluster().revision(), last));
             }
         }
-    }
-
-    int acknowledged() {
-        return acknowledged.size();
     }
 }

@@ -78,6 +78,7 @@ final class OverflowChecks {
                 .with(Field.ETH_DST, SimTopology.ownMac(node.id, segment).value())
                 .with(Field.TUN_SRC, sender)
                 .with(Field.TUN_DST, SimTopology.gateway(node.id, segment));
+        world.coverage.count(Measure.OVERFLOW_PACKETS);
         Optional<Destination> found = destination(world, syn, node.ovs.trace(tunnelled));
         if (!found.equals(expected)) {
             throw new InvariantViolation(

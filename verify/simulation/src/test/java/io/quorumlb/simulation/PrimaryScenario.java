@@ -14,23 +14,33 @@ import io.quorumlb.node.core.leader.Successions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Converts the pool to a single-primary pool, and changes its primary under any faults and writes. */
+/**
+ * Converts the pool to a single-primary pool, and changes its primary under any faults and writes. The last primary
+ * then keeps its connections through the fault of one node.
+ */
 final class PrimaryScenario {
     private static final Duration SAMPLE = Duration.ofMillis(20);
+    private static final Duration STEADY = Duration.ofSeconds(12);
+    private static final int CONNECTIONS_DURING_CHANGES = 40;
+    private static final int CONNECTIONS_WHILE_STEADY = 120;
 
     private final World world;
     private final Operators operators;
     private final Nemesis nemesis;
+    private final ConnectionTraffic traffic;
     private final SeededRandom dice;
+    private OptionalInt lastPrimary = OptionalInt.empty();
     private boolean promoting = true;
 
-    PrimaryScenario(World world, Operators operators, Nemesis nemesis) {
+    PrimaryScenario(World world, Operators operators, Nemesis nemesis, ConnectionTraffic traffic) {
         this.world = world;
         this.operators = operators;
         this.nemesis = nemesis;
+        this.traffic = traffic;
         this.dice = new SeededRandom(world.settings.seed()).fork("primaries");
     }
 
@@ -41,6 +51,8 @@ final class PrimaryScenario {
             // Otherwise the faults hit the conversion.
             world.run(Duration.ofSeconds(3));
         }
+        traffic.start(CONNECTIONS_DURING_CHANGES, world.settings.faults());
+        new PinnedClients(world, traffic.exclusions).start();
         operators.work();
         promote();
         nemesis.plan(world.settings.faults());
@@ -51,6 +63,42 @@ final class PrimaryScenario {
         world.run(Operators.TIMED_MAX);
         requireOnePrimary();
         operators.requireAll();
+        keepPrimary();
+    }
+
+    private void keepPrimary() {
+        if (admittedHost(latest()).isEmpty()) {
+            // The operators have left no candidate.
+            traffic.finish();
+            return;
+        }
+        awaitRecovery();
+        traffic.finish();
+        traffic.start(CONNECTIONS_WHILE_STEADY, STEADY);
+        Fault fault = new FaultGenerator(world, dice.fork("steady")).ofNode(dice.pick(world.nodes()));
+        Duration length = dice.millis(500, 6_000);
+        world.run(STEADY.minus(length).minusSeconds(2));
+        nemesis.inject(fault, length);
+        world.run(Duration.ofSeconds(2));
+        requireOnePrimary();
+        traffic.finish();
+    }
+
+    private void awaitRecovery() {
+        long end = world.now() + ConvergenceBound.of(world.settings).toNanos();
+        while (!traffic.exclusions.isUndisturbedSince(world.now()) && world.now() < end) {
+            world.run(Duration.ofMillis(500));
+        }
+    }
+
+    /** Returns the host of the committed primary; empty during a fence, and until the guarantee begins. */
+    static OptionalInt admittedHost(ClusterState state) {
+        return state.model().pool(SimTopology.POOL).flatMap(pool -> state.generation(pool.id())).stream()
+                .filter(generation -> generation.primacy().filter(primacy -> !primacy.unleased()).isPresent())
+                .flatMap(generation -> generation.primary().stream())
+                .flatMap(id -> state.model().members().find(id).stream())
+                .mapToInt(member -> SimTopology.host(member.key().ipv4().orElseThrow()))
+                .findFirst();
     }
 
     private void convert() {
@@ -84,6 +132,13 @@ final class PrimaryScenario {
                 if (receivers.values().stream().distinct().count() > 1) {
                     throw new InvariantViolation(Invariant.NEVER_TWO_PRIMARIES, "the switches forward to " + receivers);
                 }
+            }
+            OptionalInt primary = admittedHost(latest());
+            if (primary.isPresent()) {
+                if (lastPrimary.isPresent() && !primary.equals(lastPrimary)) {
+                    world.coverage.count(Measure.PRIMARY_CHANGES);
+                }
+                lastPrimary = primary;
             }
             watch();
         });

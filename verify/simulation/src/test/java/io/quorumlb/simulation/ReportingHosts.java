@@ -89,6 +89,7 @@ final class ReportingHosts {
                             .isEmpty()) {
                 continue;
             }
+            world.coverage.count(Measure.REPORTED_WEIGHTS);
             List<NodeId> witnesses = world.voters().stream()
                     .map(node -> node.id)
                     .filter(node -> readSince(new Line(node, id), since)

@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,25 +23,25 @@ class ScaleTest {
     /** The smallest size at which spokes probe a sample: every second interval. */
     private static final int SAMPLING_NODES = 11;
 
+    private static final Workload POWER_LOSS = new Workload(Profile.POWER_LOSS);
+    private static final Workload LARGE = new Workload(Profile.LARGE);
     private static final NodeId SPOKE = new NodeId("n9");
 
     @Test
     void powerLossesLoseOnlyUnacknowledgedWrites() {
-        List<Simulation.Result> results = holds(1, 4, seed -> WorldSettings.withPowerLosses(seed, 3));
-        assertTrue(results.stream().anyMatch(result -> result.crashesWithLoss() > 0));
+        RunSummary.require(POWER_LOSS.from(1, 4, 3));
     }
 
     @Test
     void invariantsHoldWithSpokes() {
-        var _ = holds(1, 2, seed -> WorldSettings.withNonVoters(seed, SAMPLING_NODES));
+        RunSummary.require(LARGE.from(1, 2, SAMPLING_NODES));
     }
 
     @Tag("long")
     @Test
     void invariantsHoldInMoreAndLargerClusters() {
-        var _ = holds(5, 60, seed -> WorldSettings.withPowerLosses(seed, 3));
-        var _ = holds(3, 10, seed -> WorldSettings.withNonVoters(seed, SAMPLING_NODES));
-        var _ = holds(1, 1, seed -> WorldSettings.withNonVoters(seed, 100));
+        RunSummary.require(POWER_LOSS.from(5, 60, 3));
+        RunSummary.require(Stream.concat(LARGE.from(3, 10, SAMPLING_NODES), LARGE.seeds(100, 1)));
     }
 
     @Test
@@ -96,17 +96,5 @@ class ScaleTest {
             assertTrue(world.now() < end, () -> "not within " + limit);
             world.run(Duration.ofMillis(100));
         }
-    }
-
-    private static List<Simulation.Result> holds(long from, int count, LongFunction<WorldSettings> worlds) {
-        List<Simulation.Result> results = SeedRunner.run(from, count, worlds, _ -> {});
-        assertEquals(
-                List.of(),
-                results.stream()
-                        .filter(result -> result.violation().isPresent())
-                        .map(result -> FailureReport.line(result) + " (--profile "
-                                + result.settings().profile() + ")")
-                        .toList());
-        return results;
     }
 }

@@ -1,28 +1,28 @@
 package io.quorumlb.simulation;
 
-import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 
 /** Runs many seeds on all CPUs, one thread per run. */
 final class SeedRunner {
     private SeedRunner() {}
 
-    /** Returns what came of the seeds from..from+count-1; hears of each as it ends, from any thread. */
-    static List<Simulation.Result> run(
-            long from, int count, LongFunction<WorldSettings> worlds, Consumer<Simulation.Result> ended) {
-        return run(from, count, worlds, PlantedBug.NOTHING, ended, _ -> false);
-    }
-
-    /** Returns results in the order of the seeds, up to the first that is enough; later seeds are not begun then. */
+    /** Returns the results in the order of the seeds. No seed starts after a result that is enough. */
     static List<Simulation.Result> run(
             long from,
             int count,
@@ -30,39 +30,53 @@ final class SeedRunner {
             PlantedBug planted,
             Consumer<Simulation.Result> ended,
             Predicate<Simulation.Result> enough) {
-        var results = new ArrayList<Simulation.Result>();
-        var next = new AtomicLong(from);
+        Queue<Simulation.Result> results = new ConcurrentLinkedQueue<>();
+        Iterator<Long> seeds = LongStream.range(from, from + count)
+                .takeWhile(_ -> results.stream().noneMatch(enough))
+                .iterator();
+        forEach(seeds, seed -> {
+            var result = Simulation.run(worlds.apply(seed), planted, Transcript.none());
+            results.add(result);
+            ended.accept(result);
+        });
+        return results.stream()
+                .sorted(Comparator.comparingLong(result -> result.settings().seed()))
+                .toList();
+    }
+
+    /** Passes the items to the action, on all CPUs. No item starts after an exception. */
+    static <T> void forEach(Iterator<T> items, Consumer<T> action) {
         var stop = new AtomicBoolean();
+        Callable<Boolean> worker = () -> {
+            try {
+                for (Optional<T> item = next(items); item.isPresent(); item = next(items)) {
+                    action.accept(item.get());
+                    if (stop.get()) {
+                        break;
+                    }
+                }
+                return true;
+            } finally {
+                stop.set(true);
+            }
+        };
         int threads = Runtime.getRuntime().availableProcessors();
         try (ExecutorService workers = Executors.newFixedThreadPool(threads)) {
-            List<Future<List<Simulation.Result>>> parts = new ArrayList<>();
-            for (int i = 0; i < threads; i++) {
-                parts.add(workers.submit(() -> {
-                    var mine = new ArrayList<Simulation.Result>();
-                    for (long seed = next.getAndIncrement();
-                            seed < from + count && !stop.get();
-                            seed = next.getAndIncrement()) {
-                        var result = Simulation.run(worlds.apply(seed), planted, Transcript.none());
-                        mine.add(result);
-                        ended.accept(result);
-                        if (enough.test(result)) {
-                            stop.set(true);
-                        }
-                    }
-                    return mine;
-                }));
-            }
-            for (var part : parts) {
-                results.addAll(part.get());
+            for (Future<Boolean> part : workers.invokeAll(Collections.nCopies(threads, worker))) {
+                var _ = part.get();
             }
         } catch (InterruptedException e) {
+            stop.set(true);
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);
         } catch (ExecutionException e) {
-            throw new IllegalStateException("the simulation itself failed", e.getCause());
+            throw new IllegalStateException("a run has thrown an exception", e.getCause());
         }
-        results.sort((one, other) ->
-                Long.compare(one.settings().seed(), other.settings().seed()));
-        return results;
+    }
+
+    private static <T> Optional<T> next(Iterator<T> items) {
+        synchronized (items) {
+            return items.hasNext() ? Optional.of(items.next()) : Optional.empty();
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.FeatureLevel;
+import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.Forwarding;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -27,22 +27,21 @@ final class Simulation {
     private static final Duration STAYS = Duration.ofMillis(1500);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
     private static final Duration LAST_WRITES = Duration.ofSeconds(2);
+    private static final Duration BEFORE_CHANGE = Duration.ofSeconds(2);
     private static final int CONNECTIONS_FEW = 30;
+    private static final int CONNECTIONS_HEALED = 40;
     private static final int CONNECTIONS_MANY = 200;
 
     /**
-     * What came of a seed.
+     * The result of a run.
      *
-     * @param settings what it drew
-     * @param violation what did not hold
-     * @param events events of the world
-     * @param time virtual time that passed
-     * @param convergence from the last healing to convergence
-     * @param generations committed
-     * @param acknowledged writes
-     * @param crashesWithLoss the number of crashes that lost unsynced writes
+     * @param settings the parameters that its seed drew
+     * @param violation the invariant that did not hold
+     * @param events the number of events
+     * @param time the virtual time that passed
+     * @param convergence the time from the last healing to convergence
      * @param logged how often each kind of event was logged, by its code
-     * @param connections the number of connections by outcome, see {@link ConnectionTraffic}
+     * @param coverage the checks after the initial configuration
      */
     record Result(
             WorldSettings settings,
@@ -50,19 +49,8 @@ final class Simulation {
             long events,
             Duration time,
             Duration convergence,
-            long generations,
-            int acknowledged,
-            int crashesWithLoss,
             SortedMap<String, Integer> logged,
-            SortedMap<String, Integer> connections) {
-        /** Returns the number of connections by outcome in several runs. */
-        static SortedMap<String, Integer> connections(List<Result> results) {
-            SortedMap<String, Integer> sums = new TreeMap<>();
-            results.forEach(
-                    result -> result.connections.forEach((outcome, count) -> sums.merge(outcome, count, Integer::sum)));
-            return sums;
-        }
-    }
+            Coverage coverage) {}
 
     /** By then every switch has what a write has changed. */
     private static final Duration VIP_CHANGES = Duration.ofSeconds(5);
@@ -99,19 +87,15 @@ final class Simulation {
             simulation.world.note(() -> "VIOLATION " + found.getMessage());
         }
         World world = simulation.world;
+        world.coverage.count(Measure.LOSSY_CRASHES, world.log.crashesWithLoss());
         return new Result(
                 settings,
                 violation,
                 world.scheduler.ran(),
                 Duration.ofNanos(world.now()),
                 simulation.convergence,
-                world.checks.canon.latest().history().values().stream()
-                        .mapToLong(history -> history.getLast().number())
-                        .sum(),
-                simulation.operators.acknowledged(),
-                world.log.crashesWithLoss(),
                 world.logged(),
-                simulation.traffic.counts());
+                world.coverage);
     }
 
     /** Returns a converged world without faults. */
@@ -136,6 +120,7 @@ final class Simulation {
         configure(new ArrayDeque<>(world.topology.configuration()));
         convergeWithin(SETUP_MAX);
         world.checks.setUp();
+        world.coverage.clearChecked();
         watchService();
     }
 
@@ -159,7 +144,7 @@ final class Simulation {
     private void run(Clients clients) {
         setUp();
         if (world.settings.kind() == WorldSettings.Kind.SINGLE_PRIMARY) {
-            new PrimaryScenario(world, operators, nemesis).run();
+            new PrimaryScenario(world, operators, nemesis, traffic).run();
             return;
         }
         if (world.settings.kind() == WorldSettings.Kind.CONNECTIONS) {
@@ -190,10 +175,32 @@ final class Simulation {
         if (new AddressConflictScenario(world).run()) {
             var _ = convergeForGood(ConvergenceBound.of(world.settings));
         }
+        if (world.settings.kind() == WorldSettings.Kind.ANYTHING && clients.equals(Clients.NONE)) {
+            carryConnectionsAfterHealing();
+        }
         if (interruptsSplitChange(world.settings)) {
             interruptSplitChange();
         }
         moveVip();
+    }
+
+    /** Checks that the faults have left nothing behind that breaks connections at the next planned change. */
+    private void carryConnectionsAfterHealing() {
+        ClusterState cluster = world.checks.canon.latest();
+        int pool = cluster.history().firstKey();
+        List<Member> members = cluster.model().presentMembersOf(pool).stream()
+                .filter(member -> cluster.generation(pool).orElseThrow().serves(member.id()))
+                .toList();
+        if (members.isEmpty()) {
+            return;
+        }
+        traffic.exclusions.forgetFaults();
+        traffic.start(CONNECTIONS_HEALED, BEFORE_CHANGE);
+        world.run(BEFORE_CHANGE);
+        Member member = members.getFirst();
+        commitAll(List.of(Command.setMemberWeight(SimTopology.POOL, member.name(), member.weight() + 3)));
+        var _ = convergeForGood(ConvergenceBound.of(world.settings));
+        traffic.finish();
     }
 
     /** Returns true for the worlds whose last phase crashes controllers between the bundles of a change. */
@@ -234,7 +241,7 @@ final class Simulation {
     private void carryConnections() {
         var scenario = new ConnectionScenario(world, operators);
         configureAndConverge(scenario.configuration());
-        traffic.start(CONNECTIONS_MANY);
+        traffic.start(CONNECTIONS_MANY, world.settings.faults());
         scenario.startChanges();
         world.weights.plan(world.settings.faults());
         ownership.planMoves(world.settings.faults());
@@ -271,7 +278,7 @@ final class Simulation {
     private void carryConnections(Clients clients) {
         Runnable stopClients = clients.start(world, operators);
         convergeWithin(SETUP_MAX);
-        traffic.start(CONNECTIONS_FEW);
+        traffic.start(CONNECTIONS_FEW, world.settings.faults());
         nemesis.plan(world.settings.faults());
         world.run(world.settings.faults());
         nemesis.healAll();
@@ -356,7 +363,7 @@ final class Simulation {
             stopClients = clients.start(world, operators);
             // Other clients may change the service beyond recognition.
             if (clients.equals(Clients.NONE)) {
-                traffic.start(CONNECTIONS_FEW);
+                traffic.start(CONNECTIONS_FEW, world.settings.faults());
             }
             operators.work();
             world.weights.plan(world.settings.faults());

@@ -106,7 +106,7 @@ final class SourceNatConnection {
     /** Notes the node that has received a request. It relays neither a datagram nor a packet that matches an old entry. */
     void onRequest(SimNode node) {
         if (node != opener && !hasMoved && world.now() < copiedAt() && isCoveredWhileYoung()) {
-            traffic.count(ConnectionTraffic.MOVED_WHILE_YOUNG);
+            world.coverage.count(Measure.MOVED_WHILE_YOUNG);
         }
         hasMoved |= node != opener;
         if (!(isTcp() && unambiguous) && node != carrier) {
@@ -120,7 +120,7 @@ final class SourceNatConnection {
     /** Notes that both ends have seen the connection's end. */
     void onClosed() {
         if (!hasMoved && world.now() - handshakeAt < SHORT.toNanos() && isCoveredWhileYoung()) {
-            traffic.count(ConnectionTraffic.NOT_COPIED);
+            world.coverage.count(Measure.NOT_COPIED);
             world.sourceNat.onClosedEarly(request);
         }
     }
@@ -174,7 +174,7 @@ final class SourceNatConnection {
         clientReset |= client;
         memberReset |= !client;
         if (clientReset && memberReset && probed) {
-            traffic.count(ConnectionTraffic.RESET_BY_PROBE);
+            world.coverage.count(Measure.RESET_BY_PROBE);
         }
         script.broken("the cluster resets the " + (client ? "client" : "member"));
     }

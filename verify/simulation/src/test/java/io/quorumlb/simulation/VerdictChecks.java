@@ -57,6 +57,7 @@ final class VerdictChecks {
             if (before != after && world.settings.monitor().sendsProbes()) {
                 require(leader, member, after ? Health.UP : Health.DOWN);
             } else if (before && !after) {
+                world.coverage.count(Measure.VERDICTS);
                 world.arp.requireAbsent(leader, member);
             }
         }
@@ -84,6 +85,7 @@ final class VerdictChecks {
     }
 
     private void require(SimNode leader, Member member, Health health) {
+        world.coverage.count(Measure.VERDICTS);
         Duration oldest = oldest();
         SortedSet<NodeId> voters = book.voters(member.id(), health, world.voters(), oldest);
         if (voters.size() < world.majority()) {

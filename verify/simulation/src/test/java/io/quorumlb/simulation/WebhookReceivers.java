@@ -115,6 +115,7 @@ final class WebhookReceivers {
             long gap = message.first() - covered(stream) - 1;
             require(gap >= 0 && gap <= message.lost(), "after event %d came %s".formatted(covered(stream), message));
             messages.put(message.number(), message);
+            world.coverage.count(Measure.WEBHOOK_EVENTS, message.events().size());
         }
     }
 

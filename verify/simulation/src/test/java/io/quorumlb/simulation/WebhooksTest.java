@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -15,25 +14,10 @@ import org.junit.jupiter.api.Timeout;
 @Tag("simulation")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class WebhooksTest {
-    private static Stream<Simulation.Result> run(long from, int count, Clients clients) {
-        return Stream.iterate(from, seed -> seed + 1)
-                .map(seed -> WorldSettings.withPowerLosses(seed, 3))
-                .filter(settings -> settings.kind() == WorldSettings.Kind.ANYTHING && !settings.upgrading())
-                .limit(count)
-                .map(settings -> Simulation.run(settings, PlantedBug.NOTHING, Transcript.none(), clients));
-    }
+    private static final Workload WEBHOOKS = new Workload(Profile.POWER_LOSS, ClientKind.WEBHOOKS);
 
     private static void requireInvariants(long from, int count) {
-        List<Simulation.Result> results =
-                run(from, count, WebhookReceivers::subscribe).toList();
-        assertEquals(
-                List.of(),
-                results.stream()
-                        .filter(result -> result.violation().isPresent())
-                        .map(FailureReport::line)
-                        .toList(),
-                "see a world with: verify/simulation/simulate SEED --profile power-loss --clients webhooks");
-        assertTrue(results.stream().anyMatch(result -> result.logged().containsKey("webhook-loss")));
+        assertEquals(List.of(), RunSummary.require(WEBHOOKS.from(from, count, 3)).missing(List.of("webhook-loss")));
     }
 
     @Test
@@ -53,7 +37,8 @@ class WebhooksTest {
             world.webhooks.acknowledgesFailures = true;
             return WebhookReceivers.subscribe(world, operators);
         };
-        assertTrue(run(1, 20, defective)
+        assertTrue(WEBHOOKS.from(1, 20, 3)
+                .map(run -> Simulation.run(run.settings(), PlantedBug.NOTHING, Transcript.none(), defective))
                 .flatMap(result -> result.violation().stream())
                 .anyMatch(violation -> violation.invariant() == Invariant.WEBHOOKS_IN_ORDER_WITHOUT_SILENT_LOSS));
     }

@@ -1,9 +1,7 @@
 package io.quorumlb.simulation;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
-import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -13,24 +11,16 @@ import org.junit.jupiter.api.Timeout;
 @Tag("simulation")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class WitnessWorldsTest {
+    private static final Workload WITNESS = new Workload(Profile.WITNESS);
+
     @Test
     void invariantsHoldWithTwoForwarders() {
-        requireInvariants(1, 4, 3);
+        RunSummary.require(WITNESS.from(1, 4, 3));
     }
 
     @Test
     @Tag("long")
     void invariantsHoldInMoreWorlds() {
-        requireInvariants(5, 60, 3);
-        requireInvariants(1, 10, 5);
-    }
-
-    private static void requireInvariants(long first, int count, int nodes) {
-        assertEquals(
-                List.of(),
-                SeedRunner.run(first, count, seed -> WorldSettings.withWitness(seed, nodes), _ -> {}).stream()
-                        .filter(result -> result.violation().isPresent())
-                        .map(FailureReport::line)
-                        .toList());
+        RunSummary.require(Stream.concat(WITNESS.from(5, 60, 3), WITNESS.from(1, 10, 5)));
     }
 }

@@ -23,6 +23,7 @@ final class World {
     private record Stall(long endedAt, long nanos) {}
 
     final WorldSettings settings;
+    final Coverage coverage = new Coverage();
     final SimTopology topology;
     final SimDns dns = new SimDns();
     final SimLan lan = new SimLan(this);

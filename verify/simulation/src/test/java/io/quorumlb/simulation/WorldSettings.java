@@ -412,29 +412,6 @@ record WorldSettings(
                 Duration.ZERO);
     }
 
-    /** Returns the value of {@code --profile} that draws this world. */
-    String profile() {
-        if (kind == Kind.SINGLE_PRIMARY) {
-            return "primary";
-        }
-        if (network.witness()) {
-            return "witness";
-        }
-        if (!(monitor.check() instanceof MonitorCheck.Http)) {
-            return "checks";
-        }
-        if (monitor.readsWeight()) {
-            return "weights";
-        }
-        if (kind == Kind.CONNECTIONS) {
-            return "connections";
-        }
-        if (voters < nodes) {
-            return "large";
-        }
-        return syncMax.isPositive() ? "power-loss" : "any";
-    }
-
     private static HealthMonitor monitor(Duration interval, Duration timeout, int rise, int fall) {
         return new HealthMonitor(
                 new MonitorCheck.Http(

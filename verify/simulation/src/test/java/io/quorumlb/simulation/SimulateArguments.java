@@ -1,0 +1,140 @@
+package io.quorumlb.simulation;
+
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Parses the arguments of {@link Simulate}. Each option is consumed once, and one that is left over is an error. */
+final class SimulateArguments {
+    private static final String SEED = "SEED";
+    private static final long SEED_MAX = 999_999_999_999_999L;
+    private static final int MINUTES_MAX = 525_600;
+
+    /** The work that a command line requests. */
+    sealed interface Request {
+        /** One run with its transcript. */
+        record Replay(Run run, boolean brief) implements Request {}
+
+        /** A soak, with the number of failures whose transcripts it prints. */
+        record Many(SoakPlan plan, long from, Soak.Limit limit, long transcripts) implements Request {}
+
+        /** A measurement of the gossip and the probes in clusters of these sizes. */
+        record Load(List<Integer> sizes, int voters) implements Request {}
+    }
+
+    private final SortedMap<String, String> options = new TreeMap<>();
+
+    private SimulateArguments() {}
+
+    /** Returns the request, or throws an {@link IllegalArgumentException} that names the wrong argument. */
+    static Request parse(List<String> arguments) {
+        var parser = new SimulateArguments();
+        for (Iterator<String> rest = arguments.iterator(); rest.hasNext(); ) {
+            String argument = rest.next();
+            boolean named = argument.startsWith("--");
+            require(!named || rest.hasNext(), argument + " needs a value");
+            String name = named ? argument : SEED;
+            require(parser.options.put(name, named ? rest.next() : argument) == null, name + " is given twice");
+        }
+        return parser.request();
+    }
+
+    private Request request() {
+        List<String> modes = Stream.of(SEED, "--seeds", "--minutes", "--load")
+                .filter(options::containsKey)
+                .toList();
+        require(modes.size() == 1, "give exactly one of SEED, --seeds, --minutes and --load");
+        Request request =
+                switch (modes.getFirst()) {
+                    case SEED -> replay();
+                    case "--load" -> load();
+                    default -> soak();
+                };
+        require(
+                options.isEmpty(),
+                "%s: no such option with %s".formatted(String.join(", ", options.keySet()), modes.getFirst()));
+        return request;
+    }
+
+    private Request replay() {
+        long seed = number(SEED, 0, SEED_MAX).orElseThrow();
+        SoakPlan given = plan();
+        ClientKind clients = given.clients().orElse(ClientKind.NONE);
+        Profile profile = given.profile().orElse(clients.profiles().getFirst());
+        var workload = new Workload(profile, clients);
+        int nodes = given.nodes().orElse(profile == Profile.LARGE ? SoakPlan.NODES_MAX : 3);
+        var run = new Run(workload, seed, nodes, given.planted());
+        run.obstacle().ifPresent(obstacle -> {
+            throw new IllegalArgumentException("seed %d does not work with %s: %s; the next one that does is %d"
+                    .formatted(
+                            seed,
+                            workload,
+                            obstacle,
+                            workload.from(seed, 1, nodes).findFirst().orElseThrow().seed()));
+        });
+        return new Request.Replay(
+                run, choice("--transcript", List.of("full", "brief")).equals(Optional.of("brief")));
+    }
+
+    private Request soak() {
+        Optional<Long> minutes = number("--minutes", 1, MINUTES_MAX);
+        Soak.Limit limit = minutes.<Soak.Limit>map(length -> new Soak.Limit.Time(Duration.ofMinutes(length)))
+                .orElseGet(() -> new Soak.Limit.Runs(
+                        number("--seeds", 1, Integer.MAX_VALUE).orElseThrow()));
+        // A timed soak starts at the clock, so that each one covers new seeds.
+        long from = number("--from", 0, SEED_MAX).orElse(minutes.isPresent() ? System.currentTimeMillis() : 1);
+        return new Request.Many(
+                plan(), from, limit, number("--reports", 0, Integer.MAX_VALUE).orElse(3L));
+    }
+
+    private SoakPlan plan() {
+        var plan = new SoakPlan(
+                choice("--profile", List.of(Profile.values())),
+                choice("--clients", List.of(ClientKind.values())),
+                number("--nodes", 3, SoakPlan.NODES_MAX).stream().mapToInt(Long::intValue).findFirst(),
+                choice("--planted", List.of(PlantedBug.values())).orElse(PlantedBug.NOTHING));
+        require(!plan.workloads().isEmpty(), "no profile has these clients and nodes");
+        return plan;
+    }
+
+    private Request load() {
+        List<Integer> sizes = Stream.of(take("--load").orElseThrow().split(",", -1))
+                .map(size -> (int) number("--load", size, 1, SoakPlan.NODES_MAX))
+                .toList();
+        int voters = number("--voters", 1, SoakPlan.NODES_MAX).map(Long::intValue).orElse(WorldSettings.VOTERS_MAX);
+        return new Request.Load(sizes, voters);
+    }
+
+    private Optional<String> take(String name) {
+        return Optional.ofNullable(options.remove(name));
+    }
+
+    private <T> Optional<T> choice(String name, List<T> values) {
+        return take(name).map(text -> values.stream()
+                .filter(value -> String.valueOf(value).equals(text))
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalArgumentException("%s must be one of %s, not '%s'".formatted(name, values, text))));
+    }
+
+    private Optional<Long> number(String name, long min, long max) {
+        return take(name).map(text -> number(name, text, min, max));
+    }
+
+    private static long number(String name, String text, long min, long max) {
+        require(
+                text.matches("[0-9]{1,18}") && Long.parseLong(text) >= min && Long.parseLong(text) <= max,
+                "%s must be a whole number from %d to %d, not '%s'".formatted(name, min, max, text));
+        return Long.parseLong(text);
+    }
+
+    private static void require(boolean condition, String otherwise) {
+        if (!condition) {
+            throw new IllegalArgumentException(otherwise);
+        }
+    }
+}
