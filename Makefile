@@ -144,5 +144,7 @@ chaos: ## list the faults that can be injected into the running lab
 storms: ## run and check fault storms in all layouts, recreating the lab (as root, three hours); SEEDS, FROM, MINUTES, LAYOUTS, MODES
 	@verify/storm/storms
 
-soak: ## run one fault storm of ten minutes in the running lab (SOAK_SECONDS=n); SEEDS=n simulates n clusters instead
-	@$(if $(SEEDS),verify/simulation/simulate --seeds $(SEEDS) $(if $(FROM),--from $(FROM)),chaos/soak $${SOAK_SECONDS:-600})
+soak_options = $(strip $(if $(SEEDS),--seeds $(SEEDS)) $(if $(MINUTES),--minutes $(MINUTES)) $(if $(FROM),--from $(FROM)) $(if $(PROFILE),--profile $(PROFILE)) $(if $(CLIENTS),--clients $(CLIENTS)) $(if $(NODES),--nodes $(NODES)))
+soak: ## run one fault storm of ten minutes in the running lab (SOAK_SECONDS=n); SEEDS=n or MINUTES=n simulates clusters instead, with FROM, PROFILE, CLIENTS, NODES
+	$(if $(and $(soak_options),$(SOAK_SECONDS)),$(error SOAK_SECONDS is for the lab; limit a simulation with SEEDS or MINUTES))
+	@$(if $(soak_options),verify/simulation/simulate $(soak_options),chaos/soak $${SOAK_SECONDS:-600})
