@@ -10,6 +10,11 @@
   <artifactId>verify-simulation</artifactId>
   <description>Whole clusters on virtual time, with faults drawn from a seed</description>
 
+  <properties>
+    <!-- These tests are CPU-bound, so the optimizing compiler stays on. -->
+    <simulation.compiler>-XX:TieredStopAtLevel=4</simulation.compiler>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.quorumlb</groupId>
@@ -35,8 +40,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- These tests are CPU-bound, so the optimizing compiler stays on. -->
-          <argLine>${jvm.access} -XX:+UseSerialGC -Xmx1g -Dquorumlb.leftover=true</argLine>
+          <argLine>${jvm.access} ${simulation.compiler} -XX:+UseSerialGC -Xmx1g -Dquorumlb.leftover=true</argLine>
           <systemPropertyVariables>
             <!-- This JVM runs at idle priority. -->
             <junit.jupiter.execution.timeout.default>900 s</junit.jupiter.execution.timeout.default>
@@ -47,4 +51,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- For the few seeds of make test, the optimizing compiler costs more CPU time than it saves. -->
+      <id>quick-tests</id>
+      <properties>
+        <simulation.compiler>-XX:TieredStopAtLevel=1</simulation.compiler>
+      </properties>
+    </profile>
+  </profiles>
 </project>
