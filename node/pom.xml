@@ -70,6 +70,9 @@
                 <resource>
                   <directory>src/main/launcher</directory>
                 </resource>
+                <resource>
+                  <directory>../base/src/main/launcher</directory>
+                </resource>
               </resources>
             </configuration>
           </execution>

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ class LauncherTest {
     void install() throws IOException {
         Files.createDirectories(home.resolve("lib"));
         script(home.resolve("bin").resolve("lbctl"), Files.readString(LAUNCHER));
+        Files.copy(Repository.path("base/src/main/launcher/find-java.sh"), home.resolve("bin/find-java.sh"));
     }
 
     private static void script(Path file, String text) throws IOException {
@@ -79,13 +81,40 @@ class LauncherTest {
         }
     }
 
+    /** Creates a JDK whose java prints its version. */
+    private Path jdk(String directory, String version) throws IOException {
+        Path jdk = home.resolve(directory);
+        script(jdk.resolve("bin/java"), "#!/bin/sh\necho %s\n".formatted(version));
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"%s\"\n".formatted(version));
+        return jdk;
+    }
+
+    /** Runs lbctl on a host whose PATH leads to Java 17. */
+    private Ended runWithJavaHome(String javaHome) throws IOException, InterruptedException {
+        return run(Map.of(
+                "JAVA_HOME", javaHome,
+                "PATH", jdk("old", "17.0.15").resolve("bin") + ":" + System.getenv("PATH"),
+                "QUORUMLB_JVM_DIRECTORY", home.resolve("jvm").toString()));
+    }
+
     @Test
     void olderJavaIsRejectedWithTheRequiredVersion() throws Exception {
-        Path java = home.resolve("java");
-        script(java.resolve("bin").resolve("java"), "#!/bin/sh\nexit 1\n");
-        Files.writeString(java.resolve("release"), "JAVA_VERSION=\"17.0.15\"\n");
-        Ended ended = run(Map.of("JAVA_HOME", java.toString()));
+        Ended ended = runWithJavaHome("");
         assertEquals(ExitCode.UNKNOWN.status(), ended.status(), ended::output);
         assertTrue(ended.output().contains("\"17.0.15\", Java 25 is needed"), ended::output);
+    }
+
+    @Test
+    void firstSuitableJavaIsUsed() throws Exception {
+        jdk("jvm/installed", "25.0.1");
+        assertEquals("25.0.1\n", runWithJavaHome("").output());
+
+        Files.writeString(home.resolve("java-home"), jdk("the build's", "25.0.2") + "\n");
+        assertEquals("25.0.2\n", runWithJavaHome("").output());
+        assertEquals("25.0.2\n", runWithJavaHome(home.resolve("old").toString()).output());
+        assertEquals("26\n", runWithJavaHome(jdk("chosen", "26").toString()).output());
+
+        jdk("runtime", "25.0.3");
+        assertEquals("25.0.3\n", runWithJavaHome(home.resolve("chosen").toString()).output());
     }
 }
