@@ -4,24 +4,27 @@ SHELL := /bin/bash
 MAVEN := ./mvnw -B
 # Unlike -q, this shows the compiler's warnings, which fail the build.
 QUIET := -Dorg.slf4j.simpleLogger.defaultLogLevel=warn
-# A test that needs one of these programs fails if it is missing, instead of being skipped.
-REQUIRE := QUORUMLB_REQUIRE_OVS=1 QUORUMLB_REQUIRE_BIRD=1 QUORUMLB_REQUIRE_DNSMASQ=1 QUORUMLB_REQUIRE_PYTHON=1 QUORUMLB_REQUIRE_NODE=1 QUORUMLB_REQUIRE_PROMETHEUS=1 QUORUMLB_REQUIRE_CHROMIUM=1
-# Runs all modules even after a failed test, then lists failures and retries, and fails if a test failed.
-run_tests = rm -rf {*,*/*}/target/*-reports; $(REQUIRE) $(MAVEN) verify -Dmaven.test.failure.ignore $(1); status=$$?; verify/tools/test-summary && exit $$status
-comma := ,
-space := $() $()
-selection = $(if $(TESTS),-Dtest='$(subst $(space),$(comma),$(TESTS))' -Dit.test='$(subst $(space),$(comma),$(TESTS))')
+# The programs' directories. Maven only adds to them, so they are removed when a version may have changed.
+DISTRIBUTIONS := node/target/lbnode lbctl/target/lbctl integrations/kubernetes/target/lbkube
+# $(call suite,VARIABLES) COMMAND: prints the commit and the result, and lets RESUME=1 continue a run with the same VARIABLES.
+suite = verify/tools/suite $@ '$(strip $(foreach name,$(1),$(if $($(name)),$(name)="$($(name))")))'
+MAVEN_TESTS = verify/tools/maven-tests $@
+ALL_SUITES := test test-system test-long test-kernel test-kubernetes test-package test-client
+MAKEFLAGS += --no-print-directory
 BENCH := verify/benchmarks
-.PHONY: help build dev package image dist test-package test-kernel test-kubernetes install-client test-client up down status check format docs test test-all test-long fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-core bench-reconcile bench-api bench-overload bench-node bench-balance bench-vip bench-kubernetes chaos soak storms
+.PHONY: help build dev package image dist test-package test-kernel test-kubernetes install-client test-client up down status check format docs test test-system test-all test-long fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-core bench-reconcile bench-api bench-overload bench-node bench-balance bench-vip bench-kubernetes chaos soak storms
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-build: ## build lbnode, lbctl and lbkube, without tests
+target/versions: $(wildcard pom.xml */pom.xml */*/pom.xml)
+	@rm -rf $(DISTRIBUTIONS) && mkdir -p $(@D) && touch $@
+
+build: target/versions ## build lbnode, lbctl and lbkube, without tests
 	@cluster-compose/build
 
 dev: build ## run a cluster in one process, without root or containers; PORT=n selects other ports
-	@JAVA_HOME=$$(.mvn/find-jdk) node/target/lbnode/bin/lbnode dev $(if $(PORT),--port $(PORT))
+	@node/target/lbnode/bin/lbnode dev $(if $(PORT),--port $(PORT))
 
 package: ## build the .deb and .tar.gz packages, with a bundled JRE, in packaging/target
 	@packaging/build
@@ -36,7 +39,7 @@ install-client: ## install the Java client (io.quorumlb:client and io.quorumlb:p
 	$(MAVEN) -q -Pclient -Dquick -Dmaven.test.skip=true -pl proto/client -am install
 	@echo "installed io.quorumlb:client and io.quorumlb:proto; see proto/example"
 
-up: ## start the container lab and send 200 connections to each VIP; LAYOUT=flat selects one NIC and no BGP, LAYOUT=witness also a witness, OBSERVE=1 adds Prometheus
+up: target/versions ## start the container lab and send 200 connections to each VIP; LAYOUT=flat selects one NIC and no BGP, LAYOUT=witness also a witness, OBSERVE=1 adds Prometheus
 	@cluster-compose/up
 
 down: ## remove the lab's containers, networks and volumes; stop the Docker engine if make up started it
@@ -45,53 +48,62 @@ down: ## remove the lab's containers, networks and volumes; stop the Docker engi
 status: ## show the status of the lab's cluster
 	@docker exec quorumlb-n1 lbctl cluster status
 
-check: ## run the static checks and quick tests; MODULE=consensus or TESTS="A B" narrows them
-	@$(call run_tests,$(QUIET) -T2 -Dtests.excluded=long$(comma)slow $(if $(MODULE),-pl $(MODULE) -am) $(selection))
+check: target/versions ## run the tests of make test with Error Prone and the format check; MODULE and TESTS narrow them
+	@$(MAVEN_TESTS) -Pquick-tests
 
 format: ## format the Java sources
 	@$(MAVEN) -q spotless:apply
 
-docs: ## regenerate docs/reference from the code
-	@$(call run_tests,$(QUIET) -T2 -Dgenerated.update=true -Dtest='*ReferenceTest')
+docs: target/versions ## regenerate docs/reference from the code
+	@TESTS='*ReferenceTest' $(MAVEN_TESTS) -Dquick -Dgenerated.update=true
 
 # The lab runs the packaged programs, so they are built before any test starts. The modules compile mostly one
 # after another, so the linters and the format check get the idle CPU time.
-compile:
+compile: target/versions
 	@verify/tools/prepare
+	@echo "compiling with Error Prone, beside the linters and the format check"
 	@printf '%s\0' '$(MAVEN) $(QUIET) -T2 -DskipTests package' \
 	  'nice -n 19 verify/tools/lint && nice -n 19 $(MAVEN) $(QUIET) spotless:check' | xargs -0 -n 1 -P 2 bash -c
 
-test: compile ## run the linters and all tests but the long ones, including the lab with real packets (as root)
-	@$(call run_tests,-T3 -Pcluster -Dspotless.check.skip)
+test: target/versions ## run the quick tests of all modules, without root; MODULE=consensus or TESTS="A B" narrows them
+	@$(call suite,MODULE TESTS) $(MAVEN_TESTS) -Dquick -Pquick-tests; status=$$?; \
+	  echo "left out, in 'make test-system' (root): the linters, Error Prone, slow tests, tests with Open vSwitch or other programs, the lab"; \
+	  echo "left out, in 'make test-all' (root): long tests, the kernel datapath, Kubernetes, the packages, the client example"; \
+	  exit $$status
 
-test-all: test ## run test, test-long, test-kernel, test-kubernetes, test-package and test-client (about six hours on two cores)
-	@$(MAKE) --no-print-directory --keep-going -j1 test-long test-kernel test-kubernetes test-package test-client
+test-system: ## run the linters, Error Prone, and the tests that are slow or need a real switch or the lab (as root on Debian)
+	@$(call suite,MODULE TESTS) bash -c 'make compile && $(MAVEN_TESTS) -Psystem-tests,cluster -Dspotless.check.skip'
 
-test-long: compile ## run the tests tagged "long"; TESTS="TraceIT FaultsIT" selects classes
-	@$(call run_tests,-T2 -Pcluster$(comma)long -Dspotless.check.skip $(selection))
+test-all: ## run test, test-system, test-long, test-kernel, test-kubernetes, test-package and test-client (about six hours on two cores)
+	@$(call suite) bash -c 'make --keep-going -j1 $(ALL_SUITES); status=$$?; echo; tail -n $(words $(ALL_SUITES)) verify/.suites/results; exit $$status'
 
-test-package: package ## install, upgrade and purge the packages on Debian 12 and 13, under traffic (as root, an hour)
-	@packaging/test-flat bookworm
-	@packaging/test-flat trixie
-	@packaging/test-witness bookworm
-	@packaging/test-ansible witness
-	@packaging/test-ansible released
-	@packaging/test
-	@packaging/test-upgrade
-	@packaging/test-upgrade first
+test-long: ## run the tests tagged "long" (as root); TESTS="TraceIT FaultsIT" selects classes
+	@$(call suite,MODULE TESTS) bash -c 'make compile && $(MAVEN_TESTS) -T2 -Pcluster,long -Dspotless.check.skip'
 
-test-kernel: build ## test the default install, three nodes on the kernel datapath (as root); TESTS="Failures drain" selects scenarios
-	@verify/kernel/rig test $(addprefix -k ,$(TESTS))
+test-package: ## install, upgrade and purge the packages on Debian 12 and 13, under traffic (as root, an hour)
+	@$(call suite) bash -c 'make package && verify/tools/steps "$$@"' - \
+	  'packaging/test-flat bookworm' \
+	  'packaging/test-flat trixie' \
+	  'packaging/test-witness bookworm' \
+	  'packaging/test-ansible witness' \
+	  'packaging/test-ansible released' \
+	  'packaging/test' \
+	  'packaging/test-upgrade' \
+	  'packaging/test-upgrade first'
 
-test-kubernetes: build image ## test lbkube with a real API server, kube-proxy and packets (as root); TESTS="Outages" selects scenarios
-	@verify/kubernetes/rig test $(addprefix -k ,$(TESTS))
+test-kernel: ## test the default install, three nodes on the kernel datapath (as root); TESTS="Failures drain" selects scenarios
+	@$(call suite,TESTS) bash -c 'make build && verify/kernel/rig test $(addprefix -k ,$(TESTS))'
 
-test-client: install-client ## build proto/example against the installed client
-	$(MAVEN) -q -f proto/example/pom.xml package
-	$(MAVEN) -q -f proto/example/grpc/pom.xml package
+test-kubernetes: ## test lbkube with a real API server, kube-proxy and packets (as root); TESTS="Outages" selects scenarios
+	@$(call suite,TESTS) bash -c 'make build image && verify/kubernetes/rig test $(addprefix -k ,$(TESTS))'
+
+test-client: ## build proto/example against the installed client
+	@$(call suite) bash -c 'make install-client && verify/tools/steps "$$@"' - \
+	  '$(MAVEN) -q -f proto/example/pom.xml package' \
+	  '$(MAVEN) -q -f proto/example/grpc/pom.xml package'
 
 fuzz: ## fuzz the parsers with Jazzer, 60 s per target (FUZZ_SECONDS=n); TARGETS="Netlink Manifest" selects targets
-	@verify/fuzz/fuzz $(or $(FUZZ_SECONDS),60) $(TARGETS)
+	@$(call suite,FUZZ_SECONDS TARGETS) verify/fuzz/fuzz $(or $(FUZZ_SECONDS),60) $(TARGETS)
 
 bench: ## measure failure detection, leader failover and commit latency in the running lab
 	@$(BENCH)/bench-failover
@@ -142,7 +154,7 @@ chaos: ## list the faults that can be injected into the running lab
 	@for fault in $$(grep -lsE --exclude=lib.sh "^ *(announce_fault|record) " chaos/*); do sed -n "2,/^[^#]/s/^# //p" $$fault; echo; done
 
 storms: ## run and check fault storms in all layouts, recreating the lab (as root, three hours); SEEDS, FROM, MINUTES, LAYOUTS, MODES
-	@verify/storm/storms
+	@$(call suite,SEEDS FROM MINUTES LAYOUTS MODES) verify/storm/storms
 
 soak_options = $(strip $(if $(SEEDS),--seeds $(SEEDS)) $(if $(MINUTES),--minutes $(MINUTES)) $(if $(FROM),--from $(FROM)) $(if $(PROFILE),--profile $(PROFILE)) $(if $(CLIENTS),--clients $(CLIENTS)) $(if $(NODES),--nodes $(NODES)))
 soak: ## run one fault storm of ten minutes in the running lab (SOAK_SECONDS=n); SEEDS=n or MINUTES=n simulates clusters instead, with FROM, PROFILE, CLIENTS, NODES

@@ -87,6 +87,8 @@
     <tests.parallel>true</tests.parallel>
     <tests.timeout>600 s</tests.timeout>
     <tests.allSeeds>false</tests.allSeeds>
+    <!-- What happens to a test that needs root or another program; see the class Prerequisites. -->
+    <tests.prerequisites>optional</tests.prerequisites>
   </properties>
 
   <dependencyManagement>
@@ -427,6 +429,7 @@
             <forkCount>1</forkCount>
             <systemPropertyVariables>
               <tests.allSeeds>${tests.allSeeds}</tests.allSeeds>
+              <tests.prerequisites>${tests.prerequisites}</tests.prerequisites>
               <!-- Only ends hung tests. Many tests compute for seconds and get a quarter of a CPU or less. -->
               <junit.jupiter.execution.timeout.default>${tests.timeout}</junit.jupiter.execution.timeout.default>
               <junit.jupiter.execution.parallel.enabled>${tests.parallel}</junit.jupiter.execution.parallel.enabled>
@@ -516,7 +519,7 @@
       </build>
     </profile>
     <profile>
-      <!-- -Dquick builds the programs without static checks, as make build and make up do. -->
+      <!-- -Dquick builds the programs without static checks, as make build and make test do. -->
       <id>quick</id>
       <activation>
         <property>
@@ -533,15 +536,34 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <!-- Only NullAway needs these files. Leaving them out changes the source list, so the next full build compiles and checks everything. -->
+                <!-- Only the static checks need these files. Leaving them out changes the source list, so the next full build compiles and checks everything. -->
                 <excludes>
                   <exclude>**/package-info.java</exclude>
                 </excludes>
+                <testExcludes>
+                  <exclude>**/package-info.java</exclude>
+                </testExcludes>
               </configuration>
             </plugin>
           </plugins>
         </pluginManagement>
       </build>
+    </profile>
+    <profile>
+      <!-- make test: the tests that need only a JDK and a few seconds. -->
+      <id>quick-tests</id>
+      <properties>
+        <tests.excluded>long,slow,system</tests.excluded>
+        <tests.prerequisites>forbidden</tests.prerequisites>
+      </properties>
+    </profile>
+    <profile>
+      <!-- make test-system: exactly the tests that quick-tests leaves out, except the long ones. -->
+      <id>system-tests</id>
+      <properties>
+        <tests.included>slow | system</tests.included>
+        <tests.prerequisites>required</tests.prerequisites>
+      </properties>
     </profile>
     <profile>
       <!-- The tests tagged "long", and all seeds of each @SeededTest, one class at a time. -->
@@ -550,6 +572,7 @@
         <tests.included>long | seeded</tests.included>
         <tests.allSeeds>true</tests.allSeeds>
         <tests.excluded>none</tests.excluded>
+        <tests.prerequisites>required</tests.prerequisites>
         <lab.groups>cluster &amp; long</lab.groups>
         <tests.parallel>false</tests.parallel>
         <tests.timeout>900 s</tests.timeout>

@@ -99,7 +99,7 @@
               <argLine>${jvm.access} ${jvm.short} -Xmx512m</argLine>
               <groups>${lab.groups}</groups>
               <excludedGroups>${tests.excluded}</excludedGroups>
-              <!-- Only the lab tests are retried. verify/tools/test-summary lists each retry. -->
+              <!-- Only the lab tests are retried. verify/tools/maven-tests lists each retry. -->
               <rerunFailingTestsCount>1</rerunFailingTestsCount>
               <trimStackTrace>true</trimStackTrace>
               <!-- The JVM removes the lab when it exits. -->

@@ -2,17 +2,15 @@
 
 import subprocess
 import sys
-import unittest
 from pathlib import Path
 
+import scenarios
 from kernelrig.system import STATE, RigError
 
 
 def test(*arguments: str) -> int:
     package = Path(__file__).parent
-    argv = ["rig test", "discover", "-v", "-s", str(package), "-t", str(package.parent), *arguments]
-    result = unittest.main(module=None, argv=argv, exit=False).result
-    return 0 if result.testsRun and result.wasSuccessful() else 1
+    return scenarios.run(package, arguments, package.parent / "passed")
 
 
 def main(command: str, *arguments: str) -> int:

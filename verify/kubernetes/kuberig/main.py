@@ -3,9 +3,9 @@
 import os
 import signal
 import sys
-import unittest
 from pathlib import Path
 
+import scenarios
 from kuberig import bench, kubernetes, network, quorumlb
 from kuberig.system import WORK
 
@@ -31,10 +31,7 @@ def main(command: str, *arguments: str) -> None:
     elif command == "bench":
         bench.main([int(size) for size in arguments] or [1, 100, 1000])
     else:
-        package = Path(__file__).parent
-        argv = ["rig test", "discover", "-v", "-s", str(package), "-t", str(package.parent), *arguments]
-        result = unittest.main(module=None, argv=argv, exit=False).result
-        sys.exit(0 if result.testsRun and result.wasSuccessful() else 1)
+        sys.exit(scenarios.run(Path(__file__).parent, arguments, Path(os.environ["QUORUMLB_PASSED"])))
 
 
 if __name__ == "__main__":

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.quorumlb.linux.network.Offload;
 import io.quorumlb.linux.nftables.GuardedInterfaces;
 import io.quorumlb.testing.Namespace;
-import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -45,8 +45,8 @@ class HostEnvironmentTest {
 
     @Test
     void guardsAndOffloadsAreReadAsTheyWereSet() throws IOException, InterruptedException {
-        OvsTools.require("nft");
-        OvsTools.require("ethtool");
+        Prerequisites.program("nft");
+        Prerequisites.program("ethtool");
         try (var space = new Namespace("doc");
                 var other = new Namespace("doc2")) {
             space.connect("x-a", other, "peer-a");

@@ -1,17 +1,13 @@
 package io.quorumlb.testing;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 
 /** A dnsmasq process that serves the zone {@code test} on a loopback address of its own and forwards nothing. */
 public final class DnsZone implements AutoCloseable {
@@ -25,12 +21,9 @@ public final class DnsZone implements AutoCloseable {
     private final String address;
     private Optional<Process> process = Optional.empty();
 
-    /** Reserves an address, at which nothing listens yet. Skips the test if dnsmasq is missing. */
+    /** Reserves an address, at which nothing listens yet. */
     public DnsZone() {
-        if ("1".equals(System.getenv("QUORUMLB_REQUIRE_DNSMASQ"))) {
-            assertTrue(Files.isExecutable(PROGRAM), PROGRAM + " is absent and QUORUMLB_REQUIRE_DNSMASQ is 1");
-        }
-        Assumptions.assumeTrue(Files.isExecutable(PROGRAM), "install dnsmasq-base to run this test");
+        Prerequisites.program(PROGRAM.toString());
         long pid = ProcessHandle.current().pid();
         address = "127.%d.%d.%d".formatted(1 + pid / 256 % 250, pid % 256, 1 + INSTANCES.getAndIncrement() % 250);
     }

@@ -11,24 +11,19 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Assertions;
-import org.junit.jupiter.api.Assumptions;
 
 /** A network namespace that is deleted on close. Packets leave it only through links that a test adds. */
 public final class Namespace implements AutoCloseable {
     private final String name;
 
     /**
-     * Makes it; skips the test if this user may not.
+     * Creates the namespace, which needs root.
      *
      * @param role a short word, unique among those of this process
      */
     public Namespace(String role) {
-        OvsTools.require("ip");
-        boolean root = "root".equals(System.getProperty("user.name"));
-        if ("1".equals(System.getenv("QUORUMLB_REQUIRE_OVS"))) {
-            Assertions.assertTrue(root, "network namespaces need root and QUORUMLB_REQUIRE_OVS is 1");
-        }
-        Assumptions.assumeTrue(root, "network namespaces need root");
+        Prerequisites.program("ip");
+        Prerequisites.root();
         name = "qlb-" + ProcessHandle.current().pid() + "-" + role;
         OvsTools.run(List.of("ip", "netns", "add", name));
         ip("link", "set", "lo", "up");

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ArgumentsSource;
 import org.junit.jupiter.params.support.ParameterDeclarations;
 
 /**
- * A property test that takes a {@code long} seed. {@code make test-long} runs all its seeds, and {@code make test} the first
+ * A property test that takes a {@code long} seed. {@code make test-long} runs all its seeds, and CI the first
  * fifth of them.
  */
 @Target(ElementType.METHOD)

@@ -3,7 +3,6 @@ package io.quorumlb.lbctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.Status;
 import io.quorumlb.lbctl.run.Console;
@@ -11,6 +10,7 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.GlobalOptions;
 import io.quorumlb.proto.v1.ListMembersRequest;
 import io.quorumlb.proto.v1.ListPoolsResponse;
+import io.quorumlb.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -168,7 +168,7 @@ class CompletionTest {
 
     @Test
     void zshCompletesNamesOnTab() throws IOException, InterruptedException {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/zsh")), "zsh is not installed");
+        Prerequisites.program("/usr/bin/zsh");
         String options = "--timeout 120s --endpoints " + node.endpoint();
 
         // The bash script loads the zsh script. The line editor of zsh needs a terminal.

@@ -11,6 +11,7 @@ import io.quorumlb.proto.v1.ListMembersResponse;
 import io.quorumlb.proto.v1.ListPoolsResponse;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -56,6 +57,7 @@ class MemberSetupTest {
 
     @Test
     void directScriptSetsTheSysctlsBeforeItAddsThePoolsVips() throws IOException, InterruptedException {
+        Prerequisites.program("ip");
         assumeTrue(inNewNamespace("ip link && sysctl -V").waitFor() == 0, "needs network namespaces, ip and sysctl");
         String script = run(Forwarding.FORWARDING_DIRECT, "--vip 192.0.2.60").out();
 
@@ -79,6 +81,7 @@ class MemberSetupTest {
     @Test
     void permanentTunnelSysctlsWinOverWildcards(@TempDir Path etc) throws IOException, InterruptedException {
         String apply = "/lib/systemd/systemd-sysctl";
+        Prerequisites.program("ip");
         assumeTrue(inNewNamespace("ip link && test -x " + apply).waitFor() == 0, "needs namespaces and systemd");
         String script = run(Forwarding.FORWARDING_UNSPECIFIED, "--forwarding tunnel --tunnel-key 7 --permanent")
                 .out();

@@ -2,8 +2,8 @@ package io.quorumlb.maglev;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorumlb.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -94,8 +94,7 @@ class SecondImplementationTest {
 
     private static void areEqual(List<PoolDefinition> definitions, Path directory)
             throws IOException, InterruptedException {
-        boolean required = "1".equals(System.getenv("QUORUMLB_REQUIRE_PYTHON"));
-        assumeTrue(required || pythonIsThere(), "python3 is not installed");
+        Prerequisites.program("python3");
         Path input = directory.resolve("definitions");
         Path output = directory.resolve("tables");
         Files.write(input, definitions.stream().map(RandomDefinitions::line).toList(), StandardCharsets.US_ASCII);
@@ -115,19 +114,6 @@ class SecondImplementationTest {
         for (int i = 0; i < theirs.size(); i++) {
             PoolDefinition definition = definitions.get(i);
             assertEquals(theirs.get(i), line(definition), () -> RandomDefinitions.line(definition));
-        }
-    }
-
-    private static boolean pythonIsThere() throws InterruptedException {
-        try {
-            return new ProcessBuilder("python3", "--version")
-                            .redirectErrorStream(true)
-                            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                            .start()
-                            .waitFor()
-                    == 0;
-        } catch (IOException e) {
-            return false;
         }
     }
 }

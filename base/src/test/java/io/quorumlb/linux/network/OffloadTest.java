@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.testing.Namespace;
-import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,7 @@ class OffloadTest {
     @Test
     @Tag("slow")
     void featuresAreReadAndSetByName() {
-        OvsTools.require("ethtool");
+        Prerequisites.program("ethtool");
         try (var host = new Namespace("feat");
                 var peer = new Namespace("feat2")) {
             host.connect("x-a", peer, "peer-a");

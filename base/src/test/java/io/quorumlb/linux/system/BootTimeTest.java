@@ -1,9 +1,9 @@
 package io.quorumlb.linux.system;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +26,7 @@ class BootTimeTest {
     /** In a namespace of time whose machine has slept for long: only one of the kernel's clocks knows. */
     @Test
     void clockAdvancesDuringSuspend() {
-        assumeTrue("root".equals(System.getProperty("user.name")), "time namespaces need root");
+        Prerequisites.root();
         String ahead = OvsTools.run(List.of(
                 "unshare",
                 "--time",

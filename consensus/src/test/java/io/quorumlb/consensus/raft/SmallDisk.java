@@ -3,6 +3,7 @@ package io.quorumlb.consensus.raft;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorumlb.testing.Prerequisites;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ final class SmallDisk implements AutoCloseable {
     }
 
     static SmallDisk inMemory(Path at, int mebibytes) throws IOException {
+        Prerequisites.root();
         Files.createDirectories(at);
         assumeTrue(
                 run("mount", "-t", "tmpfs", "-o", "size=%dm".formatted(mebibytes), "tmpfs", at.toString()),
@@ -27,6 +29,7 @@ final class SmallDisk implements AutoCloseable {
 
     /** Makes one in a file, as on a real disk: it can be frozen, and becomes read-only at an error. */
     static SmallDisk onLoop(Path at, int mebibytes) throws IOException {
+        Prerequisites.root();
         Files.createDirectories(at);
         Path image = at.resolveSibling(at.getFileName() + ".img");
         assumeTrue(

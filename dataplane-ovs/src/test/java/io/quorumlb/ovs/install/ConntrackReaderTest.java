@@ -10,7 +10,7 @@ import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.StoredEntry;
 import io.quorumlb.testing.Namespace;
-import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -46,7 +46,7 @@ class ConntrackReaderTest {
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "::1"})
     void listsTheEntriesOfOneZone(String loopback) throws DatapathException {
-        OvsTools.require("nft");
+        Prerequisites.program("nft");
         try (var namespace = new Namespace("conntrack")) {
             namespace.run("nft", RULES);
             namespace.call(() -> {

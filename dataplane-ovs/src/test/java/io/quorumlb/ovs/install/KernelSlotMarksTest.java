@@ -20,7 +20,7 @@ import io.quorumlb.ovs.pipeline.slot.SlotMarkFlows;
 import io.quorumlb.ovs.testbed.Conditions;
 import io.quorumlb.ovs.testbed.NamespaceMarks;
 import io.quorumlb.testing.Namespace;
-import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +55,7 @@ public class KernelSlotMarksTest {
 
     @BeforeEach
     void addInterfaces() {
-        OvsTools.require("nft");
+        Prerequisites.program("nft");
         namespace.connect(PORT.name(), namespace, "host");
     }
 

@@ -2,7 +2,7 @@ package io.quorumlb.ovs.kernel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import io.quorumlb.testing.Repository;
 import java.io.File;
 import java.io.IOException;
@@ -27,7 +27,7 @@ public final class EmulatedMachine {
      */
     public static void runTests(String name, String release, List<Class<?>> tests, Path libraries)
             throws IOException, InterruptedException {
-        OvsTools.require("ovs-vswitchd");
+        Prerequisites.program("ovs-vswitchd");
         String java = System.getProperty("java.home");
         var command = new ArrayList<>(List.of(
                 "--show",

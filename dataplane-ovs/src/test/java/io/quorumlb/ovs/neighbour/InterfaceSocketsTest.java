@@ -1,9 +1,9 @@
 package io.quorumlb.ovs.neighbour;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class InterfaceSocketsTest {
     @Test
     void keepsReceivingWithoutFreeFileDescriptors() {
-        assumeTrue("root".equals(System.getProperty("user.name")), "packet sockets need root");
+        Prerequisites.root();
         assertEquals(
                 "4 sockets, in the way: Optional.empty",
                 OvsTools.run(List.of(

@@ -14,6 +14,7 @@ import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.testing.Await;
 import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,7 @@ class NeighboursTest {
 
     @Test
     void readsUsableNeighboursOfOneInterface() throws LinuxException, IOException, InterruptedException {
+        Prerequisites.root();
         Assumptions.assumeTrue(
                 succeeds("ip", "link", "add", INTERFACE, "type", "veth", "peer", "name", INTERFACE + "p"),
                 "needs the right to add a network interface");

@@ -15,6 +15,7 @@ import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.flow.Nat;
 import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -406,7 +407,7 @@ class EveryEncoderTest {
 
     @Test
     void openVSwitchDecodesTheBytesAsIntended() throws IOException {
-        OvsTools.require("ovs-ofctl");
+        Prerequisites.program("ovs-ofctl");
         Map<String, Golden> goldens = goldens();
         assertEquals(encoded().keySet(), goldens.keySet());
         for (Golden golden : goldens.values()) {

@@ -13,6 +13,7 @@ import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.Group;
 import io.quorumlb.ovs.packet.ArpFrame;
 import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -89,7 +90,7 @@ class GoldenBytesTest {
     @MethodSource("requests")
     void requestsAreThoseOfTheSpecification(String print, String bytes, Consumer<ByteBuf> encoder) {
         assertEquals(bytes, hex(encoder));
-        OvsTools.require("ovs-ofctl");
+        Prerequisites.program("ovs-ofctl");
         assertEquals(print.strip(), ofpPrint(bytes));
     }
 
@@ -115,7 +116,7 @@ class GoldenBytesTest {
                         // goto 11
                         + "000100080b000000",
                 bytes);
-        OvsTools.require("ovs-ofctl");
+        Prerequisites.program("ovs-ofctl");
         assertEquals("""
             OFPT_BUNDLE_ADD_MESSAGE (OF1.5) (xid=0xa):
              bundle_id=0x9 flags=atomic ordered
@@ -134,7 +135,7 @@ class GoldenBytesTest {
                 "060e00380000000b" + "5155000000000000" + "ffff000000000000" + "fa04000000000000"
                         + "ffffffffffffffffffffffff00000000" + "0001000400000000",
                 bytes);
-        OvsTools.require("ovs-ofctl");
+        Prerequisites.program("ovs-ofctl");
         assertEquals(
                 "OFPT_FLOW_MOD (OF1.5) (xid=0xb): DEL_STRICT table:250 priority=0 "
                         + "cookie:0x5155000000000000/0xffff000000000000 actions=drop",
@@ -159,7 +160,7 @@ class GoldenBytesTest {
                         + "ffff00280000154d0000000100000000" + "64705f68617368000000000000000000"
                         + "0000000100000007",
                 bytes);
-        OvsTools.require("ovs-ofctl");
+        Prerequisites.program("ovs-ofctl");
         assertEquals("""
             OFPT_GROUP_MOD (OF1.5) (xid=0xc):
              ADD_OR_MOD group_id=1364525063,type=select,selection_method=dp_hash,\
@@ -180,7 +181,7 @@ class GoldenBytesTest {
             RequestEncoder.packetOut(frame, List.of(new Action.ToGroup(7)), 14, out);
         });
         assertEquals("0609000c0000000d" + "0000ffff", bytes.substring(0, 24));
-        OvsTools.require("ovs-ofctl");
+        Prerequisites.program("ovs-ofctl");
         String print = ofpPrint(bytes.substring(24));
         assertTrue(
                 print.contains("OFPT_PACKET_OUT (OF1.5) (xid=0xe): in_port=CONTROLLER actions=group:7 data_len=14"),
@@ -194,7 +195,7 @@ class GoldenBytesTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("flows")
     void ovsReadsTheBytesOfAFlowAndItsTextAlike(Flow flow) {
-        OvsTools.require("ovs-ofctl");
+        Prerequisites.program("ovs-ofctl");
         String fromBytes = ofpPrint(hex(out -> FlowModEncoder.add(flow, 1, out)));
         String fromText = OvsTools.run(List.of("ovs-ofctl", "-O", "OpenFlow15", "parse-flow", flow.toString()));
         assertEquals(flowModBody(fromText), flowModBody(fromBytes));

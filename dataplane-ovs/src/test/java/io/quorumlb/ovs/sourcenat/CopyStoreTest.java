@@ -23,7 +23,7 @@ import io.quorumlb.ovs.testbed.FlatFixture;
 import io.quorumlb.ovs.testbed.FlatNatController;
 import io.quorumlb.ovs.testbed.TrackingFixture;
 import io.quorumlb.testing.Namespace;
-import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +51,7 @@ class CopyStoreTest {
 
     CopyStoreTest(IpFamily family) throws DatapathException {
         this.family = family;
-        OvsTools.require("nft");
+        Prerequisites.program("nft");
         // Linux reserves labels and translates only once a rule needs that.
         namespace.run("nft", """
                 add table inet test

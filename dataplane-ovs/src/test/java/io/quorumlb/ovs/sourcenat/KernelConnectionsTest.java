@@ -31,7 +31,7 @@ import io.quorumlb.ovs.testbed.FlatFixture;
 import io.quorumlb.ovs.testbed.FlatNatController;
 import io.quorumlb.ovs.testbed.TrackingFixture;
 import io.quorumlb.testing.Namespace;
-import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
@@ -70,7 +70,7 @@ class KernelConnectionsTest {
     private int socketsOpened;
 
     KernelConnectionsTest() throws DatapathException {
-        OvsTools.require("nft");
+        Prerequisites.program("nft");
         // Linux reserves labels and translates only once a rule needs that.
         namespace.run("nft", """
                 add table inet test

@@ -12,7 +12,7 @@ import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.testbed.DualStackFixture.Role;
 import io.quorumlb.testing.Await;
 import io.quorumlb.testing.Namespace;
-import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -63,7 +63,7 @@ public final class DualStackLab implements AutoCloseable {
     /** Builds everything; the directory must be empty. */
     public DualStackLab(Path directory) {
         for (String tool : List.of("ovs-vswitchd", "python3", "ethtool", "nft")) {
-            OvsTools.require(tool);
+            Prerequisites.program(tool);
         }
         this.directory = directory;
         node = namespace("node");

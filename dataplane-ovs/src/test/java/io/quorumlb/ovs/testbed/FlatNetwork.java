@@ -2,7 +2,7 @@ package io.quorumlb.ovs.testbed;
 
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.testing.Namespace;
-import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -39,7 +39,7 @@ public final class FlatNetwork implements AutoCloseable {
      */
     public FlatNetwork(Path directory, int nodeCount) throws IOException {
         for (String tool : List.of("ovs-vswitchd", "python3", "ethtool")) {
-            OvsTools.require(tool);
+            Prerequisites.program(tool);
         }
         this.directory = directory;
         script = directory.resolve("flat_host.py");

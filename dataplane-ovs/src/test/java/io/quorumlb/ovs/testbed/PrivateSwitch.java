@@ -7,6 +7,7 @@ import io.quorumlb.ovs.ovsdb.DatabaseChange;
 import io.quorumlb.testing.Await;
 import io.quorumlb.testing.Namespace;
 import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -68,7 +69,7 @@ public final class PrivateSwitch implements AutoCloseable {
     }
 
     private PrivateSwitch(Path directory, List<String> vswitchdCommand, String datapathType) {
-        OvsTools.require("ovs-vswitchd");
+        Prerequisites.program("ovs-vswitchd");
         this.directory = new SwitchDirectory(directory);
         this.vswitchdCommand = vswitchdCommand;
         database = this.directory.startDatabase();

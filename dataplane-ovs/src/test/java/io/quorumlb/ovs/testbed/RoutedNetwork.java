@@ -1,7 +1,7 @@
 package io.quorumlb.ovs.testbed;
 
 import io.quorumlb.testing.Namespace;
-import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -25,7 +25,7 @@ public final class RoutedNetwork implements AutoCloseable {
 
     /** Creates the router. The directory receives the hosts' files. */
     public RoutedNetwork(Path directory) throws IOException {
-        List.of("ovs-vswitchd", "python3", "ethtool").forEach(OvsTools::require);
+        List.of("ovs-vswitchd", "python3", "ethtool").forEach(Prerequisites::program);
         script = directory.resolve("flat_host.py");
         try (InputStream resource = RoutedNetwork.class.getResourceAsStream("/testbed/flat_host.py")) {
             Files.copy(Objects.requireNonNull(resource), script);

@@ -26,7 +26,7 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.testing.Await;
 import io.quorumlb.testing.Namespace;
-import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +63,7 @@ public final class TwoNodes implements AutoCloseable {
     /** Builds everything; the directory must be empty. */
     public TwoNodes(Path directory) throws IOException {
         for (String tool : List.of("ovs-vswitchd", "python3", "ethtool", "nft")) {
-            OvsTools.require(tool);
+            Prerequisites.program(tool);
         }
         lan.ip("link", "add", "name", "lan0", "type", "bridge");
         lan.ip("link", "set", "dev", "lan0", "up");

@@ -4,7 +4,7 @@ import io.quorumlb.ovs.unixctl.ControlSocket;
 import io.quorumlb.ovs.unixctl.UnixControl;
 import io.quorumlb.ovs.unixctl.UnixControlException;
 import io.quorumlb.testing.Await;
-import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
-import org.junit.jupiter.api.Assumptions;
 
 /**
  * An Open vSwitch that forwards real packets: it runs in a network namespace of its own, each of its ports is a link into
@@ -34,9 +33,9 @@ public final class VethSwitch implements AutoCloseable {
      * @param ports name of the outer end of each port's link, by OpenFlow port number
      */
     public VethSwitch(Path directory, SortedMap<Integer, String> ports) {
-        OvsTools.require("ovs-vswitchd");
-        OvsTools.require("python3");
-        Assumptions.assumeTrue("root".equals(System.getProperty("user.name")), "network namespaces need root");
+        Prerequisites.program("ovs-vswitchd");
+        Prerequisites.program("python3");
+        Prerequisites.root();
         this.directory = new SwitchDirectory(directory);
         for (String name : List.of(inner, outer)) {
             run("ip", "netns", "add", name);

@@ -438,7 +438,7 @@ class DevClusterTest {
 
     @Test
     void clientInAnotherLanguageDeploys() throws Exception {
-        NodeJsProgram.assumeInstalled();
+        NodeJsProgram.requireInstalled();
         NodeJsProgram client = NodeJsProgram.run("orchestrate.js", "--endpoint", "127.0.0.1:" + ports.api(2));
         assertEquals(0, client.status(), client.output());
     }

@@ -1,11 +1,8 @@
 package io.quorumlb.node.announce;
 
-import static org.junit.jupiter.api.Assertions.fail;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.testing.Await;
-import java.io.File;
+import io.quorumlb.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -102,20 +98,7 @@ final class RealBird implements AutoCloseable {
     }
 
     private static String required() {
-        Optional<Path> program = program();
-        if (program.isEmpty() && "1".equals(System.getenv("QUORUMLB_REQUIRE_BIRD"))) {
-            fail("QUORUMLB_REQUIRE_BIRD=1, but there is no bird on the PATH or in /usr/sbin");
-        }
-        assumeTrue(program.isPresent(), "bird is not installed");
-        return program.orElseThrow().toString();
-    }
-
-    private static Optional<Path> program() {
-        String path = Optional.ofNullable(System.getenv("PATH")).orElse("") + File.pathSeparator + "/usr/sbin";
-        return Stream.of(path.split(File.pathSeparator, -1))
-                .map(directory -> Path.of(directory, "bird"))
-                .filter(Files::isExecutable)
-                .findFirst();
+        return Prerequisites.program("bird").toString();
     }
 
     private void awaitAnswer() throws IOException {

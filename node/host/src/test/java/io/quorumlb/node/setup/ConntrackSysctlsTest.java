@@ -9,6 +9,7 @@ import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.PortType;
 import io.quorumlb.testing.Namespace;
+import io.quorumlb.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,6 +54,7 @@ class ConntrackSysctlsTest {
 
     @Test
     void lowValuesAreRaisedAndHigherOnesKept() throws IOException {
+        Prerequisites.root();
         assumeTrue(Files.exists(Path.of("/proc/sys", LOOSE.replace('.', '/'))), "needs the nf_conntrack module");
         try (var host = new Namespace("sysctl")) {
             host.run(

@@ -13,7 +13,7 @@ import io.quorumlb.ovs.install.PortType;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.testing.Await;
 import io.quorumlb.testing.Namespace;
-import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -95,8 +95,8 @@ class NetworkReconcilerTest {
 
     @Test
     void driftIsRepaired() throws Exception {
-        OvsTools.require("nft");
-        OvsTools.require("ethtool");
+        Prerequisites.program("nft");
+        Prerequisites.program("ethtool");
         try (var machine = new Namespace("care");
                 var others = new Namespace("care2")) {
             machine.connect("eno2", others, "to-eno2");

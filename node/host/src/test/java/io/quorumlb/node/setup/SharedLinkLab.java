@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.testing.Namespace;
 import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +43,7 @@ final class SharedLinkLab implements AutoCloseable {
     private int restarts;
 
     SharedLinkLab(Path directory) throws IOException {
-        List.of("tc", "nft", "ethtool", "ping").forEach(OvsTools::require);
+        List.of("tc", "nft", "ethtool", "ping").forEach(Prerequisites::program);
         this.directory = directory;
         Path rundir = Files.createDirectory(directory.resolve("ovs"));
         agent = new SharedLinkAgent(host, rundir);

@@ -28,7 +28,7 @@ class ApiLintTest {
 
     @BeforeEach
     void copy() throws IOException {
-        NodeJsProgram.assumeInstalled();
+        NodeJsProgram.requireInstalled();
         Files.createDirectories(copy.resolve(FILES));
         Files.createDirectories(copy.resolve("verify/tools"));
         for (Path file : List.of(

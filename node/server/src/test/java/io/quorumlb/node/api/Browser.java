@@ -1,8 +1,8 @@
 package io.quorumlb.node.api;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorumlb.testing.Prerequisites;
 import io.quorumlb.testing.Repository;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -13,11 +13,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A real Chromium, which {@code verify/web-ui/browser.js} drives. Where it cannot run its tests are skipped, or fail if QUORUMLB_REQUIRE_CHROMIUM is 1. */
+/** A real Chromium, which {@code verify/web-ui/browser.js} drives. */
 final class Browser implements AutoCloseable {
     private static final Path DRIVER = Repository.path("verify", "web-ui");
 
@@ -42,19 +41,10 @@ final class Browser implements AutoCloseable {
     }
 
     /** Skips the test where Node, its packages or Chromium are missing. */
-    static void assumeInstalled() {
-        boolean there = Files.isDirectory(DRIVER.resolve("node_modules")) && onPath("node") && onPath("chromium");
-        if ("1".equals(System.getenv("QUORUMLB_REQUIRE_CHROMIUM"))) {
-            assertTrue(
-                    there,
-                    "QUORUMLB_REQUIRE_CHROMIUM=1, but Chromium, Node or its packages are missing: verify/tools/prepare, verify/tools/npm-install");
-        }
-        assumeTrue(there, "Chromium, Node or its packages are missing: verify/tools/prepare, verify/tools/npm-install");
-    }
-
-    private static boolean onPath(String program) {
-        return Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
-                .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
+    static void requireInstalled() {
+        Prerequisites.program("node");
+        Prerequisites.program("chromium");
+        Prerequisites.require(Files.isDirectory(DRIVER.resolve("node_modules")), "the npm packages of " + DRIVER);
     }
 
     /**

@@ -36,7 +36,7 @@ class ClientDocExamplesTest {
 
     @Test
     void everyExamplePerformsTheDeploy(@TempDir Path directory) throws Exception {
-        NodeJsProgram.assumeInstalled();
+        NodeJsProgram.requireInstalled();
         String page = Files.readString(PAGE);
         Path site = Files.writeString(directory.resolve("shop.json"), only(SITE, page));
         Path modules = Files.createSymbolicLink(

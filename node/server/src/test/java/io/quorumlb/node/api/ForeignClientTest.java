@@ -20,7 +20,7 @@ class ForeignClientTest {
 
     @BeforeEach
     void start() throws IOException {
-        NodeJsProgram.assumeInstalled();
+        NodeJsProgram.requireInstalled();
         node = StandaloneNode.leading();
         endpoint = "127.0.0.3:" + node.server.apiPort();
     }

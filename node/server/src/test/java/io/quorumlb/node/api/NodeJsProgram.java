@@ -1,8 +1,6 @@
 package io.quorumlb.node.api;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
+import io.quorumlb.testing.Prerequisites;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,12 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
-/**
- * The result of running a Node.js program. If Node.js is not available, its test is skipped, or fails if
- * QUORUMLB_REQUIRE_NODE is 1.
- */
+/** The result of running a Node.js program. */
 public record NodeJsProgram(int status, String output) {
     /** The programs and what they import. */
     static final Path CLIENT = Repository.path("verify", "js-client");
@@ -23,17 +17,12 @@ public record NodeJsProgram(int status, String output) {
     /** Where the programs that the lint of the API brings are. */
     static final Path LINT = Repository.path("proto", "lint", "node_modules", ".bin");
 
-    /** Skips the test where Node or a package is missing. */
-    public static void assumeInstalled() {
-        boolean there = Files.isDirectory(CLIENT.resolve("node_modules"))
-                && Files.exists(LINT.resolve("buf"))
-                && Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
-                        .anyMatch(directory -> Files.isExecutable(Path.of(directory, "node")));
-        if ("1".equals(System.getenv("QUORUMLB_REQUIRE_NODE"))) {
-            assertTrue(
-                    there, "QUORUMLB_REQUIRE_NODE=1, but Node or its packages are missing: verify/tools/npm-install");
-        }
-        assumeTrue(there, "Node or its packages are missing: verify/tools/npm-install");
+    /** Requires Node.js and the npm packages of the programs. */
+    public static void requireInstalled() {
+        Prerequisites.program("node");
+        Prerequisites.require(
+                Files.isDirectory(CLIENT.resolve("node_modules")) && Files.exists(LINT.resolve("buf")),
+                "the npm packages of verify/js-client and proto/lint");
     }
 
     /** Runs one of the programs. */

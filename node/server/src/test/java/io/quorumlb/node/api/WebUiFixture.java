@@ -37,7 +37,7 @@ abstract class WebUiFixture {
 
     @BeforeAll
     static void startBrowser() throws IOException {
-        Browser.assumeInstalled();
+        Browser.requireInstalled();
         browser = new Browser();
     }
 

@@ -36,7 +36,7 @@ class WebUiSignInTest {
 
     @BeforeEach
     void start() throws IOException, GeneralSecurityException {
-        Browser.assumeInstalled();
+        Browser.requireInstalled();
         ca = new TestCa(directory, "ca").issue("node", "CN=n1").issue("viewer", "CN=vera, OU=quorumlb-viewer");
         Path tokens = Files.writeString(
                 directory.resolve("tokens"),

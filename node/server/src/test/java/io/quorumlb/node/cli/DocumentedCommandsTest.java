@@ -9,7 +9,7 @@ import io.quorumlb.node.config.ConfigurationException;
 import io.quorumlb.node.config.ConfigurationFile;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.testing.Manual;
-import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -69,7 +69,7 @@ class DocumentedCommandsTest {
     @MethodSource("switchCommands")
     void switchCommandParses(String command, @TempDir Path nowhere) throws Exception {
         List<String> words = List.of(command.split(" +"));
-        OvsTools.require(words.getFirst());
+        Prerequisites.program(words.getFirst());
         var builder = new ProcessBuilder(words).redirectErrorStream(true);
         builder.environment().put("OVS_RUNDIR", nowhere.toString());
         Process process = builder.start();

@@ -10,7 +10,7 @@ import io.quorumlb.node.doctor.SavedRulesetFindings;
 import io.quorumlb.node.setup.SavedRuleset;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.testing.Namespace;
-import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -47,7 +47,7 @@ class FirewallCommandTest {
 
     @Test
     void savedFirewallLoadsOnAHostThatLacksTheNodesInterfaces() throws IOException {
-        OvsTools.require("nft");
+        Prerequisites.program("nft");
         try (var running = new Namespace("saved");
                 var booting = new Namespace("booting")) {
             running.connect("qlbs-lan", running, "eth0");

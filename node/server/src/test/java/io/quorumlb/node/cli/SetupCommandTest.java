@@ -7,7 +7,7 @@ import io.quorumlb.ovs.ovsdb.DatabaseChange;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.testing.Await;
 import io.quorumlb.testing.Namespace;
-import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -103,8 +103,8 @@ class SetupCommandTest {
 
     @Test
     void setupIsIdempotentAndUndoRestoresEverything() throws Exception {
-        OvsTools.require("nft");
-        OvsTools.require("ethtool");
+        Prerequisites.program("nft");
+        Prerequisites.program("ethtool");
         try (var machine = new Namespace("setup");
                 var others = new Namespace("setup2")) {
             connect(machine, others);

@@ -1,11 +1,8 @@
 package io.quorumlb.node.core;
 
-import static org.junit.jupiter.api.Assertions.fail;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import com.sun.net.httpserver.HttpServer;
 import io.quorumlb.consensus.model.NodeId;
-import java.io.File;
+import io.quorumlb.testing.Prerequisites;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,7 +20,6 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -113,16 +109,7 @@ final class PrometheusServer implements AutoCloseable {
 
     /** Returns where a program of Debian's package prometheus is; skips the test where it is absent. */
     static String program(String name) {
-        String path = Optional.ofNullable(System.getenv("PATH")).orElse("");
-        Optional<Path> program = Stream.of(path.split(File.pathSeparator, -1))
-                .map(directory -> Path.of(directory, name))
-                .filter(Files::isExecutable)
-                .findFirst();
-        if (program.isEmpty() && "1".equals(System.getenv("QUORUMLB_REQUIRE_PROMETHEUS"))) {
-            fail("QUORUMLB_REQUIRE_PROMETHEUS=1, but there is no %s on the PATH".formatted(name));
-        }
-        assumeTrue(program.isPresent(), name + " is not installed");
-        return program.orElseThrow().toString();
+        return Prerequisites.program(name).toString();
     }
 
     private static int freePort(InetAddress loopback) throws IOException {

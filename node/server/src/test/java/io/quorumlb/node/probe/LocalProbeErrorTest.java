@@ -2,9 +2,9 @@ package io.quorumlb.node.probe;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumlb.node.core.health.state.ProbeAttempt;
+import io.quorumlb.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -78,7 +78,7 @@ class LocalProbeErrorTest {
     @Test
     @Tag("slow")
     void refusedConnectionCountsAgainstTheMemberOnlyIfAPacketWasSent() throws Exception {
-        assumeTrue("root".equals(System.getProperty("user.name")), "network namespaces need root");
+        Prerequisites.root();
         String four = ",198.18.7.1,198.18.7.2,";
         String six = ",fd51:7::1,fd51:7::2,";
         List<String> answers = run(
@@ -119,7 +119,7 @@ class LocalProbeErrorTest {
     @Test
     @Tag("slow")
     void icmpWithoutTheCapabilityIsALocalError() throws Exception {
-        assumeTrue("root".equals(System.getProperty("user.name")), "network namespaces need root");
+        Prerequisites.root();
         assertEquals(
                 List.of("NotSent[error=ICMP probes need CAP_NET_RAW]"),
                 run(

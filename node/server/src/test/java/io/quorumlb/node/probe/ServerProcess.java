@@ -1,7 +1,6 @@
 package io.quorumlb.node.probe;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
+import io.quorumlb.testing.Prerequisites;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -22,14 +21,14 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /**
-     * Starts the program, on another port if it exits because the first was taken. Skips the test if it is not installed.
+     * Starts the program, on another port if it exits because the first was taken.
      *
      * @param command the words, separated by spaces, with PORT for the port
      * @param ready the text that the program prints once it listens
      */
     static ServerProcess start(Path directory, String command, String ready) throws IOException, InterruptedException {
         String program = command.split(" ", 2)[0];
-        assumeTrue(Files.isExecutable(Path.of(program)), program + " is not installed");
+        Prerequisites.program(program);
         Path log = directory.resolve("server.log");
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             int port = freePort();

@@ -10,6 +10,7 @@ import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.testing.Prerequisites;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -47,6 +48,7 @@ class KernelNetworkTest {
 
     @Test
     void joinsAndLeavesGroupsForOthersAndLeavesTheRestAlone() throws Exception {
+        Prerequisites.root();
         assumeTrue(ip("link", "add", LINK, "type", "bridge"), "needs the right to make an interface");
         try {
             ip("link", "set", LINK, "up");
@@ -84,6 +86,7 @@ class KernelNetworkTest {
 
     @Test
     void readsAddressMacAndNeighbours() throws Exception {
+        Prerequisites.root();
         assumeTrue(ip("link", "add", LINK, "type", "bridge"), "needs the right to make an interface");
         try {
             ip("link", "set", LINK, "address", "02:00:0a:14:00:fe", "up");
@@ -113,7 +116,7 @@ class KernelNetworkTest {
     /** In a network and with a limit of files of its own: prints what was read with so many files left. */
     @Test
     void withoutAFreeFileTheNetworkIsUnknownAndNeverWithoutIpv6() throws Exception {
-        assumeTrue("root".equals(System.getProperty("user.name")), "network namespaces need root");
+        Prerequisites.root();
         String network = "ip link add %s type bridge; ip link set %s up; ip address add 192.0.2.11/24 dev %s; "
                         .formatted(LINK, LINK, LINK)
                 + "ip address add 2001:db8::11/64 dev %s nodad; exec \"$@\"".formatted(LINK);

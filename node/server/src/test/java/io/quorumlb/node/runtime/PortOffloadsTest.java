@@ -7,12 +7,12 @@ import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.network.Offload;
 import io.quorumlb.ovs.install.BridgeTypes;
 import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Prerequisites;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,8 +33,8 @@ class PortOffloadsTest {
 
     @BeforeEach
     void connect() {
-        OvsTools.require("ethtool");
-        Assumptions.assumeTrue("root".equals(System.getProperty("user.name")), "making interfaces needs root");
+        Prerequisites.program("ethtool");
+        Prerequisites.root();
         OvsTools.run(List.of("ip", "link", "add", PORT, "type", "veth", "peer", "name", OTHER));
         merge(PORT);
         merge(OTHER);

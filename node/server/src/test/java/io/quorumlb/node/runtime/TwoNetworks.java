@@ -2,9 +2,9 @@ package io.quorumlb.node.runtime;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorumlb.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,9 +28,8 @@ final class TwoNetworks implements AutoCloseable {
 
     TwoNetworks(Path directory) throws IOException, InterruptedException {
         this.directory = directory;
-        assumeTrue(
-                Files.isExecutable(Path.of("/usr/sbin/ovs-vswitchd")),
-                "ovs-vswitchd is absent: install openvswitch-switch");
+        Prerequisites.root();
+        Prerequisites.program("ovs-vswitchd");
         // What a test that was killed has left behind.
         sweep();
         assumeTrue(space(LAN), "needs the right to make a network namespace");

@@ -7,6 +7,7 @@ import java.io.PrintStream;
 import java.lang.reflect.Constructor;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
@@ -35,19 +36,26 @@ public final class Fuzz {
             System.exit(USAGE);
         }
         var jazzer = new Jazzer(Repository.path("verify/fuzz/target/runs"), Integer.parseInt(arguments[0]));
+        // verify/tools/suite keeps this list, so that an interrupted run can resume.
+        Path passed = Path.of(System.getenv().getOrDefault("QUORUMLB_PASSED", "/dev/null"));
         System.exit(run(
                 jazzer,
                 names.isEmpty()
                         ? targets.values()
                         : names.stream().map(targets::get).toList(),
+                passed,
                 System.out));
     }
 
-    /** Runs the targets, and returns the exit code. */
-    static int run(Jazzer jazzer, Collection<FuzzTarget> targets, PrintStream out) throws Exception {
+    /** Runs the targets that the file {@code passed} does not list, adds those without findings to it, and returns the exit code. */
+    static int run(Jazzer jazzer, Collection<FuzzTarget> targets, Path passed, PrintStream out) throws Exception {
+        List<String> earlier = Files.readAllLines(passed);
         int exitCode = 0;
         out.printf(ROW, "TARGET", "EXECUTIONS", "ACCEPTED", "START EDGES", "EDGES", "FINDINGS");
         for (FuzzTarget target : targets) {
+            if (earlier.contains(target.name())) {
+                continue;
+            }
             Jazzer.Result result = jazzer.run(target);
             out.printf(
                     ROW,
@@ -62,6 +70,8 @@ public final class Fuzz {
             if (!result.findings().isEmpty() || !result.errors().isEmpty()) {
                 out.println("  details in " + result.log());
                 exitCode = Math.max(exitCode, result.findings().isEmpty() ? FAILED : FINDING);
+            } else {
+                Files.writeString(passed, target.name() + "\n", StandardOpenOption.APPEND);
             }
         }
         return exitCode;

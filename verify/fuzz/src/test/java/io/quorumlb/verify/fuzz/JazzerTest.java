@@ -46,14 +46,17 @@ class JazzerTest {
     @Test
     void plantedBugIsFoundAndSaved() throws Exception {
         var output = new ByteArrayOutputStream();
+        Path passed = Files.createFile(directory.resolve("passed"));
         int exitCode = Fuzz.run(
                 new Jazzer(directory, 45),
                 List.of(new Planted()),
+                passed,
                 new PrintStream(output, true, StandardCharsets.UTF_8));
 
         String table = output.toString(StandardCharsets.UTF_8);
         assertEquals(Fuzz.FINDING, exitCode, table);
         assertTrue(table.matches("(?s).*\nPlanted( +[1-9]\\d*){4} +1\n.*IllegalStateException: planted\n.*"), table);
+        assertEquals(List.of(), Files.readAllLines(passed));
         Path finding = FuzzTarget.files(directory.resolve("faulty")).getFirst();
         assertTrue(Files.readString(finding, StandardCharsets.ISO_8859_1).startsWith("planted-"));
     }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Protocol;
@@ -17,6 +16,7 @@ import io.quorumlb.storm.run.record.Poll;
 import io.quorumlb.storm.run.record.Recorder;
 import io.quorumlb.storm.run.record.Signal;
 import io.quorumlb.storm.run.record.Workers;
+import io.quorumlb.testing.Prerequisites;
 import io.quorumlb.testing.Repository;
 import java.io.BufferedReader;
 import java.io.Closeable;
@@ -29,7 +29,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,7 +63,7 @@ final class TrafficTest {
 
     @Test
     void everyOutcomeIsRecordedWithItsMemberAndTimes() throws IOException {
-        assumeTrue(System.getenv("QUORUMLB_REQUIRE_PYTHON") != null || Files.exists(PYTHON), "python3 is missing");
+        Prerequisites.program(PYTHON.toString());
         List<Listener> listeners =
                 List.of(tcp("good"), tcp("resets"), tcp("closes"), refusing(), udp("echo"), udp("moves"), udp("drops"));
         Map<String, Predicate<Connection>> expected = Map.of(
