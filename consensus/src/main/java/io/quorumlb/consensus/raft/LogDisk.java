@@ -36,7 +36,8 @@ public final class LogDisk {
             DurableFiles.createDirectories(directory);
             Path probe = Files.createTempFile(directory, "write-", ".probe");
             try {
-                if (Files.getFileStore(directory).getUsableSpace() < AMPLE_FREE_BYTES) {
+                // Not Files.getFileStore, which fails in a chroot because it needs the mount point.
+                if (directory.toFile().getUsableSpace() < AMPLE_FREE_BYTES) {
                     fill(probe);
                 }
             } finally {

@@ -6,8 +6,8 @@ import io.quorumlb.linux.network.Offload;
 import io.quorumlb.linux.nftables.GuardedInterfaces;
 import io.quorumlb.node.announce.BirdHealthCheck;
 import io.quorumlb.node.doctor.HostEnvironment.DiskSpace;
+import java.io.File;
 import java.io.IOException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -110,9 +110,12 @@ final class HostEnvironmentReader {
 
     private static HostReading<DiskSpace> space(Path directory) {
         try {
-            FileStore store = Files.getFileStore(directory);
-            return new HostReading.Known<>(
-                    new DiskSpace(directory.toString(), store.getUsableSpace(), store.getTotalSpace()));
+            // Not Files.getFileStore, which fails in a chroot because it needs the mount point.
+            File file = directory.toRealPath().toFile();
+            long total = file.getTotalSpace();
+            return total == 0
+                    ? new HostReading.Unknown<>("the file system reports no size")
+                    : new HostReading.Known<>(new DiskSpace(directory.toString(), file.getUsableSpace(), total));
         } catch (IOException e) {
             return new HostReading.Unknown<>(reason(e));
         }

@@ -80,7 +80,7 @@ class HostEnvironmentReaderTest {
                 ? known
                 : new DiskSpace("", 0, 0);
         assertEquals(directory.toString(), space.directory());
-        assertEquals(Files.getFileStore(directory).getTotalSpace(), space.total());
+        assertEquals(directory.toFile().getTotalSpace(), space.total());
         assertTrue(space.usable() > 0 && space.usable() <= space.total(), space::toString);
         assertInstanceOf(
                 HostReading.Unknown.class,
