@@ -19,6 +19,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -167,6 +168,7 @@ class CompletionTest {
     }
 
     @Test
+    @Tag("system")
     void zshCompletesNamesOnTab() throws IOException, InterruptedException {
         Prerequisites.program("/usr/bin/zsh");
         String options = "--timeout 120s --endpoints " + node.endpoint();

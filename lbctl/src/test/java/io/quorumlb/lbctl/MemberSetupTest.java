@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +57,7 @@ class MemberSetupTest {
     }
 
     @Test
+    @Tag("system")
     void directScriptSetsTheSysctlsBeforeItAddsThePoolsVips() throws IOException, InterruptedException {
         Prerequisites.program("ip");
         assumeTrue(inNewNamespace("ip link && sysctl -V").waitFor() == 0, "needs network namespaces, ip and sysctl");
@@ -79,6 +81,7 @@ class MemberSetupTest {
     }
 
     @Test
+    @Tag("system")
     void permanentTunnelSysctlsWinOverWildcards(@TempDir Path etc) throws IOException, InterruptedException {
         String apply = "/lib/systemd/systemd-sysctl";
         Prerequisites.program("ip");

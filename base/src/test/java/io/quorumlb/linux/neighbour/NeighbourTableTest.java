@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.linux.network.NetworkInterfaces;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.testing.Namespace;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes to the kernel's neighbour table, in a network namespace. */
+@Tag("system")
 class NeighbourTableTest {
     @ParameterizedTest
     @ValueSource(strings = {"10.20.0.2", "fd00:20::2"})

@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The solicited-node groups of a shared interface, in a network namespace. */
+@Tag("system")
 class MulticastGroupsTest {
     private static final String LIMIT = "net.core.optmem_max";
 

@@ -3,8 +3,10 @@ package io.quorumlb.linux.redirect;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.testing.Namespace;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("system")
 class VethPairTest {
     @Test
     void endsGetNoAddressWhenTheHostEnablesIpv6Everywhere() {

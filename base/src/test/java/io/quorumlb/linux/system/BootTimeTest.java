@@ -7,6 +7,7 @@ import io.quorumlb.testing.Prerequisites;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BootTimeTest {
@@ -25,6 +26,7 @@ class BootTimeTest {
 
     /** In a namespace of time whose machine has slept for long: only one of the kernel's clocks knows. */
     @Test
+    @Tag("system")
     void clockAdvancesDuringSuspend() {
         Prerequisites.root();
         String ahead = OvsTools.run(List.of(

@@ -8,8 +8,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("system")
 class AddressProbeTest {
     /** Runs in the namespace. The arguments are the targets. */
     public static void main(String[] targets) throws IOException {

@@ -21,12 +21,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NeighboursTest {
     private static final String INTERFACE = "qlb-neigh0";
 
     @Test
+    @Tag("system")
     void readsUsableNeighboursOfOneInterface() throws LinuxException, IOException, InterruptedException {
         Prerequisites.root();
         Assumptions.assumeTrue(

@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("system")
 class BirdAnnouncerTest {
     private static final AnnounceResult ANNOUNCED = new AnnounceResult(true, "");
     private static final AnnounceResult WITHDRAWN = new AnnounceResult(false, "");

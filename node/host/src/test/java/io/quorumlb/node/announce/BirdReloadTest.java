@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code systemctl reload bird} sends {@code configure}, which enables every protocol that a command had disabled. */
+@Tag("system")
 class BirdReloadTest {
     private static final Path SHIPPED = Repository.path("packaging/quorumlb-node/share/quorumlb-node/bird.conf");
     private static final Path WATCHDOG = Repository.path("node/src/main/libexec/lbnode-watchdog");

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks that BIRD accepts the configurations that operators copy: the node's in the package and the router's in the
  * docs.
  */
+@Tag("system")
 class ShippedBirdConfigurationTest {
     private static final Path NODE = Repository.path("packaging/quorumlb-node/share/quorumlb-node/bird.conf");
     private static final Path PAGE = Repository.path("docs/configuration/bgp.md");

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +68,7 @@ class DocumentedCommandsTest {
     /** The tools parse the command and then fail to find a switch. */
     @ParameterizedTest
     @MethodSource("switchCommands")
+    @Tag("system")
     void switchCommandParses(String command, @TempDir Path nowhere) throws Exception {
         List<String> words = List.of(command.split(" +"));
         Prerequisites.program(words.getFirst());

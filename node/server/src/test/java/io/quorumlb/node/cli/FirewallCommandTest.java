@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +47,7 @@ class FirewallCommandTest {
     }
 
     @Test
+    @Tag("system")
     void savedFirewallLoadsOnAHostThatLacksTheNodesInterfaces() throws IOException {
         Prerequisites.program("nft");
         try (var running = new Namespace("saved");

@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Resolves names against dnsmasq. Every source names its server, so the host's resolver is never queried. */
+@Tag("system")
 class SourceResolverTest {
     private static final Duration GENEROUS = Duration.ofMinutes(3);
 

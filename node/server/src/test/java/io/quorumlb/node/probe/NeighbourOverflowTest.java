@@ -15,11 +15,13 @@ import io.quorumlb.testing.Namespace;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Routes and neighbour entries are real. The overflow counter is not, because the whole host shares the table. */
+@Tag("system")
 class NeighbourOverflowTest {
     private final AtomicLong overflows = new AtomicLong(7);
     private final NeighbourOverflow filter =

@@ -20,9 +20,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Probes addresses and reads routes in a network namespace. */
+@Tag("system")
 class KernelLinkProbeTest {
     private static final MacAddress OWN = MacAddress.parse("02:00:00:00:00:11");
 

@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class KernelNetworkTest {
@@ -47,6 +48,7 @@ class KernelNetworkTest {
     }
 
     @Test
+    @Tag("system")
     void joinsAndLeavesGroupsForOthersAndLeavesTheRestAlone() throws Exception {
         Prerequisites.root();
         assumeTrue(ip("link", "add", LINK, "type", "bridge"), "needs the right to make an interface");
@@ -85,6 +87,7 @@ class KernelNetworkTest {
     }
 
     @Test
+    @Tag("system")
     void readsAddressMacAndNeighbours() throws Exception {
         Prerequisites.root();
         assumeTrue(ip("link", "add", LINK, "type", "bridge"), "needs the right to make an interface");
@@ -115,6 +118,7 @@ class KernelNetworkTest {
 
     /** In a network and with a limit of files of its own: prints what was read with so many files left. */
     @Test
+    @Tag("system")
     void withoutAFreeFileTheNetworkIsUnknownAndNeverWithoutIpv6() throws Exception {
         Prerequisites.root();
         String network = "ip link add %s type bridge; ip link set %s up; ip address add 192.0.2.11/24 dev %s; "

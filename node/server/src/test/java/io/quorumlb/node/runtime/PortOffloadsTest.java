@@ -14,9 +14,11 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests real interfaces; the test supplies the bridge's datapath and port types. */
+@Tag("system")
 class PortOffloadsTest {
     private static final String PORT = "qlb-merge0";
     private static final String OTHER = "qlb-merge1";
