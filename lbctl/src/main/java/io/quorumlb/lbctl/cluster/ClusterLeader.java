@@ -26,7 +26,7 @@ public final class ClusterLeader implements SessionCommand {
     }
 
     /** Picks the highest term, because a deposed leader may not know its successor yet. */
-    private static Optional<NodeStatus> leader(GetClusterStatusResponse status) {
+    static Optional<NodeStatus> leader(GetClusterStatusResponse status) {
         return status.getNodesList().stream()
                 .filter(node -> node.getReachable() && node.getReport().getRole() == RaftRole.RAFT_ROLE_LEADER)
                 .max((one, other) -> Long.compareUnsigned(

@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl.dev;
 
 import io.grpc.Status;
+import io.quorumlb.client.QuorumlbClient;
 import io.quorumlb.client.RejectedException;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -21,7 +22,7 @@ final class DevCalls {
         return node -> {
             try {
                 return call.apply(DevServiceGrpc.newBlockingStub(node.getChannel())
-                        .withDeadline(node.getCallOptions().getDeadline()));
+                        .withOption(QuorumlbClient.WAIT_LIMIT, node.getCallOptions().getOption(QuorumlbClient.WAIT_LIMIT)));
             } catch (RejectedException e) {
                 throw e.code() == Status.Code.UNIMPLEMENTED
                         ? new CommandFailure(

@@ -1,10 +1,11 @@
 package io.quorumlb.lbctl.run;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The time limit of a command, measured on the monotonic clock. */
 public final class TimeBudget {
-    private final long startNanos;
+    private final AtomicLong startNanos;
     private final Duration limit;
 
     /**
@@ -13,10 +14,10 @@ public final class TimeBudget {
      * @param limit the total time; positive
      */
     public TimeBudget(Duration limit) {
-        this(System.nanoTime(), limit);
+        this(new AtomicLong(System.nanoTime()), limit);
     }
 
-    private TimeBudget(long startNanos, Duration limit) {
+    private TimeBudget(AtomicLong startNanos, Duration limit) {
         this.startNanos = startNanos;
         this.limit = limit;
     }
@@ -26,6 +27,11 @@ public final class TimeBudget {
         return new TimeBudget(startNanos, limit.plus(extra));
     }
 
+    /** Gives back time that has elapsed but must not count. */
+    public void exclude(Duration time) {
+        startNanos.addAndGet(time.toNanos());
+    }
+
     /** Returns the total time. */
     public Duration limit() {
         return limit;
@@ -33,7 +39,7 @@ public final class TimeBudget {
 
     /** Returns the elapsed time. */
     Duration elapsed() {
-        return Duration.ofNanos(System.nanoTime() - startNanos);
+        return Duration.ofNanos(System.nanoTime() - startNanos.get());
     }
 
     /** Returns the remaining time, or zero after the limit. */

@@ -94,12 +94,11 @@ public final class CheckedWrites {
      */
     private <R extends Message> ExitCode writeAndVerify(
             Function<ControlServiceBlockingStub, R> call, String pool, Function<R, Long> revision, String done) {
-        TimeBudget budget = waits.budget();
         // The write keeps the short timeout, so that an unresponsive node is skipped quickly.
         try (ClusterClient client = clients.connect()) {
             long written = revision.apply(client.write(call));
             console.printMessage("%s, committed as revision %d".formatted(done, written));
-            return waits.awaitInstalled(client, budget, InstallTarget.ofRevision(pool, written));
+            return waits.awaitInstalled(client, waits.budget(), InstallTarget.ofRevision(pool, written));
         }
     }
 
@@ -119,11 +118,11 @@ public final class CheckedWrites {
             Function<R, List<MemberPath>> members,
             Function<R, Long> revision,
             View<? super R> view) {
-        TimeBudget budget = waits.budget();
         try (ClusterClient client = clients.connect()) {
             R response = client.write(call);
             options.printer(console).print(response, view);
             guards.check(client, pools.apply(response), revision.apply(response));
+            TimeBudget budget = waits.budget();
             ExitCode worst = ExitCode.SUCCESS;
             for (String pool : pools.apply(response)) {
                 ExitCode ended =

@@ -12,6 +12,7 @@ import io.quorumlb.client.QuorumlbException;
 import io.quorumlb.client.RejectedException;
 import io.quorumlb.client.UnavailableException;
 import io.quorumlb.client.UnknownOutcomeException;
+import io.quorumlb.client.WaitLimit;
 import io.quorumlb.client.WatchExpiredException;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.Console;
@@ -29,7 +30,7 @@ import java.util.function.Supplier;
 
 /**
  * Adapts the client library to a command: applies its time budget, prints failovers and warnings, and converts errors
- * into {@link CommandFailure}s.
+ * into {@link CommandFailure}s. The time that the client spends on its own work counts towards no timeout.
  */
 final class ClusterClient implements AutoCloseable {
     /** The minimum time per node for a poll, even after the budget: a node may itself wait 2 s for a peer. */
@@ -42,6 +43,10 @@ final class ClusterClient implements AutoCloseable {
     private final ControlServiceBlockingStub control;
     private final int endpoints;
     private final TimeBudget budget;
+
+    /** The limit that {@link #read} and {@link #write} share. */
+    private final WaitLimit requests;
+
     private final Console console;
     private final List<ClientInterceptor> interceptors;
 
@@ -58,10 +63,12 @@ final class ClusterClient implements AutoCloseable {
             Console console,
             List<ClientInterceptor> interceptors,
             Set<String> failed) {
+        long start = System.nanoTime();
         this.interceptors = interceptors;
         ClusterConnection connection = options.connection(console.environment());
         this.endpoints = connection.endpoints().size();
         this.budget = budget;
+        this.requests = WaitLimit.of(budget.limit());
         this.console = console;
         ClientBuilder builder = connection
                 .builder()
@@ -84,6 +91,7 @@ final class ClusterClient implements AutoCloseable {
             // The only invalid combination is a token without TLS.
             throw new CommandFailure(ExitCode.USAGE, e.getMessage() + " (see --tls-ca)");
         }
+        budget.exclude(Duration.ofNanos(System.nanoTime() - start));
     }
 
     /** Omits the scheme, which the client library fills in. */
@@ -93,12 +101,12 @@ final class ClusterClient implements AutoCloseable {
 
     /** Sends a read request within the budget. */
     <R> R read(Function<ControlServiceBlockingStub, R> call) {
-        return readWithin(budget.remaining(), call);
+        return send(requests, call, "");
     }
 
     /** Sends a read request with its own total timeout, regardless of the budget. */
     <R> R readWithin(Duration limit, Function<ControlServiceBlockingStub, R> call) {
-        return send(() -> call.apply(within(limit)), "");
+        return send(WaitLimit.of(limit), call, "");
     }
 
     /** Sends a read request with a timeout per node. */
@@ -118,12 +126,12 @@ final class ClusterClient implements AutoCloseable {
 
     /** Sends a write request within the budget. */
     <R> R write(Function<ControlServiceBlockingStub, R> call) {
-        return send(() -> call.apply(within(budget.remaining())), "nothing was written; ");
+        return send(requests, call, "nothing was written; ");
     }
 
     /** Sends a write request with a timeout per node. */
     <R> R writeEach(Duration each, Function<ControlServiceBlockingStub, R> call) {
-        return send(() -> call.apply(within(each.multipliedBy(endpoints))), "nothing was written; ");
+        return send(WaitLimit.of(each.multipliedBy(endpoints)), call, "nothing was written; ");
     }
 
     /** Returns a watch of the changes after a Raft log index. */
@@ -133,18 +141,29 @@ final class ClusterClient implements AutoCloseable {
 
     /** Polls a watch. Each node gets the wait plus the whole budget. */
     List<CommittedChange> poll(ChangeWatch watch, Duration wait) {
-        return send(() -> watch.poll(wait), "");
+        return convertErrors(() -> watch.poll(wait), "", budget.limit());
     }
 
-    private ControlServiceBlockingStub within(Duration limit) {
-        return control.withDeadlineAfter(limit)
+    private <R> R send(WaitLimit limit, Function<ControlServiceBlockingStub, R> call, String unavailableNote) {
+        long start = System.nanoTime();
+        Duration usedBefore = limit.used();
+        try {
+            return convertErrors(() -> call.apply(within(limit)), unavailableNote, limit.total());
+        } finally {
+            Duration waited = limit.used().minus(usedBefore);
+            budget.exclude(Duration.ofNanos(System.nanoTime() - start).minus(waited));
+        }
+    }
+
+    private ControlServiceBlockingStub within(WaitLimit limit) {
+        return control.withOption(QuorumlbClient.WAIT_LIMIT, limit)
                 .withInterceptors(interceptors.toArray(ClientInterceptor[]::new))
                 .withInterceptors(new FeatureLevelCheck(() -> readWithin(
-                        limit, stub -> stub.getClusterStatus(GetClusterStatusRequest.getDefaultInstance()))));
+                        limit.total(), stub -> stub.getClusterStatus(GetClusterStatusRequest.getDefaultInstance()))));
     }
 
     /** Runs a request; {@code unavailableNote} is added to the error if no node serves it. */
-    private <R> R send(Supplier<R> request, String unavailableNote) {
+    private <R> R convertErrors(Supplier<R> request, String unavailableNote, Duration timeout) {
         try {
             R response = request.get();
             printWarnings(response);
@@ -160,12 +179,8 @@ final class ClusterClient implements AutoCloseable {
                 }
                 case WatchExpiredException e -> StatusMessages.failure(e);
                 case CredentialsException e -> StatusMessages.failure(e);
-                case UnknownOutcomeException e ->
-                    StatusMessages.failure(
-                            e.failures(),
-                            "the write may still be committed: check 'lbctl status' and 'lbctl history' first, then ",
-                            budget.limit());
-                case UnavailableException e -> StatusMessages.failure(e.failures(), unavailableNote, budget.limit());
+                case UnknownOutcomeException e -> StatusMessages.failure(e, timeout);
+                case UnavailableException e -> StatusMessages.failure(e, unavailableNote, timeout);
             };
         }
     }

@@ -129,7 +129,7 @@ public final class GlobalOptions {
                 time(
                         timeout,
                         "--timeout",
-                        "Timeout for the whole command, 1ms..24h. Default: 5s; 60s for commands that wait for the nodes; 11m for pool upgrade."),
+                        "Time to wait for the cluster, 1ms..24h; the start of lbctl does not count. Default: 5s; 60s for commands that wait for the nodes; 11m for pool upgrade."),
                 option(linearizable, boolean.class, "--linearizable")
                         .description(
                                 "Include every write committed before the command, through any node. Fails without a quorum.")
@@ -228,7 +228,7 @@ public final class GlobalOptions {
         return new ClusterConnection(ClusterConnection.parseEndpoints(text, origin), all);
     }
 
-    /** Returns the timeout for the whole command. */
+    /** Returns the time for which a command waits for responses. */
     Duration timeout() {
         return timeout(TIMEOUT_DEFAULT);
     }

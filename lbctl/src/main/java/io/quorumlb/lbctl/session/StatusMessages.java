@@ -4,6 +4,8 @@ import io.grpc.Status;
 import io.quorumlb.client.CredentialsException;
 import io.quorumlb.client.EndpointFailure;
 import io.quorumlb.client.RejectedException;
+import io.quorumlb.client.UnavailableException;
+import io.quorumlb.client.UnknownOutcomeException;
 import io.quorumlb.client.WatchExpiredException;
 import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.run.CommandFailure;
@@ -12,6 +14,7 @@ import io.quorumlb.lbctl.run.Rejection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Converts the client library's errors into an exit code and a one-line message with a next step. */
@@ -42,21 +45,44 @@ final class StatusMessages {
      *
      * @param outcome the effect on a write, ending in a separator; empty for a read
      */
-    static CommandFailure failure(List<EndpointFailure> failures, String outcome, Duration timeout) {
-        if (!failures.isEmpty()) {
-            EndpointFailure last = failures.getLast();
-            if (last.kind() == EndpointFailure.Kind.UNKNOWN_OUTCOME
-                    && last.code().isPresent()) {
-                return describe(last.code().get(), last.message(), Map.of());
-            }
+    static CommandFailure failure(UnavailableException e, String outcome, Duration timeout) {
+        if (e.timedOut() || e.failures().isEmpty()) {
+            String reasons = e.failures().isEmpty() ? "" : " (%s)".formatted(describe(e.failures()));
+            return unknown(timedOut(timeout) + reasons, outcome + "raise --timeout");
         }
-        String reasons = failures.isEmpty()
-                ? "timed out after " + DurationText.exact(timeout.toMillis())
-                : failures.stream().map(StatusMessages::describe).collect(Collectors.joining(", "));
-        return new CommandFailure(
-                ExitCode.UNKNOWN,
-                "no node is available: %s; %sretry, or select other nodes with --endpoints or %s"
-                        .formatted(reasons, outcome, GlobalOptions.ENDPOINTS_VARIABLE));
+        return nodeError(e.failures())
+                .orElseGet(() -> unknown(
+                        "no node is available: " + describe(e.failures()),
+                        "%sretry, or select other nodes with --endpoints or %s"
+                                .formatted(outcome, GlobalOptions.ENDPOINTS_VARIABLE)));
+    }
+
+    /** Returns the failure of a write that a node may have executed. */
+    static CommandFailure failure(UnknownOutcomeException e, Duration timeout) {
+        return nodeError(e.failures())
+                .filter(_ -> !e.requestId().isEmpty())
+                .orElseGet(() -> unknown(
+                        "the outcome is unknown: " + (e.failures().isEmpty() ? timedOut(timeout) : describe(e.failures())),
+                        e.requestId().isEmpty()
+                                ? "the request may still take effect: check 'lbctl cluster status' before you retry"
+                                : "the write may still be committed: check 'lbctl status' and 'lbctl history' before you retry"));
+    }
+
+    /** Returns the error of the last node, if that node itself reported an unknown outcome. */
+    private static Optional<CommandFailure> nodeError(List<EndpointFailure> failures) {
+        if (failures.isEmpty() || failures.getLast().kind() != EndpointFailure.Kind.UNKNOWN_OUTCOME) {
+            return Optional.empty();
+        }
+        EndpointFailure last = failures.getLast();
+        return last.code().map(code -> describe(code, last.message(), Map.of()));
+    }
+
+    private static String timedOut(Duration timeout) {
+        return "timed out after " + DurationText.exact(timeout.toMillis());
+    }
+
+    private static String describe(List<EndpointFailure> failures) {
+        return failures.stream().map(StatusMessages::describe).collect(Collectors.joining(", "));
     }
 
     /** Describes a failed attempt and names the option that can fix it. */

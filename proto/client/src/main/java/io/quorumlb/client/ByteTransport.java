@@ -1,19 +1,18 @@
 package io.quorumlb.client;
 
-import io.grpc.Deadline;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.SocketAddress;
 
-/** A byte stream to a node. Operations throw {@link java.net.SocketTimeoutException} at their deadline. */
+/** A byte stream to a node. Operations throw {@link java.net.SocketTimeoutException} when their limit expires. */
 sealed interface ByteTransport permits TcpTransport, UnixSocketTransport {
-    void connect(SocketAddress address, Deadline deadline) throws IOException;
+    void connect(SocketAddress address, WaitLimit limit) throws IOException;
 
     /** Reads at least one byte. Returns the number of bytes read, or -1 at the end of the stream. */
-    int read(byte[] buffer, Deadline deadline) throws IOException;
+    int read(byte[] buffer, WaitLimit limit) throws IOException;
 
     /** Writes all the bytes. */
-    void write(byte[] bytes, Deadline deadline) throws IOException;
+    void write(byte[] bytes, WaitLimit limit) throws IOException;
 
     /** Closes the stream without blocking and wakes a blocked operation. May be called from any thread. */
     void abort();

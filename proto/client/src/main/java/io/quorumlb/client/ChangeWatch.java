@@ -49,7 +49,7 @@ public final class ChangeWatch {
      * @throws RejectedException if a node rejects the caller
      */
     public List<CommittedChange> poll(Duration wait) {
-        int waitMillis = (int) Math.max(0, Deadlines.min(wait, WAIT_MAX).toMillis());
+        int waitMillis = (int) Math.max(0, WaitLimit.min(wait, WAIT_MAX).toMillis());
         ListChangesResponse page = next(waitMillis);
         if (page.getChangesCount() == 0) {
             page = crossCheck().orElse(page);

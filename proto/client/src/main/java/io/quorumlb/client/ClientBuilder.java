@@ -80,7 +80,7 @@ public final class ClientBuilder {
     }
 
     /**
-     * Sets the time for one request, including all retries. The default is 30 s. The time for which a request tells a
+     * Sets the time that one request may spend waiting, including all retries; see {@link WaitLimit}. The default is 30 s. The time for which a request tells a
      * node to wait ({@code WaitForGeneration}, {@code ListChanges}) is added.
      *
      * @throws IllegalArgumentException if it is not positive

@@ -1,7 +1,6 @@
 package io.quorumlb.client;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Deadline;
 import io.grpc.Status;
 import io.quorumlb.client.EndpointFailure.Kind;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
@@ -31,6 +30,9 @@ final class Failover implements AutoCloseable {
 
     /** No retry at an overloaded node starts with less time, because a timeout would leave its outcome unknown. */
     private static final Duration SHED_RETRY_MIN = Duration.ofSeconds(3);
+
+    /** With less time a node has no real chance: no retry starts, and a timeout is not reported as the node's failure. */
+    private static final Duration ATTEMPT_MIN = Duration.ofMillis(200);
 
     private static final long BACKOFF_STEP_MILLIS = 100;
     private static final long BACKOFF_MAX_MILLIS = 2_000;
@@ -62,7 +64,7 @@ final class Failover implements AutoCloseable {
      * @param perEndpoint the maximum time for a response while alternatives remain
      * @param serverWait the additional time for which each node may hold the request open
      */
-    record Limits(Duration total, Duration perEndpoint, Duration serverWait) {}
+    record Limits(WaitLimit total, Duration perEndpoint, Duration serverWait) {}
 
     Failover(List<NodeClient> nodes, Optional<Supplier<String>> token, int rounds, Consumer<EndpointFailure> listener) {
         this.nodes = nodes;
@@ -101,7 +103,7 @@ final class Failover implements AutoCloseable {
     /** Sends a read request to one node, once. Returns empty if it cannot be sent, or the node fails or rejects it. */
     Optional<ByteString> tryOnce(NodeClient node, Request request, Duration timeout) {
         try {
-            return node.call(request, token.map(Supplier::get), timeout, () -> timeout)
+            return node.call(request, token.map(Supplier::get), WaitLimit.of(timeout), timeout, () -> timeout)
                             instanceof CallAttempt.Responded(var response)
                     ? Optional.of(response)
                     : Optional.empty();
@@ -126,17 +128,17 @@ final class Failover implements AutoCloseable {
         /** The retry hints of the nodes that shed the request in the current round. */
         private final Map<NodeClient, Duration> hints = new HashMap<>();
 
-        private Deadline deadline;
+        private final long startNanos = System.nanoTime();
+        private WaitLimit limit;
         private boolean mayBeExecuted;
         private boolean shed;
+        private boolean attempted;
 
         Call(Request request, Limits limits) {
             this.request = request;
             this.limits = limits;
-            deadline = Deadlines.after(
-                    request.requestId().isPresent()
-                            ? Deadlines.min(limits.total(), WRITE_TIMEOUT_MAX)
-                            : limits.total());
+            Duration total = limits.total().remaining();
+            limit = limits.total().next(request.isWrite() ? WaitLimit.min(total, WRITE_TIMEOUT_MAX) : total);
         }
 
         ByteString run() {
@@ -170,15 +172,18 @@ final class Failover implements AutoCloseable {
                 // While another round may follow, the last node must not use up the time either.
                 int shares = Math.max(ordered.size() - i, round < rounds ? 2 : 1);
                 if (shed) {
-                    long affordable = Deadlines.remaining(deadline).dividedBy(SHED_RETRY_MIN);
+                    long affordable = limit.remaining().dividedBy(SHED_RETRY_MIN);
                     if (affordable == 0 && !hints.isEmpty()) {
                         break;
                     }
                     shares = Math.clamp(affordable, 1, shares);
                 }
+                shares = Math.clamp(limit.remaining().dividedBy(ATTEMPT_MIN), 1, shares);
+                boolean hurried = limit.remaining().compareTo(ATTEMPT_MIN) < 0;
                 if (i > 0) {
                     listener.accept(failures.sequencedValues().getLast());
                 }
+                attempted = true;
                 switch (attempt(node, round, shares)) {
                     case CallAttempt.Responded(ByteString response) -> {
                         prefer(node);
@@ -189,7 +194,12 @@ final class Failover implements AutoCloseable {
                         prefer(node);
                         throw rejection(node, error);
                     }
-                    case CallAttempt.Failed(EndpointFailure failure) -> record(failure);
+                    case CallAttempt.Failed(EndpointFailure failure) -> {
+                        record(failure);
+                        if (hurried && limit.isExpired()) {
+                            failures.remove(failure.endpoint());
+                        }
+                    }
                     case CallAttempt.Shed(EndpointFailure failure, Duration retryAfter) -> {
                         record(failure);
                         hints.put(node, retryAfter);
@@ -201,21 +211,20 @@ final class Failover implements AutoCloseable {
         }
 
         private CallAttempt attempt(NodeClient node, int round, int shares) {
-            Duration share = Deadlines.remaining(deadline).dividedBy(shares);
-            Duration connect = shares == 1 ? share : Deadlines.min(share, CONNECT_TIMEOUT.multipliedBy(round));
-            Duration response = shares == 1 ? share : Deadlines.min(share, limits.perEndpoint());
-            long start = System.nanoTime();
+            // No other node gets a request that must not be repeated, once this one has accepted it.
+            int responseShares = request.isIdempotent() ? shares : 1;
+            Duration usedBefore = limit.used();
             CallAttempt attempt;
             try {
                 attempt = node.call(
                         request,
                         bearer,
-                        connect,
-                        () -> Deadlines.min(response, Deadlines.remaining(deadline))
-                                .plus(limits.serverWait()));
+                        limit,
+                        share(shares, CONNECT_TIMEOUT.multipliedBy(round)),
+                        () -> share(responseShares, limits.perEndpoint()).plus(limits.serverWait()));
             } catch (CredentialsException e) {
                 // This exception means that nothing was written, so it must not hide an unknown outcome.
-                if (!mayBeExecuted || request.requestId().isEmpty()) {
+                if (!mayBeExecuted || !request.isWrite()) {
                     throw e;
                 }
                 return new CallAttempt.Failed(new EndpointFailure(node.endpoint(), Kind.MISCONFIGURED, e.getMessage()));
@@ -233,10 +242,15 @@ final class Failover implements AutoCloseable {
                         Optional.of(error.code())));
             }
             if (attempt instanceof CallAttempt.Failed(var failure) && failure.kind() == Kind.UNKNOWN_OUTCOME) {
-                deadline = deadline.offset(
-                        Math.min(System.nanoTime() - start, limits.serverWait().toNanos()), TimeUnit.NANOSECONDS);
+                Duration held = WaitLimit.min(limit.used().minus(usedBefore), limits.serverWait());
+                limit = limit.next(limit.total().minus(limit.used()).plus(held));
             }
             return attempt;
+        }
+
+        /** Returns one share of the remaining time. The maximum applies only while there are other shares. */
+        private Duration share(int shares, Duration max) {
+            return shares == 1 ? limit.remaining() : WaitLimit.min(limit.remaining().dividedBy(shares), max);
         }
 
         private void record(EndpointFailure failure) {
@@ -246,8 +260,8 @@ final class Failover implements AutoCloseable {
 
         private QuorumlbException rejection(NodeClient node, RejectedException error) {
             boolean indefinite = INDEFINITE.contains(error.code());
-            if (request.requestId().isEmpty()
-                    || !(indefinite || (mayBeExecuted && BEFORE_LOOKUP.contains(error.code())))) {
+            boolean ignoresEarlierAttempt = request.requestId().isEmpty() || BEFORE_LOOKUP.contains(error.code());
+            if (!request.isWrite() || !(indefinite || (mayBeExecuted && ignoresEarlierAttempt))) {
                 return error;
             }
             record(new EndpointFailure(
@@ -260,9 +274,11 @@ final class Failover implements AutoCloseable {
 
         private QuorumlbException failure() {
             List<EndpointFailure> all = List.copyOf(failures.values());
-            return mayBeExecuted && request.requestId().isPresent()
-                    ? new UnknownOutcomeException(request.requestId().get(), all)
-                    : new UnavailableException(all, shortestHint());
+            if (mayBeExecuted && request.isWrite()) {
+                return new UnknownOutcomeException(request.requestId().orElse(""), all);
+            }
+            boolean untried = nodes.stream().anyMatch(node -> !failures.containsKey(node.endpoint()));
+            return new UnavailableException(all, shortestHint(), untried && isOutOfTime());
         }
 
         private Optional<Duration> shortestHint() {
@@ -273,7 +289,7 @@ final class Failover implements AutoCloseable {
         private void awaitHint(Duration hint) {
             long millis = Math.max(hint.toMillis(), BACKOFF_STEP_MILLIS);
             Duration pause = Duration.ofMillis(ThreadLocalRandom.current().nextLong(millis, millis + millis / 4 + 1));
-            if (isOver() || Deadlines.remaining(deadline).compareTo(pause.plus(SHED_RETRY_MIN)) < 0) {
+            if (isOver() || limit.remaining().compareTo(pause.plus(SHED_RETRY_MIN)) < 0) {
                 throw failure();
             }
             listener.accept(failures.sequencedValues().getLast());
@@ -283,24 +299,34 @@ final class Failover implements AutoCloseable {
             }
         }
 
+        private boolean isOutOfTime() {
+            return attempted ? limit.remaining().compareTo(ATTEMPT_MIN) < 0 : limit.isExpired();
+        }
+
         private boolean isOver() {
-            return deadline.isExpired()
+            // The cluster forgets a request ID in real time, also while this process is paused.
+            boolean tooOld = request.isWrite() && System.nanoTime() - startNanos > WRITE_TIMEOUT_MAX.toNanos();
+            return isOutOfTime()
+                    || tooOld
+                    || (mayBeExecuted && !request.isIdempotent())
                     || closed.getCount() == 0
                     || Thread.currentThread().isInterrupted();
         }
 
         private void backOff(int round) {
-            long limit = Math.min(BACKOFF_MAX_MILLIS, BACKOFF_STEP_MILLIS * round);
-            sleep(Duration.ofMillis(ThreadLocalRandom.current().nextLong(limit / 2, limit + 1)));
+            long millis = Math.min(BACKOFF_MAX_MILLIS, BACKOFF_STEP_MILLIS * round);
+            sleep(Duration.ofMillis(ThreadLocalRandom.current().nextLong(millis / 2, millis + 1)));
         }
 
         private void sleep(Duration pause) {
-            try {
-                var _ = closed.await(
-                        Deadlines.min(pause, Deadlines.remaining(deadline)).toNanos(), TimeUnit.NANOSECONDS);
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-            }
+            var _ = limit.counting(() -> {
+                try {
+                    return closed.await(WaitLimit.min(pause, limit.remaining()).toNanos(), TimeUnit.NANOSECONDS);
+                } catch (InterruptedException _) {
+                    Thread.currentThread().interrupt();
+                    return false;
+                }
+            });
         }
     }
 }

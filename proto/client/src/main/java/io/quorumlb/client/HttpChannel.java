@@ -5,7 +5,6 @@ import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
-import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
@@ -82,20 +81,25 @@ final class HttpChannel extends Channel {
             Optional<LinearizableRead> wrapped =
                     options.getOption(LinearizableRead.ENABLED) ? LinearizableRead.of(message) : Optional.empty();
             Request sent = wrapped.map(LinearizableRead::request).orElseGet(() -> Request.of(method, message));
-            Deadline deadline = options.getDeadline();
-            // The caller's own deadline is absolute, so it includes the node's wait.
-            Duration total = deadline == null ? timeout : Deadlines.remaining(deadline);
-            var limits = new Failover.Limits(
-                    total,
-                    Objects.requireNonNullElse(options.getOption(QuorumlbClient.ENDPOINT_TIMEOUT), total),
-                    deadline == null ? sent.serverWait() : Duration.ZERO);
-            ByteString body = failover.call(sent, limits);
+            ByteString body = failover.call(sent, limits(sent));
             R response =
                     method.parseResponse(wrapped.map(read -> read.unwrap(body).toByteString())
                             .orElse(body)
                             .newInput());
             listener.orElseThrow().onMessage(response);
             listener.orElseThrow().onClose(Status.OK, new Metadata());
+        }
+
+        private Failover.Limits limits(Request sent) {
+            Optional<WaitLimit> own = Optional.ofNullable(options.getDeadline())
+                    .map(WaitLimit::until)
+                    .or(() -> Optional.ofNullable(options.getOption(QuorumlbClient.WAIT_LIMIT)));
+            WaitLimit total = own.orElseGet(() -> WaitLimit.of(timeout));
+            // The caller's own limit includes the node's wait.
+            return new Failover.Limits(
+                    total,
+                    Objects.requireNonNullElse(options.getOption(QuorumlbClient.ENDPOINT_TIMEOUT), total.total()),
+                    own.isPresent() ? Duration.ZERO : sent.serverWait());
         }
     }
 }

@@ -2,7 +2,6 @@ package io.quorumlb.client;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.grpc.Deadline;
 import io.grpc.Status;
 import io.quorumlb.client.EndpointFailure.Kind;
 import io.quorumlb.http.BadResponseException;
@@ -57,7 +56,7 @@ final class HttpConnection implements AutoCloseable {
     private final Optional<TlsDialer> tls;
     private final ByteTransport transport;
     private final ResponseReader reader;
-    private Deadline readDeadline = Deadlines.after(Duration.ZERO);
+    private WaitLimit readLimit = WaitLimit.of(Duration.ZERO);
     private boolean reusable;
 
     /** Creates the connection. The socket is opened by the first exchange. */
@@ -71,7 +70,7 @@ final class HttpConnection implements AutoCloseable {
     }
 
     private int read(byte[] buffer) throws IOException {
-        return transport.read(buffer, readDeadline);
+        return transport.read(buffer, readLimit);
     }
 
     SocketAddress address() {
@@ -86,20 +85,14 @@ final class HttpConnection implements AutoCloseable {
     /**
      * Sends one request and waits for the response.
      *
-     * @param connect the deadline for reaching the node
-     * @param connectTimeout the time that this deadline allowed, for error messages
+     * @param connect the limit for reaching the node
      * @param responseTimeout the time allowed for the response, evaluated after the node is reached
      * @throws CredentialsException if the TLS files are unusable; nothing was sent
      */
-    CallAttempt exchange(
-            Request request,
-            Optional<String> token,
-            Deadline connect,
-            Duration connectTimeout,
-            Supplier<Duration> responseTimeout) {
+    CallAttempt exchange(Request request, Optional<String> token, WaitLimit connect, Supplier<Duration> responseTimeout) {
         boolean connected = reusable;
         reusable = false;
-        readDeadline = connect;
+        readLimit = connect;
         ResponseHead first;
         try {
             if (!connected) {
@@ -109,9 +102,9 @@ final class HttpConnection implements AutoCloseable {
             var _ = reader.readStatus();
             first = reader.readHeaders();
         } catch (IOException e) {
-            return connectFailure(e, connectTimeout);
+            return connectFailure(e, connect.total());
         }
-        return first.status() == CONTINUE ? sendBody(request.body(), responseTimeout.get()) : earlyResponse(first);
+        return first.status() == CONTINUE ? sendBody(request.body(), connect, responseTimeout.get()) : earlyResponse(first);
     }
 
     private byte[] head(Request request, Optional<String> token, Duration responseTimeout) {
@@ -165,10 +158,11 @@ final class HttpConnection implements AutoCloseable {
         }
     }
 
-    private CallAttempt sendBody(ByteString body, Duration timeout) {
-        readDeadline = Deadlines.after(timeout);
+    private CallAttempt sendBody(ByteString body, WaitLimit connect, Duration timeout) {
+        Duration allowed = connect.used().plus(timeout);
+        readLimit = connect.next(timeout);
         try {
-            transport.write(chunked(body), readDeadline);
+            transport.write(chunked(body), readLimit);
             ResponseHead head = reader.readFinalHead();
             if (!isFromNode(head)) {
                 // A proxy may have forwarded the request before it failed.
@@ -183,7 +177,7 @@ final class HttpConnection implements AutoCloseable {
             reusable = !unauthenticated && !head.value("connection").equalsIgnoreCase("close");
             return attempt;
         } catch (SocketTimeoutException _) {
-            return failed(Kind.UNKNOWN_OUTCOME, noResponse(timeout));
+            return failed(Kind.UNKNOWN_OUTCOME, noResponse(allowed));
         } catch (IOException _) {
             return failed(Kind.UNKNOWN_OUTCOME, "connection closed before the response arrived");
         }
@@ -249,7 +243,9 @@ final class HttpConnection implements AutoCloseable {
     }
 
     private static String noResponse(Duration timeout) {
-        long millis = timeout.toMillis();
+        // A node's share is rarely a round number.
+        long step = timeout.toSeconds() > 0 ? 100 : 1;
+        long millis = Math.max(1, (timeout.toMillis() + step / 2) / step * step);
         return "no response within " + (millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms");
     }
 

@@ -1,6 +1,5 @@
 package io.quorumlb.client;
 
-import io.grpc.Deadline;
 import io.quorumlb.client.EndpointFailure.Kind;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -47,18 +46,18 @@ final class NodeClient implements AutoCloseable {
     /**
      * Sends a request to the first address that executes or rejects it.
      *
+     * @param limit the limit towards which all waits count
      * @param connectTimeout the time allowed to reach a node; a frozen node accepts TCP but does not count as reached
      * @param responseTimeout the time allowed for the response, evaluated after the node is reached
      */
     CallAttempt call(
-            Request request, Optional<String> token, Duration connectTimeout, Supplier<Duration> responseTimeout) {
-        List<SocketAddress> candidates = resolve();
+            Request request, Optional<String> token, WaitLimit limit, Duration connectTimeout, Supplier<Duration> responseTimeout) {
+        List<SocketAddress> candidates = resolve(limit);
         Optional<EndpointFailure> reported = Optional.empty();
-        Deadline connect = Deadlines.after(connectTimeout);
-        for (int i = 0; i < candidates.size(); i++) {
-            Duration share = i == 0 ? connectTimeout : Deadlines.remaining(connect);
-            CallAttempt attempt = exchange(
-                    candidates.get(i), request, token, share.dividedBy(candidates.size() - i), responseTimeout);
+        WaitLimit connect = limit.next(connectTimeout);
+        for (int i = 0; i < candidates.size() && (i == 0 || !connect.isExpired()); i++) {
+            Duration share = connect.remaining().dividedBy(candidates.size() - i);
+            CallAttempt attempt = exchange(candidates.get(i), request, token, limit.next(share), responseTimeout);
             if (!(attempt instanceof CallAttempt.Failed(EndpointFailure failure))) {
                 return attempt;
             }
@@ -71,7 +70,7 @@ final class NodeClient implements AutoCloseable {
                 reported = Optional.of(failure);
             }
             if (failure.kind() == Kind.UNAVAILABLE) {
-                connect = Deadlines.after(Deadlines.min(connectTimeout, responseTimeout.get()));
+                connect = limit.next(WaitLimit.min(connectTimeout, responseTimeout.get()));
             }
         }
         return new CallAttempt.Failed(
@@ -87,17 +86,15 @@ final class NodeClient implements AutoCloseable {
      * Looks the host up for every request, because a long-lived client must follow DNS changes. The JDK caches the
      * result.
      */
-    private List<SocketAddress> resolve() {
-        List<SocketAddress> known = addresses;
-        List<SocketAddress> found = new ArrayList<>();
+    private List<SocketAddress> resolve(WaitLimit limit) {
         if (endpoint.scheme() == Endpoint.Scheme.UNIX) {
             return List.of(UnixDomainSocketAddress.of(endpoint.host()));
         }
-        try {
-            for (InetAddress address : InetAddress.getAllByName(endpoint.host())) {
-                found.add(new InetSocketAddress(address, endpoint.port()));
-            }
-        } catch (UnknownHostException _) {
+        List<SocketAddress> known = addresses;
+        // Loads the JDK's network library, which is not a wait.
+        var _ = InetAddress.getLoopbackAddress();
+        List<SocketAddress> found = limit.counting(this::lookUp);
+        if (found.isEmpty()) {
             // The last known addresses may still work while DNS is down.
             return known;
         }
@@ -106,6 +103,18 @@ final class NodeClient implements AutoCloseable {
         }
         addresses = List.copyOf(found);
         return found;
+    }
+
+    private List<SocketAddress> lookUp() {
+        List<SocketAddress> found = new ArrayList<>();
+        try {
+            for (InetAddress address : InetAddress.getAllByName(endpoint.host())) {
+                found.add(new InetSocketAddress(address, endpoint.port()));
+            }
+            return found;
+        } catch (UnknownHostException _) {
+            return List.of();
+        }
     }
 
     private static List<SocketAddress> rotated(List<SocketAddress> list, int first) {
@@ -118,15 +127,14 @@ final class NodeClient implements AutoCloseable {
             SocketAddress address,
             Request request,
             Optional<String> token,
-            Duration connectTimeout,
+            WaitLimit connect,
             Supplier<Duration> responseTimeout) {
-        Deadline connect = Deadlines.after(connectTimeout);
         while (true) {
             HttpConnection connection = acquire(address);
             boolean reused = connection.isReusable();
             CallAttempt attempt;
             try {
-                attempt = connection.exchange(request, token, connect, connectTimeout, responseTimeout);
+                attempt = connection.exchange(request, token, connect, responseTimeout);
             } finally {
                 release(connection);
             }

@@ -30,6 +30,9 @@ public final class QuorumlbClient implements AutoCloseable {
     public static final CallOptions.Key<Duration> ENDPOINT_TIMEOUT =
             CallOptions.Key.create("quorumlb-endpoint-timeout");
 
+    /** A call option that replaces the client's timeout with a limit that consecutive requests may share. */
+    public static final CallOptions.Key<WaitLimit> WAIT_LIMIT = CallOptions.Key.create("quorumlb-wait-limit");
+
     private static final Set<Status.Code> MANIFEST_ERRORS = EnumSet.of(
             Status.Code.INVALID_ARGUMENT,
             Status.Code.NOT_FOUND,

@@ -16,11 +16,12 @@ import java.util.UUID;
  *
  * @param method the full name of the RPC
  * @param body the request message
- * @param requestId the ID in the body if the request is a write; empty for a read
+ * @param requestId the ID in the body if the request has {@link WriteOptions} and is no dry run; otherwise empty
  * @param serverWait the time for which the request tells the node to hold it open
  */
 record Request(String method, ByteString body, Optional<String> requestId, Duration serverWait) {
     private static final Duration GENERATION_WAIT_DEFAULT = Duration.ofSeconds(10);
+    private static final String TRANSFER_LEADERSHIP = "/TransferLeadership";
 
     /**
      * Serializes a message. A message with {@link WriteOptions} is a write unless it is a dry run; it gets a request ID
@@ -40,6 +41,16 @@ record Request(String method, ByteString body, Optional<String> requestId, Durat
                 .setField(field, options.toBuilder().setRequestId(id).build())
                 .build();
         return new Request(method.getFullMethodName(), identified.toByteString(), Optional.of(id), Duration.ZERO);
+    }
+
+    /** Returns true if the request changes the cluster, with or without a request ID. */
+    boolean isWrite() {
+        return requestId.isPresent() || method.endsWith(TRANSFER_LEADERSHIP) || method.contains(".DevService/");
+    }
+
+    /** Returns false if a second execution would act again: a transfer of leadership to any other node. */
+    boolean isIdempotent() {
+        return !(method.endsWith(TRANSFER_LEADERSHIP) && body.isEmpty());
     }
 
     static boolean isDryRun(Message message) {

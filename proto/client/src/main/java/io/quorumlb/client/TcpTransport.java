@@ -1,10 +1,12 @@
 package io.quorumlb.client;
 
-import io.grpc.Deadline;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.Optional;
 
 /** A TCP connection, with or without TLS. */
@@ -14,8 +16,32 @@ final class TcpTransport implements ByteTransport {
 
     private final Endpoint endpoint;
     private final Optional<TlsDialer> tls;
-    private final Socket plain = new Socket();
+    private final LimitedSocket plain = new LimitedSocket();
     private Socket socket = plain;
+
+    /** A socket whose reads count towards a limit. It lies below TLS, whose computation therefore does not count. */
+    private static final class LimitedSocket extends Socket {
+        private WaitLimit limit = WaitLimit.of(Duration.ZERO);
+
+        @Override
+        public InputStream getInputStream() throws IOException {
+            return new FilterInputStream(super.getInputStream()) {
+                @Override
+                public int read() throws IOException {
+                    byte[] one = new byte[1];
+                    return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+                }
+
+                @Override
+                public int read(byte[] buffer, int offset, int length) throws IOException {
+                    return limit.await(millis -> {
+                        setSoTimeout(millis);
+                        return in.read(buffer, offset, length);
+                    });
+                }
+            };
+        }
+    }
 
     TcpTransport(Endpoint endpoint, Optional<TlsDialer> tls) {
         this.endpoint = endpoint;
@@ -23,41 +49,50 @@ final class TcpTransport implements ByteTransport {
     }
 
     @Override
-    public void connect(SocketAddress address, Deadline deadline) throws IOException {
+    public void connect(SocketAddress address, WaitLimit limit) throws IOException {
         tls.ifPresent(TlsDialer::load);
         plain.setTcpNoDelay(true);
-        plain.connect(address, Deadlines.socketTimeout(deadline));
+        var _ = limit.await(millis -> {
+            plain.connect(address, millis);
+            return 0;
+        });
         if (tls.isPresent()) {
-            socket = tls.get().handshake(plain, endpoint, deadline);
+            plain.limit = limit;
+            socket = tls.get().handshake(plain, endpoint);
         }
     }
 
     @Override
-    public int read(byte[] buffer, Deadline deadline) throws IOException {
-        socket.setSoTimeout(Deadlines.socketTimeout(deadline));
+    public int read(byte[] buffer, WaitLimit limit) throws IOException {
+        plain.limit = limit;
         return socket.getInputStream().read(buffer);
     }
 
     @Override
-    public void write(byte[] bytes, Deadline deadline) throws IOException {
+    public void write(byte[] bytes, WaitLimit limit) throws IOException {
         if (bytes.length <= NON_BLOCKING_BYTES_MAX) {
             socket.getOutputStream().write(bytes);
             return;
         }
-        // Socket writes have no timeout, and a node that freezes stops reading.
-        Thread timer = Thread.startVirtualThread(() -> abortAt(deadline));
         try {
-            socket.getOutputStream().write(bytes);
+            var _ = limit.await(millis -> {
+                // Socket writes have no timeout, and a node that freezes stops reading.
+                Thread timer = Thread.startVirtualThread(() -> abortAfter(millis));
+                try {
+                    socket.getOutputStream().write(bytes);
+                    return bytes.length;
+                } finally {
+                    timer.interrupt();
+                }
+            });
         } catch (IOException e) {
-            throw deadline.isExpired() ? new SocketTimeoutException("write timed out") : e;
-        } finally {
-            timer.interrupt();
+            throw limit.isExpired() ? new SocketTimeoutException("write timed out") : e;
         }
     }
 
-    private void abortAt(Deadline deadline) {
+    private void abortAfter(int millis) {
         try {
-            Thread.sleep(Deadlines.remaining(deadline));
+            Thread.sleep(millis);
             abort();
         } catch (InterruptedException _) {
             // The write finished in time.
@@ -71,12 +106,8 @@ final class TcpTransport implements ByteTransport {
 
     @Override
     public void close() {
-        try {
-            // TLS would otherwise wait for the node's close_notify as long as for a response.
-            plain.setSoTimeout(1);
-        } catch (IOException _) {
-            // The socket is already closed.
-        }
+        // TLS would otherwise wait for the node's close_notify as long as for a response.
+        plain.limit = WaitLimit.of(Duration.ofMillis(1));
         ByteTransport.closeQuietly(socket);
         abort();
     }

@@ -1,6 +1,5 @@
 package io.quorumlb.client;
 
-import io.grpc.Deadline;
 import io.quorumlb.client.CredentialsException.Kind;
 import io.quorumlb.text.Pem;
 import io.quorumlb.text.TextFile;
@@ -113,12 +112,12 @@ final class TlsDialer {
     }
 
     /**
-     * Starts TLS on a connected socket and verifies the node's certificate and host name. Requires a prior {@link
+     * Starts TLS on a connected socket, whose reads must time out, and verifies the node's certificate and host name. Requires a prior {@link
      * #load}.
      *
      * @throws TlsFailure if the handshake fails
      */
-    Socket handshake(Socket plain, Endpoint endpoint, Deadline deadline) throws IOException {
+    Socket handshake(Socket plain, Endpoint endpoint) throws IOException {
         try {
             SSLSocket secured = (SSLSocket) loaded.orElseThrow()
                     .context()
@@ -127,7 +126,6 @@ final class TlsDialer {
             SSLParameters parameters = secured.getSSLParameters();
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
             secured.setSSLParameters(parameters);
-            secured.setSoTimeout(Deadlines.socketTimeout(deadline));
             secured.startHandshake();
             return secured;
         } catch (SSLException e) {

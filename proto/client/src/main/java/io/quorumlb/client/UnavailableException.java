@@ -10,15 +10,26 @@ public final class UnavailableException extends QuorumlbException {
 
     private final transient List<EndpointFailure> failures;
     private final transient Optional<Duration> retryAfter;
+    private final boolean timedOut;
 
-    UnavailableException(List<EndpointFailure> failures) {
-        this(failures, Optional.empty());
-    }
-
-    UnavailableException(List<EndpointFailure> failures, Optional<Duration> retryAfter) {
-        super("no node is available: " + EndpointFailure.describe(failures), null);
+    UnavailableException(List<EndpointFailure> failures, Optional<Duration> retryAfter, boolean timedOut) {
+        super(message(failures, timedOut), null);
         this.failures = List.copyOf(failures);
         this.retryAfter = retryAfter;
+        this.timedOut = timedOut;
+    }
+
+    private static String message(List<EndpointFailure> failures, boolean timedOut) {
+        String reasons = EndpointFailure.describe(failures);
+        if (failures.isEmpty()) {
+            return reasons;
+        }
+        return (timedOut ? "the request timed out before every node was tried: " : "no node is available: ") + reasons;
+    }
+
+    /** Returns true if the time ran out before every endpoint had a chance to respond, so the cluster may be healthy. */
+    public boolean timedOut() {
+        return timedOut;
     }
 
     /** Returns the time to wait before the next request if a node is overloaded; empty for any other failure. */

@@ -1,6 +1,5 @@
 package io.quorumlb.client;
 
-import io.grpc.Deadline;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -24,7 +23,7 @@ final class UnixSocketTransport implements ByteTransport {
     private Optional<SelectionKey> key = Optional.empty();
 
     @Override
-    public void connect(SocketAddress address, Deadline deadline) throws IOException {
+    public void connect(SocketAddress address, WaitLimit limit) throws IOException {
         SocketChannel channel = own(SocketChannel.open(StandardProtocolFamily.UNIX));
         // Fails immediately if no process is listening.
         var _ = channel.connect(address);
@@ -52,30 +51,30 @@ final class UnixSocketTransport implements ByteTransport {
     }
 
     @Override
-    public int read(byte[] buffer, Deadline deadline) throws IOException {
+    public int read(byte[] buffer, WaitLimit limit) throws IOException {
         var into = ByteBuffer.wrap(buffer);
         int read = channel().read(into);
         while (read == 0) {
-            await(SelectionKey.OP_READ, deadline);
+            await(SelectionKey.OP_READ, limit);
             read = channel().read(into);
         }
         return read;
     }
 
     @Override
-    public void write(byte[] bytes, Deadline deadline) throws IOException {
+    public void write(byte[] bytes, WaitLimit limit) throws IOException {
         var from = ByteBuffer.wrap(bytes);
         while (from.hasRemaining()) {
             if (channel().write(from) == 0) {
-                await(SelectionKey.OP_WRITE, deadline);
+                await(SelectionKey.OP_WRITE, limit);
             }
         }
     }
 
-    private void await(int operation, Deadline deadline) throws IOException {
+    private void await(int operation, WaitLimit limit) throws IOException {
         try {
             Selector selector = key.orElseThrow().interestOps(operation).selector();
-            int ready = selector.select(Deadlines.socketTimeout(deadline));
+            int ready = limit.await(selector::select);
             selector.selectedKeys().clear();
             if (ready == 0) {
                 throw new SocketTimeoutException("the node is not responding");

@@ -13,12 +13,15 @@ public final class UnknownOutcomeException extends QuorumlbException {
     private final transient List<EndpointFailure> failures;
 
     UnknownOutcomeException(String requestId, List<EndpointFailure> failures) {
-        super("write %s may still be committed: %s".formatted(requestId, EndpointFailure.describe(failures)), null);
+        super(
+                (requestId.isEmpty() ? "the request may still take effect: " : "write %s may still be committed: ".formatted(requestId))
+                        + EndpointFailure.describe(failures),
+                null);
         this.requestId = requestId;
         this.failures = List.copyOf(failures);
     }
 
-    /** Returns the request ID of the write. */
+    /** Returns the request ID of the write; empty for an RPC without one, such as {@code TransferLeadership}. */
     public String requestId() {
         return requestId;
     }

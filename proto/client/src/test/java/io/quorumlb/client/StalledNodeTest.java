@@ -30,7 +30,7 @@ class StalledNodeTest {
             var request = CreateSegmentRequest.newBuilder()
                     .setSegment(Segment.newBuilder().setName("x".repeat(16 << 20)))
                     .build();
-            // On an overloaded host the timeout may already expire before the body is sent.
+            // On an overloaded host the node may not accept the headers in time.
             var failure =
                     assertThrows(QuorumlbException.class, () -> client.control().createSegment(request));
             assertTrue(failure.getMessage().contains("no response within"), failure::getMessage);

@@ -40,7 +40,7 @@ public final class LeadershipTransferHandler {
         if (!to.equals(Optional.of(before))) {
             String error = transfer(state, before, to);
             if (!error.isEmpty()) {
-                throw rejected(error);
+                requireNewLeader(before, watch.current().leader(), error);
             }
             boolean _ = watch.await(
                     now -> now.leader().filter(node -> !node.equals(before)).isPresent(), TIMEOUT);
@@ -53,6 +53,16 @@ public final class LeadershipTransferHandler {
         return TransferLeadershipResponse.newBuilder()
                 .setLeader(leader.map(NodeId::value).orElse(""))
                 .build();
+    }
+
+    /** Reports a transfer's error only if the old leader is still in office: a slow election may have outlasted the transfer. */
+    static void requireNewLeader(NodeId before, Optional<NodeId> now, String error) {
+        if (now.isEmpty()) {
+            throw ApiErrors.unknownLeader(before);
+        }
+        if (now.get().equals(before)) {
+            throw rejected(error);
+        }
     }
 
     /** Checks the target and reports the change of leader, without making it. */

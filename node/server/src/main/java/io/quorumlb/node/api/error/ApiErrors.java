@@ -15,6 +15,7 @@ import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.Outcome.Cause;
 import io.quorumlb.consensus.machine.command.Rejections;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.consensus.wire.RejectionDetailCodec;
 import java.nio.charset.StandardCharsets;
@@ -229,6 +230,14 @@ public final class ApiErrors {
                 "OUTCOME_UNKNOWN",
                 "the write may still be committed (%s): retry with request id '%s', which applies it at most once"
                         .formatted(reason, request));
+    }
+
+    /** Returns the error for a leadership transfer after which this node knows no leader. */
+    public static StatusRuntimeException unknownLeader(NodeId before) {
+        return of(
+                Code.UNKNOWN,
+                "OUTCOME_UNKNOWN",
+                "this node has lost leader %s and knows no successor yet".formatted(before));
     }
 
     /** Returns the error for a watch beyond the watcher limit. */
