@@ -9,13 +9,7 @@ final class Permutations {
     static final int GROUP_SIZE = 4;
 
     /** Words per member: the addend and odd factor of each round. */
-    static final int WORDS = 6;
-
-    /** The longest list of slots that {@link #first} accepts. */
-    static final int LIST_MAX = 512;
-
-    /** Vector instructions pay off only for longer lists. */
-    private static final int SHORT_LIST = 64;
+    private static final int WORDS = 6;
 
     /** The sign bits of both halves. */
     private static final long FLIP = 0x8000_0000_8000_0000L;
@@ -56,16 +50,6 @@ final class Permutations {
         return mask + 1;
     }
 
-    /** Returns the shift of each round. */
-    int shift() {
-        return shift;
-    }
-
-    /** Returns a word of a member, below M. */
-    int word(int member, int index) {
-        return words[WORDS * member + index];
-    }
-
     /** Returns the slots at four consecutive positions, 16 bits each, the first in the lowest bits. */
     long fourSlots(int member, int position) {
         // Two values per long: with 16-bit factors neither half carries into the other.
@@ -90,7 +74,7 @@ final class Permutations {
     }
 
     /** Returns the {@link #WORDS} words per member that invert the rounds: addend and factor, last round first. */
-    int[] inverseWords() {
+    private int[] inverseWords() {
         if (inverseWords.length == 0) {
             inverseWords = new int[words.length];
             for (int at = 0; at < words.length; at += WORDS) {
@@ -117,28 +101,21 @@ final class Permutations {
     /**
      * Returns the index of the slot that comes first in a member's permutation.
      *
-     * @param slots the slots, at the front of an array of 2 x 512 elements; the rest is overwritten
+     * @param slots the slots, followed by one element that is overwritten
      * @param count number of slots, 1..512
      */
     int first(int member, int[] slots, int count) {
         int[] steps = inverseWords();
         int at = WORDS * member;
-        if (count <= SHORT_LIST) {
-            return firstOfFew(
-                    slots, count, steps[at + 1], steps[at], steps[at + 3], steps[at + 2], steps[at + 5], steps[at + 4]);
-        }
-        undoLast(slots, count, shift, steps[at + 1], steps[at], mask);
-        undo(slots, count, shift, steps[at + 3], steps[at + 2], mask);
-        return least(slots, count, shift, steps[at + 5], steps[at + 4], mask);
-    }
-
-    /** Handles two slots per long, as {@link #fourSlots} does. */
-    private int firstOfFew(int[] slots, int count, long f2, int s2, long f1, int s1, long f0, int s0) {
+        // Two slots per long, as in fourSlots.
         long pair = 0x1_0000_0001L;
         long masks = pair * mask;
-        long add2 = pair * s2;
-        long add1 = pair * s1;
-        long add0 = pair * s0;
+        long add2 = pair * steps[at];
+        long f2 = steps[at + 1];
+        long add1 = pair * steps[at + 2];
+        long f1 = steps[at + 3];
+        long add0 = pair * steps[at + 4];
+        long f0 = steps[at + 5];
         // Pad an odd count with the first slot, whose lower index wins the tie.
         slots[count] = slots[0];
         long index = (1L << Integer.SIZE) ^ FLIP;
@@ -152,31 +129,6 @@ final class Permutations {
             x = (x << 16) ^ index;
             least = Math.min(least, Math.min((int) x, (int) (x >>> Integer.SIZE)));
             index += 2 * pair;
-        }
-        return least & 0xffff;
-    }
-
-    /** This and the following loops are short and use one array, so the JIT compiler vectorises them. */
-    private static void undoLast(int[] slots, int count, int by, int inverse, int summand, int keep) {
-        for (int i = 0; i < count; i++) {
-            int x = slots[i];
-            slots[i + LIST_MAX] = ((x ^ (x >>> by)) * inverse + summand) & keep;
-        }
-    }
-
-    private static void undo(int[] slots, int count, int by, int inverse, int summand, int keep) {
-        for (int i = 0; i < count; i++) {
-            int x = slots[i + LIST_MAX];
-            slots[i + LIST_MAX] = ((x ^ (x >>> by)) * inverse + summand) & keep;
-        }
-    }
-
-    private static int least(int[] slots, int count, int by, int inverse, int summand, int keep) {
-        int least = Integer.MAX_VALUE;
-        for (int i = 0; i < count; i++) {
-            int x = slots[i + LIST_MAX];
-            int position = ((x ^ (x >>> by)) * inverse + summand) & keep;
-            least = Math.min(least, ((position << 16) | i) ^ Integer.MIN_VALUE);
         }
         return least & 0xffff;
     }

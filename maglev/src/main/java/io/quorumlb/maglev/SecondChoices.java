@@ -12,10 +12,7 @@ import java.util.Arrays;
  */
 final class SecondChoices {
     private static final int TIE_BITS = 17;
-    private static final int WEIGHT_BITS = 10;
     private static final long TIE_MASK = (1L << TIE_BITS) - 1;
-    /** Below this many assignments, batching does not pay off. */
-    private static final int BATCH_MIN = 12;
 
     private final int slots;
     private int[] weights = new int[0];
@@ -83,52 +80,24 @@ final class SecondChoices {
                 ranks[count++] = rank;
             }
         }
-        sortByBase(ranks, count);
-        int from = 0;
-        while (from < count && (count - from < BATCH_MIN || base[ranks[from]] > SecondChoiceBatch.SLOTS_MAX)) {
-            int takersFound = find(ranks[from]);
-            own.copy(ranks[from], list);
-            assigner.assignList(list, base[ranks[from]], takers, needs, takersFound, owners, -1);
-            from++;
-        }
-        for (; from < count; from += SecondChoiceBatch.BLOCK) {
-            assignBatch(ranks, from, Math.min(count, from + SecondChoiceBatch.BLOCK), own, assigner, list, owners);
+        sortByWeight(ranks, count);
+        for (int i = 0; i < count; i++) {
+            int takersFound = find(ranks[i]);
+            own.copy(ranks[i], list);
+            assigner.assignList(list, base[ranks[i]], takers, needs, takersFound, owners, -1);
         }
     }
 
-    /** Sorts by descending base slots and groups equal weights, so that the deficits are sorted once per weight. */
-    private void sortByBase(int[] ranks, int count) {
+    /** Groups equal weights, so that the deficits are sorted once per weight. */
+    private void sortByWeight(int[] ranks, int count) {
         long[] keys = new long[count];
         for (int i = 0; i < count; i++) {
-            keys[i] = ((long) (slots - base[ranks[i]]) << (Integer.SIZE + WEIGHT_BITS))
-                    | ((long) weights[ranks[i]] << Integer.SIZE)
-                    | ranks[i];
+            keys[i] = ((long) weights[ranks[i]] << Integer.SIZE) | ranks[i];
         }
         Arrays.sort(keys);
         for (int i = 0; i < count; i++) {
             ranks[i] = (int) keys[i];
         }
-    }
-
-    private void assignBatch(
-            int[] ranks, int from, int to, BaseSlots own, SlotAssigner assigner, int[] list, int[] owners) {
-        int lanes = to - from;
-        int[] counts = new int[lanes];
-        SecondChoiceBatch batch = assigner.secondChoiceBatch();
-        batch.ensureCapacity(lanes, base[ranks[from]]);
-        for (int lane = 0; lane < lanes; lane++) {
-            int rank = ranks[from + lane];
-            counts[lane] = base[rank];
-            own.copy(rank, list);
-            for (int i = 0; i < counts[lane]; i++) {
-                batch.setSlot(lane, i, lanes, list[i]);
-            }
-            assigner.turns(takers, needs, find(rank), counts[lane], list);
-            for (int turn = 0; turn < counts[lane]; turn++) {
-                batch.setTaker(lane, turn, lanes, list[turn]);
-            }
-        }
-        batch.run(lanes, counts, owners);
     }
 
     /** Computes how many of the member's slots each other member takes, and returns the number of takers. */

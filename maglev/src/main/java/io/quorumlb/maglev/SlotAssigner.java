@@ -18,11 +18,9 @@ final class SlotAssigner {
     private final int tailMax;
     private final int[] tail;
     private final SlotSet emptySet;
-    private final ScalarScanner scalar;
-    private Optional<VectorScanner> vectorised = Optional.empty();
+    private final PermutationScanner scanner;
     private Optional<BaseSlots> baseSlots = Optional.empty();
     private Optional<SecondChoices> secondChoices = Optional.empty();
-    private Optional<SecondChoiceBatch> batch = Optional.empty();
     private Optional<SlotSet> listed = Optional.empty();
 
     /** Creates an assigner. A member's rank is the index of its permutation. */
@@ -30,9 +28,9 @@ final class SlotAssigner {
         this.permutations = permutations;
         this.order = new TurnOrder(permutations.members());
         this.tailMax = 1 << ((Integer.numberOfTrailingZeros(permutations.slots()) + TAIL_EXTRA_BITS) / 2);
-        this.tail = new int[2 * Permutations.LIST_MAX];
+        this.tail = new int[tailMax + 1];
         this.emptySet = new SlotSet(permutations.slots());
-        this.scalar = new ScalarScanner(permutations);
+        this.scanner = new PermutationScanner(permutations);
     }
 
     /** Returns the number of slots M. */
@@ -67,26 +65,16 @@ final class SlotAssigner {
         int scanned = 0;
         int left = count;
         if (left > tailMax) {
-            PermutationScanner scanner = scannerFor(takers);
             scanner.start(ranks, takers);
             while (left > tailMax) {
                 turns = order.fill();
                 scanned = Math.min(turns, left - tailMax);
-                scanner.scan(order.window(), scanned, free, left, owners, flip);
+                scanner.scan(order.window(), scanned, free, owners, flip);
                 left -= scanned;
             }
         }
         free.drainTo(tail);
         finish(left, ranks, scanned, turns, owners, flip);
-    }
-
-    private PermutationScanner scannerFor(int takers) {
-        if (!order.oneTurnEach() || !VectorScanner.paysOff(takers, permutations.slots())) {
-            return scalar;
-        }
-        VectorScanner scanner = vectorised.orElseGet(() -> new VectorScanner(permutations));
-        vectorised = Optional.of(scanner);
-        return scanner;
     }
 
     /** Assigns all slots of an unordered list; see {@link #assign}. */
@@ -118,25 +106,6 @@ final class SlotAssigner {
                 secondChoices.orElseGet(() -> new SecondChoices(permutations.slots(), permutations.members()));
         secondChoices = Optional.of(choices);
         return choices;
-    }
-
-    /** Returns the reusable second-choice batch. */
-    SecondChoiceBatch secondChoiceBatch() {
-        SecondChoiceBatch created = batch.orElseGet(() -> new SecondChoiceBatch(permutations));
-        batch = Optional.of(created);
-        return created;
-    }
-
-    /** Writes the rank of each turn's taker to a list, in turn order. */
-    void turns(int[] ranks, int[] needs, int takers, int count, int[] list) {
-        order.start(needs, takers, count);
-        char[] window = order.window();
-        int at = 0;
-        for (int turns = order.fill(); turns > 0; turns = order.fill()) {
-            for (int turn = 0; turn < turns; turn++) {
-                list[at++] = ranks[window[turn]];
-            }
-        }
     }
 
     private void finish(int count, int[] ranks, int from, int to, int[] owners, int flip) {

@@ -63,11 +63,6 @@ final class TurnOrder {
         return window;
     }
 
-    /** Returns true if each window covers one time step, so that each taker has at most one turn in it. */
-    boolean oneTurnEach() {
-        return dense;
-    }
-
     /** Fills the window with the next turns and returns their number, 0 at the end. */
     int fill() {
         return dense ? fillByTime() : fillByTaker();
