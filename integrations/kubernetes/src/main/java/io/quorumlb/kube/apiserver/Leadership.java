@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Leadership {
     private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
+    private static final Optional<String> NOT_READ = Optional.of("has not read the Lease yet");
 
     /** A process that has lost the lease exits. */
     public enum State {
@@ -47,7 +48,7 @@ public final class Leadership {
     private final LongSupplier nanoTime;
     private final AtomicReference<State> state = new AtomicReference<>(State.STANDBY);
     private volatile long renewedNanos;
-    private volatile Optional<String> problem = Optional.empty();
+    private volatile Optional<String> problem = NOT_READ;
 
     private LeaseSpec observed = new LeaseSpec();
     private long observedNanos;
@@ -90,7 +91,7 @@ public final class Leadership {
         return state.get();
     }
 
-    /** Returns the error of the last attempt to read or write the Lease. */
+    /** Returns the reason why the Lease is not known to be usable: no attempt has succeeded yet, or the last one failed. */
     public Optional<String> problem() {
         return problem;
     }
@@ -203,7 +204,7 @@ public final class Leadership {
     }
 
     private void record(KubernetesClientException error) {
-        if (problem.isEmpty()) {
+        if (problem.isEmpty() || problem.equals(NOT_READ)) {
             LOG.warn("event=lease-failed {}", error.getMessage());
         }
         problem = Optional.of("cannot use Lease %s/%s: %s".formatted(namespace, name, error.getMessage()));

@@ -88,10 +88,11 @@ public final class Controller {
         watches.add(Thread.ofVirtual().name("quorumlb-watch").start(feed));
         watches.addAll(kubernetes.start());
         try {
-            while (readinessProblem().isPresent()) {
+            while (watchProblem().isPresent()) {
                 standBy();
             }
             leadership.start();
+            lastReadyNanos = System.nanoTime();
             while (leadership.state() == Leadership.State.STANDBY) {
                 standBy();
             }
@@ -355,7 +356,11 @@ public final class Controller {
     }
 
     Optional<String> readinessProblem() {
-        return kubernetes.problem().or(feed::problem).or(leadership::problem);
+        return watchProblem().or(leadership::problem);
+    }
+
+    private Optional<String> watchProblem() {
+        return kubernetes.problem().or(feed::problem);
     }
 
     String renderMetrics() {

@@ -107,6 +107,13 @@ class LeadershipTest {
     }
 
     @Test
+    void leaseIsAProblemUntilItHasBeenRead() throws InterruptedException {
+        assertTrue(first.problem().isPresent());
+        first.contend();
+        assertTrue(first.problem().isEmpty());
+    }
+
+    @Test
     void errorIsAProblemUntilTheNextRenewal() throws InterruptedException {
         first.contend();
         server.failing = true;

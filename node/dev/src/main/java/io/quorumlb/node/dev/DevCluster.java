@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /** Three nodes in one process, with fault injection. Thread-safe. */
@@ -33,6 +34,7 @@ final class DevCluster implements AutoCloseable {
 
     private final SortedMap<NodeId, DevNode> nodes = new TreeMap<>();
     private final Faults faults = new Faults();
+    private final AtomicBoolean started = new AtomicBoolean();
     private final LogThread logs;
     private final Optional<DevTraffic> traffic;
 
@@ -48,7 +50,7 @@ final class DevCluster implements AutoCloseable {
                 ids,
                 // In-process messages have a negligible but non-zero delay.
                 (from, to) -> faults.partitioned(from, to) ? Optional.empty() : Optional.of(Duration.ofNanos(50_000)));
-        var shared = new DevNode.Shared(ids, witnesses, ports, logs, faults, withTraffic);
+        var shared = new DevNode.Shared(ids, witnesses, ports, logs, faults, withTraffic, started::get);
         for (NodeId id : ids) {
             nodes.put(id, new DevNode(id, nodes.size() + 1, shared, self -> new DevEndpoint(self, this)));
         }
@@ -104,6 +106,11 @@ final class DevCluster implements AutoCloseable {
             }
         }
         return true;
+    }
+
+    /** Ends the start. Until then no node reports that it is ready. */
+    void markStarted() {
+        started.set(true);
     }
 
     List<Fault> faults() {

@@ -16,7 +16,6 @@ import io.quorumlb.node.api.ApiServer;
 import io.quorumlb.node.core.health.state.ProbeAttempt;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
-import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.doctor.Doctor;
 import io.quorumlb.node.http.HttpEndpoint;
 import io.quorumlb.node.http.Pages;
@@ -144,15 +143,13 @@ final class DevController implements AutoCloseable {
                         ApiServer.BindScope.LOOPBACK),
                 new ApiServer.PeerConfig(endpoints.peer(), InsecureServerCredentials.create()),
                 controller.watch(),
-                NodeState::ready));
+                state -> node.notReadyReason(state).isEmpty()));
         var loopback = new TreeSet<>(List.of(LOOPBACK));
         opened(HttpEndpoint.start(loopback, node.ports().json(node.number()), json(control, dev)));
         opened(HttpEndpoint.start(
                 loopback,
                 node.ports().http(node.number()),
-                new Pages(
-                        meters::scrape,
-                        () -> Optional.of(controller.state().notReadyReason()).filter(reason -> !reason.isEmpty()))));
+                new Pages(meters::scrape, () -> node.notReadyReason(controller.state()))));
 
         Thread thread = Thread.ofPlatform()
                 .daemon()

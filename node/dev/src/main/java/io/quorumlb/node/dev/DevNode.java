@@ -5,6 +5,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
+import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.simulated.ovs.Packet;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** The simulated host of one node: its switch, its networks and, while it runs, its controller. */
@@ -46,6 +48,7 @@ final class DevNode {
      * @param logs the simulated Raft log
      * @param faults the active faults
      * @param traffic whether clients are simulated
+     * @param started whether the cluster has finished its start
      */
     record Shared(
             SortedSet<NodeId> nodes,
@@ -53,7 +56,8 @@ final class DevNode {
             DevPorts ports,
             LogThread logs,
             Faults faults,
-            boolean traffic) {}
+            boolean traffic,
+            BooleanSupplier started) {}
 
     /**
      * Creates a host without starting its controller.
@@ -162,6 +166,14 @@ final class DevNode {
 
     boolean hasTraffic() {
         return shared.traffic();
+    }
+
+    /** Returns the reason why this node is not ready; empty if it is. */
+    Optional<String> notReadyReason(NodeState state) {
+        if (!state.ready()) {
+            return Optional.of(state.notReadyReason());
+        }
+        return shared.started().getAsBoolean() ? Optional.empty() : Optional.of("the dev cluster is starting");
     }
 
     DevAnnouncer announcer() {

@@ -29,7 +29,13 @@ public final class DevProgram implements DevMode {
             wait.until("the nodes", () -> cluster.await(DevCluster::isReady, Duration.ofSeconds(1)));
             if (options.example()) {
                 ExampleManifest.apply(ports.api(1), witnesses, wait);
+                for (int node = 2; node <= DevPorts.NODES; node++) {
+                    ExampleManifest.awaitServed(ports.api(node), wait);
+                }
+                // A node is not ready again until it announces the example's VIPs.
+                wait.until("the nodes", () -> cluster.await(DevCluster::isReady, Duration.ofSeconds(1)));
             }
+            cluster.markStarted();
             out.println(welcome(ports, options));
             Thread.currentThread().join();
         }

@@ -52,8 +52,7 @@ final class ExampleManifest {
      * @throws IOException if the cluster rejects the manifest
      */
     static void apply(int api, SortedSet<NodeId> witnesses, StartupWait wait) throws IOException, InterruptedException {
-        ManagedChannel channel = Grpc.newChannelBuilderForAddress("127.0.0.1", api, InsecureChannelCredentials.create())
-                .build();
+        ManagedChannel channel = connect(api);
         try {
             var request = ApplyRequest.newBuilder();
             read(request);
@@ -66,12 +65,31 @@ final class ExampleManifest {
             wait.until(
                     "the example configuration to be committed",
                     () -> attempt(() -> node(channel).apply(request.build()).getRevision() > 0));
-            wait.until("the example services to be served", () -> attempt(() -> isServed(channel)));
+            awaitServed(channel, wait);
         } catch (StatusRuntimeException e) {
             throw new IOException("the example configuration was rejected: " + e.getMessage(), e);
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    /** Waits until the node with the given gRPC port reports the example's services as served. */
+    static void awaitServed(int api, StartupWait wait) throws InterruptedException {
+        ManagedChannel channel = connect(api);
+        try {
+            awaitServed(channel, wait);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private static void awaitServed(ManagedChannel channel, StartupWait wait) throws InterruptedException {
+        wait.until("the example services to be served", () -> attempt(() -> isServed(channel)));
+    }
+
+    private static ManagedChannel connect(int api) {
+        return Grpc.newChannelBuilderForAddress("127.0.0.1", api, InsecureChannelCredentials.create())
+                .build();
     }
 
     private static void read(ApplyRequest.Builder request) throws IOException {
