@@ -175,7 +175,7 @@ public final class ApiServer implements AutoCloseable {
                     clients.credentials(),
                     builder -> clientLoops
                             .bootstrap(builder, CLIENTS, STREAM_BYTES_MAX, clients.handshakeInterval())
-                            .executor(calls)
+                            .executor(CallThreads.forGrpc(calls))
                             .flowControlWindow(UNREAD_BYTES_MAX)
                             .keepAliveTime(30, TimeUnit.SECONDS)
                             // The client reconnects on its next call.
@@ -193,7 +193,7 @@ public final class ApiServer implements AutoCloseable {
     private final class PeerCallExecutors implements ServerCallExecutorSupplier {
         @Override
         public <Q, R> Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
-            return PeerEndpoint.neverBlocks(call.getMethodDescriptor()) ? Runnable::run : peerCalls;
+            return PeerEndpoint.neverBlocks(call.getMethodDescriptor()) ? Runnable::run : CallThreads.forGrpc(peerCalls);
         }
     }
 
@@ -251,7 +251,18 @@ public final class ApiServer implements AutoCloseable {
         }
         calls.shutdownNow();
         peerCalls.shutdownNow();
+        awaitCalls();
         clientLoops.close();
         peerLoops.close();
+    }
+
+    /** Lets the interrupted calls end first, because a response to a stopped event loop would never be released. */
+    private void awaitCalls() {
+        try {
+            boolean _ = calls.awaitTermination(STOP_MAX.toNanos(), TimeUnit.NANOSECONDS)
+                    && peerCalls.awaitTermination(STOP_MAX.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.quorumlb.node.connection;
 
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.system.ThreadPriority;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -60,6 +61,20 @@ public final class CallThreads {
                 }));
         executor.allowCoreThreadTimeOut(true);
         return executor;
+    }
+
+    /**
+     * Adapts an executor for gRPC, which must be able to run tasks after a shutdown too: a dropped task would never
+     * release the buffer of its message.
+     */
+    public static Executor forGrpc(ExecutorService threads) {
+        return task -> {
+            try {
+                threads.execute(task);
+            } catch (RejectedExecutionException _) {
+                Thread.ofVirtual().name("call-after-stop").start(task);
+            }
+        };
     }
 
     private static void lowerPriority() {

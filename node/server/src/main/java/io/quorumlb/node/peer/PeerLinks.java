@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -111,7 +112,7 @@ public final class PeerLinks implements AutoCloseable {
                 address,
                 credentials.apply(peer),
                 PeerAuthenticator.caller(settings),
-                callbacks,
+                this::runCallback,
                 timeouts,
                 statistics,
                 () -> installing.getAsBoolean(),
@@ -220,6 +221,15 @@ public final class PeerLinks implements AutoCloseable {
     boolean isSilent(NodeId peer) {
         PeerLink link = link(peer);
         return link == null || link.isSilent();
+    }
+
+    /** A response may arrive after {@link #close}, and only its callback releases its buffer. */
+    private void runCallback(Runnable callback) {
+        try {
+            callbacks.execute(callback);
+        } catch (RejectedExecutionException _) {
+            callback.run();
+        }
     }
 
     /** Closes all links and waits until they are closed. */

@@ -64,8 +64,12 @@ public final class TableReceiver {
             var request = ListConnectionsRequest.newBuilder()
                     .setCaller(link.get().caller())
                     .setSourceNat(translates);
-            return receive(
-                    pull, merge, PeerServiceGrpc.newBlockingV2Stub(channel).listConnections(request.build()));
+            var call = PeerServiceGrpc.newBlockingV2Stub(channel).listConnections(request.build());
+            try {
+                return receive(pull, merge, call);
+            } finally {
+                discardRest(call);
+            }
         } catch (StatusException e) {
             return failed(pull, describe(e.getStatus()));
         } catch (TimeoutException _) {
@@ -99,6 +103,25 @@ public final class TableReceiver {
             }
             entries += message.getConnectionsCount() + message.getSourceNatConnectionsCount();
             complete = message.getComplete();
+        }
+    }
+
+    /** Ends a call and reads it to its end. gRPC releases the buffer of a received message only within a read. */
+    private static void discardRest(BlockingClientCall<?, ?> call) {
+        call.cancel("the transfer has ended", null);
+        boolean interrupted = Thread.interrupted();
+        boolean ended = false;
+        while (!ended) {
+            try {
+                ended = call.read() == null;
+            } catch (StatusException _) {
+                ended = true;
+            } catch (InterruptedException _) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 
