@@ -88,7 +88,7 @@ class UnreadResponsesTest {
     }
 
     /** Asks, and takes no message. */
-    private static CompletableFuture<Status> ask(ManagedChannel channel) {
+    private CompletableFuture<Status> ask(ManagedChannel channel) {
         var end = new CompletableFuture<Status>();
         ClientCall<ExportRequest, ExportResponse> call =
                 channel.newCall(ControlServiceGrpc.getExportMethod(), CallOptions.DEFAULT);
@@ -102,6 +102,8 @@ class UnreadResponsesTest {
                 new Metadata());
         call.sendMessage(ExportRequest.getDefaultInstance());
         call.halfClose();
+        // gRPC keeps an unread response until its call is cancelled, even if the connection has closed.
+        ends.add(() -> call.cancel("the test has ended", null));
         return end;
     }
 

@@ -27,6 +27,7 @@ import io.quorumlb.ovs.connection.StoredClient;
 import io.quorumlb.ovs.connection.StoredEntry;
 import io.quorumlb.ovs.install.ConnectionTable;
 import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.testing.NettyLeaks;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -147,6 +149,24 @@ class TableTransferTest {
         };
 
         assertEquals("the switch is gone", failure(pull(stalled)));
+    }
+
+    @Test
+    void abandonedTransferReleasesTheMessageThatArrivedMeanwhile() {
+        var theirs = new FakeTable(List.of(entries(3 * TableSender.ENTRIES_PER_MESSAGE)));
+        peer.connections = new TableSender(theirs, peer.sourceNat, () -> COMPLETE, List::of);
+        var failing = new FakeTable(List.of()) {
+            @Override
+            public void receive(long tag, CopyKind kind, List<ConnectionEntry> entries) throws DatapathException {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
+                throw new DatapathException(DatapathException.Outcome.UNREACHABLE, "the switch is gone");
+            }
+        };
+
+        assertEquals("the switch is gone", failure(pull(failing)));
+
+        peer.close();
+        NettyLeaks.check();
     }
 
     @Test
