@@ -29,10 +29,11 @@ final class ArpOracle {
     /** Requires that a majority of the voters has lately got no response from the member's next hop. */
     void requireAbsent(SimNode leader, Member member) {
         IpAddress target = leader.state().cluster().model().nextHop(member);
-        long since = world.now() - EVIDENCE.plus(world.longestRecentStall()).toNanos();
+        long since = world.now() - EVIDENCE.toNanos();
         List<NodeId> witnesses = world.voters().stream()
                 .map(node -> node.id)
-                .filter(node -> unansweredAt.getOrDefault(new Request(node, target), Long.MIN_VALUE) >= since)
+                .filter(node -> unansweredAt.getOrDefault(new Request(node, target), Long.MIN_VALUE)
+                        >= since - world.recentStall(leader.id, node).toNanos())
                 .toList();
         if (witnesses.size() < world.majority()) {
             throw new InvariantViolation(

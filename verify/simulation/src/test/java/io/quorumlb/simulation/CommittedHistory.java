@@ -39,7 +39,7 @@ final class CommittedHistory {
     private final SortedMap<Integer, SortedMap<Long, Committed>> generations = new TreeMap<>();
     private final SortedMap<NodeId, SortedMap<Integer, Long>> numbers = new TreeMap<>();
     private final SortedSet<Integer> eligibleOnce = new TreeSet<>();
-    private final SortedSet<Integer> emptyOnce = new TreeSet<>();
+    private final SortedMap<Integer, Long> emptyUntil = new TreeMap<>();
     private final SortedMap<Integer, List<FailOpenTable>> failOpen = new TreeMap<>();
     private final SortedMap<Integer, List<EmptyPolicy>> policies = new TreeMap<>();
     private ClusterState latest = ClusterState.empty();
@@ -58,9 +58,9 @@ final class CommittedHistory {
         byRevision.putIfAbsent(state.revision(), state);
         boolean first = index > lastIndex;
         if (first) {
+            latest.emptySince().keySet().forEach(pool -> emptyUntil.put(pool, index - 1));
             lastIndex = index;
             latest = state;
-            emptyOnce.addAll(state.emptySince().keySet());
             state.model().listeners().values().forEach(this::notePolicy);
             state.history().forEach((pool, history) -> failOpen(state, pool, history.getLast()));
         }
@@ -129,9 +129,9 @@ final class CommittedHistory {
         return policies.getOrDefault(pool, List.of()).contains(policy);
     }
 
-    /** Returns true if the pool was ever empty. */
-    boolean wasEmpty(int pool) {
-        return emptyOnce.contains(pool);
+    /** Returns true if the pool was empty at an index or later. */
+    boolean wasEmpty(int pool, long since) {
+        return latest.emptySince().containsKey(pool) || emptyUntil.getOrDefault(pool, -1L) >= since;
     }
 
     private void generations(NodeId node, int pool, List<PoolGeneration> history) {

@@ -18,6 +18,8 @@ enum Invariant {
     VERIFIED_REVISION_IS_INSTALLED,
     /** No slot leads to a member that no committed generation made eligible. */
     ONLY_ELIGIBLE_MEMBERS,
+    /** A generation admits no member that a write took out of traffic while the generation was in flight. */
+    GENERATIONS_UNDO_NO_WRITE,
     /** Nothing is committed without a connected majority. */
     NO_COMMIT_WITHOUT_QUORUM,
     /**
@@ -54,6 +56,8 @@ enum Invariant {
     ENDED_CONNECTIONS_ARE_RESET,
     /** The switches never forward to two members of a single-primary pool at the same time. */
     NEVER_TWO_PRIMARIES,
+    /** A node grants its lease to a primary only after a successful read barrier of the same renewal. */
+    LEASE_NEEDS_QUORUM,
     /** With an affinity timeout, a client's new connections reach the member of its earlier ones. */
     CLIENTS_KEEP_THEIR_MEMBER,
     /** Without traffic every handover ends, and the connection tables become empty. */
@@ -114,6 +118,8 @@ enum Invariant {
     STATUS_MATCHES_REACHABILITY,
     /** A node in maintenance announces nothing after its withdrawal, even across restarts. */
     MAINTENANCE_LASTS,
+    /** A node renews its route lease only if it has caught up and read its switch since its last pause and change. */
+    ROUTE_LEASE_NEEDS_VERIFICATION,
     /** A witness requests nothing of a switch or the network, and owns no address. */
     WITNESS_FORWARDS_NOTHING,
     /** After all faults have healed, the cluster converges to the correct state within the bound. */

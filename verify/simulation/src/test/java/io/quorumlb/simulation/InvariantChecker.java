@@ -8,8 +8,6 @@ import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.ownership.VipOwner;
-import io.quorumlb.net.EmptyPolicy;
-import io.quorumlb.node.core.report.ReportBuilder;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import java.time.Duration;
@@ -27,9 +25,6 @@ final class InvariantChecker {
 
     private static final Duration STORM_WITHIN = Duration.ofSeconds(10);
 
-    /** Time in which routes that were withdrawn for want of members are back. */
-    private static final Duration ROUTES_BACK = Duration.ofSeconds(15);
-
     /** When a generation was committed, and the revision at that time. */
     private record Committed(long at, long revision) {}
 
@@ -38,6 +33,8 @@ final class InvariantChecker {
     final SwitchChecks switches;
     final VipChecks vips;
     final LoadChecks load;
+    private final RouteChecks routes;
+    private final LeaseChecks leases = new LeaseChecks();
     private final RevisionChecks revisions;
     private final GatewayChecks gateways;
     private final VerdictChecks verdicts;
@@ -46,25 +43,19 @@ final class InvariantChecker {
     private final World world;
     private final Deque<Committed> generationsAt = new ArrayDeque<>();
     private long majorityTalkedAt;
-    private long withdrawnAt = -ROUTES_BACK.toNanos();
     private boolean generationsForbidden;
-    private boolean setUp;
 
     InvariantChecker(World world) {
         this.world = world;
         this.book = new ProbeOracle(world.settings.monitor());
         this.switches = new SwitchChecks(world, canon);
+        this.routes = new RouteChecks(world);
         this.revisions = new RevisionChecks(world, canon);
         this.vips = new VipChecks(world);
         this.load = new LoadChecks(world);
         this.gateways = new GatewayChecks(canon);
         this.verdicts = new VerdictChecks(world, book);
         this.retention = new RetentionChecks(world, verdicts.oldest());
-    }
-
-    /** The site is configured and has converged for the first time. */
-    void setUp() {
-        setUp = true;
     }
 
     /** From now on nothing gives reason for a generation. */
@@ -74,38 +65,12 @@ final class InvariantChecker {
 
     /** Nodes that could serve may leave, but not all. */
     void service() {
-        boolean allLeft = !world.settings.network().ownedVip()
-                && world.forwarders().stream().noneMatch(SimNode::announced);
-        boolean withdrawn = world.settings.whenEmpty() instanceof EmptyPolicy.Withdraw
-                && !canon.latest().emptySince().isEmpty();
-        // Without a quorum every lease ends, and the route of a single-primary service with it.
-        boolean unleased = world.forwarders().stream()
-                .anyMatch(
-                        node -> node.acting() && node.state().datapath().lease().expired());
-        if (withdrawn || unleased) {
-            withdrawnAt = world.now();
-        }
-        boolean back = world.now() - withdrawnAt > ROUTES_BACK.toNanos();
-        if (setUp && allLeft && back && world.forwarders().stream().allMatch(SimNode::couldServe)) {
-            throw new InvariantViolation(
-                    Invariant.ONE_NODE_STAYS_IN_SERVICE,
-                    "no node is announced: "
-                            + world.forwarders().stream()
-                                    .map(node -> node.id + " "
-                                            + ReportBuilder.report(node.state(), node.now())
-                                                    .notAnnouncedReason())
-                                    .toList());
-        }
+        routes.requireOneAnnounced();
     }
 
-    private static void maintenance(SimNode node) {
-        boolean gone = node.state().cluster().nodes().maintenance(node.id).isPresent();
-        if (gone && node.state().log().caughtUp()) {
-            throw new InvariantViolation(
-                    Invariant.MAINTENANCE_LASTS,
-                    "%s announces its routes in maintenance: %s"
-                            .formatted(node.id, node.state().cluster().nodes().maintenance()));
-        }
+    /** The node's controller has started, or has noticed a pause. */
+    void resumed(SimNode node) {
+        routes.onResume(node);
     }
 
     void started(SimNode node) {
@@ -180,7 +145,8 @@ final class InvariantChecker {
     private void committed(SimNode node, long index, boolean generation, boolean sameTables) {
         reachabilityChanges();
         Duration since = Duration.ofNanos(world.now() - majorityTalkedAt);
-        if (since.compareTo(COMMIT_LINGERS.plus(world.longestRecentStall())) > 0) {
+        Duration stall = world.recentStall(node.id, node.state().leader().orElse(node.id));
+        if (since.compareTo(COMMIT_LINGERS.plus(stall)) > 0) {
             throw new InvariantViolation(
                     Invariant.NO_COMMIT_WITHOUT_QUORUM,
                     "%s applies index %d although no majority could talk for %d ms"
@@ -216,6 +182,9 @@ final class InvariantChecker {
         ApplyResult applied = world.mischief.apply(before, command);
         if (applied.outcome() instanceof Outcome.Done) {
             canon.configured(before.revision(), applied.state().revision(), command);
+            if (command instanceof Command.CommitGeneration generation) {
+                VerdictChecks.requireNoWriteUndone(before, applied.state(), generation);
+            }
         }
         if (command instanceof Command.Requested(Origin origin, var _)) {
             canon.answered(origin, before.revision(), applied);
@@ -225,6 +194,8 @@ final class InvariantChecker {
 
     void before(SimNode node, List<NodeEvent> events) {
         for (NodeEvent event : events) {
+            routes.onEvent(node, event);
+            leases.onEvent(node, event);
             if (event instanceof NodeEvent.ProbeFinished(int member, long number, var result)) {
                 book.ended(node, member, number, result.success());
                 world.weights.onResult(node, member, result);
@@ -251,13 +222,14 @@ final class InvariantChecker {
             switches.changeWanted(node, delta);
         } else if (effect instanceof NodeEffect.SendFrames send) {
             gateways.reported(node, send);
-        } else if (effect instanceof NodeEffect.Announce || effect instanceof NodeEffect.RestoreAnnounced) {
-            maintenance(node);
         }
+        routes.onEffect(node, effect);
+        leases.onEffect(node, effect);
     }
 
     void after(SimNode node, List<NodeEvent> events) {
         upgrades.stepped(node);
+        switches.stepped(node);
         boolean mayClaim = events.stream()
                 .anyMatch(event -> event instanceof NodeEvent.SwitchRead
                         || event instanceof NodeEvent.PoolsRead

@@ -78,7 +78,6 @@ final class LoadChecks {
     }
 
     private void requireMajority(SimNode leader, ClusterState state, Pool pool, Member member) {
-        long since = world.now() - OLDEST.plus(world.longestRecentStall()).toNanos();
         List<NodeId> carrying = world.voters().stream()
                 .map(node -> node.id)
                 .filter(state.nodes()::isForwarding)
@@ -87,6 +86,8 @@ final class LoadChecks {
                 .toList();
         List<NodeId> agreeing = carrying.stream()
                 .filter(node -> {
+                    long since = world.now()
+                            - OLDEST.plus(world.recentStall(leader.id, node)).toNanos();
                     NavigableMap<Long, OpenConnections> counts = counted.getOrDefault(node, new TreeMap<>());
                     return counts.tailMap(Objects.requireNonNullElse(counts.floorKey(since), since)).values().stream()
                             .anyMatch(open -> open.ofMember(member.id()).known() > 0.9 * pool.limitOf(member));

@@ -128,10 +128,7 @@ final class PrimaryScenario {
     private void watch() {
         world.scheduler.after(SAMPLE, () -> {
             if (primacy().filter(primacy -> !primacy.unleased()).isPresent()) {
-                SortedMap<NodeId, IpAddress> receivers = receivers();
-                if (receivers.values().stream().distinct().count() > 1) {
-                    throw new InvariantViolation(Invariant.NEVER_TWO_PRIMARIES, "the switches forward to " + receivers);
-                }
+                requireAtMostOnePrimary(world);
             }
             OptionalInt primary = admittedHost(latest());
             if (primary.isPresent()) {
@@ -144,8 +141,15 @@ final class PrimaryScenario {
         });
     }
 
+    static void requireAtMostOnePrimary(World world) {
+        SortedMap<NodeId, IpAddress> receivers = receivers(world);
+        if (receivers.values().stream().distinct().count() > 1) {
+            throw new InvariantViolation(Invariant.NEVER_TWO_PRIMARIES, "the switches forward to " + receivers);
+        }
+    }
+
     /** Every switch counts, whether or not it attracts clients. */
-    private SortedMap<NodeId, IpAddress> receivers() {
+    private static SortedMap<NodeId, IpAddress> receivers(World world) {
         SortedMap<NodeId, IpAddress> receivers = new TreeMap<>();
         world.forwarders().stream()
                 .filter(node -> node.ovs.forwards() && !node.ovs.isAltered())
@@ -162,7 +166,7 @@ final class PrimaryScenario {
                 throw new InvariantViolation(
                         Invariant.CONVERGES_WITHIN_BOUND,
                         "after %d ms the switches forward to %s with %s"
-                                .formatted(bound.toMillis(), receivers(), primacy()));
+                                .formatted(bound.toMillis(), receivers(world), primacy()));
             }
             world.run(Duration.ofMillis(100));
             operators.overrideHeldChanges();
@@ -173,7 +177,7 @@ final class PrimaryScenario {
         boolean hasCandidate = latest().model().presentMembersOf(pool().id()).stream()
                 .anyMatch(member -> PrimaryChoice.isCandidate(latest(), member));
         return primacy().filter(primacy -> !primacy.unleased()).isPresent()
-                && receivers().size() == (hasCandidate ? world.forwarders().size() : 0);
+                && receivers(world).size() == (hasCandidate ? world.forwarders().size() : 0);
     }
 
     private Optional<Primacy> primacy() {

@@ -76,8 +76,7 @@ final class ReportingHosts {
     /** Checks that a majority has read at least as large a change of every serving member's weight. */
     void proposed(SimNode leader, Command.CommitGeneration command, Duration oldest) {
         ClusterState state = leader.state().cluster();
-        long since = world.now()
-                - oldest.plus(PREPARATION).plus(world.longestRecentStall()).toNanos();
+        long since = world.now() - oldest.plus(PREPARATION).toNanos();
         for (Member member : state.model().presentMembersOf(command.poolId())) {
             int id = member.id();
             int before = state.reportedWeights(command.poolId()).of(id).orElse(UNREPORTED);
@@ -92,7 +91,9 @@ final class ReportingHosts {
             world.coverage.count(Measure.REPORTED_WEIGHTS);
             List<NodeId> witnesses = world.voters().stream()
                     .map(node -> node.id)
-                    .filter(node -> readSince(new Line(node, id), since)
+                    .filter(node -> readSince(
+                                    new Line(node, id),
+                                    since - world.recentStall(leader.id, node).toNanos())
                             .anyMatch(read -> after > before ? read >= after : read <= after))
                     .toList();
             if (witnesses.size() < world.majority()) {

@@ -38,9 +38,13 @@ final class RetentionChecks {
 
     void proposed(SimNode leader, Command.CommitGeneration command) {
         ClusterState state = leader.state().cluster();
-        boolean tcpOnly = state.model().listenersReaching(command.poolId()).stream()
-                .allMatch(listener -> listener.traffic().transport().equals(Optional.of(Protocol.TCP)));
-        if (!tcpOnly || state.model().isSinglePrimary(command.poolId())) {
+        List<Optional<Protocol>> transports = state.model().listenersReaching(command.poolId()).stream()
+                .map(listener -> listener.traffic().transport())
+                .distinct()
+                .toList();
+        // No reset ends a UDP flow, so a pool without TCP releases every member that fails its check.
+        boolean udpOnly = transports.equals(List.of(Optional.of(Protocol.UDP)));
+        if (udpOnly || state.model().isSinglePrimary(command.poolId())) {
             return;
         }
         boolean drains =

@@ -263,6 +263,7 @@ final class SimEffectPerformer {
         Command timed = command instanceof Command.AdvanceClock pass
                 ? pass.atLeast(Duration.ofNanos(world.now()).toMillis())
                 : command;
+        world.beforeProposal.accept(node, timed);
         var _ = node.log()
                 .propose(timed)
                 .thenAccept(outcome -> node.deliver(life, new NodeEvent.ProposalFinished(command, outcome)));

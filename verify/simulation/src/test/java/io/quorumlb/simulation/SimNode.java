@@ -179,7 +179,7 @@ final class SimNode {
         frozen--;
         if (frozen == 0) {
             frozenSinceStep = frozenSinceStep.plus(now().since(clock.at(frozenSince)));
-            world.thawed(world.scheduler.nowNanos() - frozenSince);
+            world.thawed(id, world.scheduler.nowNanos() - frozenSince);
             disturbedAt = world.scheduler.nowNanos();
             world.log.thaw(this);
             wake();
@@ -318,6 +318,7 @@ final class SimNode {
 
     private void woken() {
         indexWhenWoken = world.log.committed();
+        world.checks.resumed(this);
     }
 
     /** Returns the last index committed anywhere when this node started or last woke from a pause. */

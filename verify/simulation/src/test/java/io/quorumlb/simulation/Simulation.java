@@ -119,7 +119,6 @@ final class Simulation {
         }
         configure(new ArrayDeque<>(world.topology.configuration()));
         convergeWithin(SETUP_MAX);
-        world.checks.setUp();
         world.coverage.clearChecked();
         watchService();
     }

@@ -59,7 +59,7 @@ final class StatusChecks {
                 continue;
             }
             for (ServiceHealth service : ServiceHealthEvaluator.of(observer.state(), observer.now())) {
-                if (isCurrent(observer.state().cluster(), service.listener())) {
+                if (isCurrent(observer.state().cluster(), world.checks.canon.latest(), service.listener())) {
                     contradiction(observer, service).ifPresent(fact -> {
                         String claim = "%s reports listener %s as %s"
                                 .formatted(observer.id, service.listener().name(), service.state());
@@ -79,10 +79,10 @@ final class StatusChecks {
     }
 
     /** A node that is cut off from the log reports on the configuration that it has, which may be gone. */
-    private boolean isCurrent(ClusterState seen, Listener listener) {
-        ClusterState latest = world.checks.canon.latest();
+    static boolean isCurrent(ClusterState seen, ClusterState latest, Listener listener) {
         return listener.equals(latest.model().listeners().get(listener.id()))
-                && seen.model().disabledVips().equals(latest.model().disabledVips())
+                && seen.model().disabledVips().contains(listener.vip())
+                        == latest.model().disabledVips().contains(listener.vip())
                 && servingPool(seen, listener) == servingPool(latest, listener)
                 && seen.empty(servingPool(seen, listener)) == latest.empty(servingPool(latest, listener));
     }

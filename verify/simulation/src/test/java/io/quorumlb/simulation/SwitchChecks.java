@@ -1,6 +1,9 @@
 package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.pool.Primacy;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.EmptyPolicy;
@@ -15,9 +18,13 @@ import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.pipeline.ReadBack;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -26,7 +33,7 @@ import java.util.TreeMap;
 /** Checks the flow changes, installed flows and forwarding of each switch against the committed state. */
 final class SwitchChecks {
     static final int MARKER_TABLE = 250;
-    private static final int LISTENER_TABLE = 8;
+    static final int LISTENER_TABLE = 8;
 
     /** What the number of a set of slots over all enabled members has beside the pool's id. */
     static final int FAIL_OPEN = 0x10000;
@@ -34,13 +41,39 @@ final class SwitchChecks {
     private static final int SAMPLE = 8;
     private static final int CONNECTIONS = 4;
 
+    /** A node may request flows for a state that it replaced this long ago. */
+    private static final Duration OUTDATED_MAX = Duration.ofSeconds(5);
+
     private final World world;
     private final CommittedHistory canon;
+
+    /** By node, its applied index from each time on. */
+    private final SortedMap<NodeId, NavigableMap<Long, Long>> applied = new TreeMap<>();
+
     private int sampled;
 
     SwitchChecks(World world, CommittedHistory canon) {
         this.world = world;
         this.canon = canon;
+    }
+
+    void stepped(SimNode node) {
+        NavigableMap<Long, Long> indexes = appliedBy(node);
+        if (indexes.lastEntry().getValue() != node.state().appliedIndex()) {
+            indexes.put(world.now(), node.state().appliedIndex());
+        }
+    }
+
+    private NavigableMap<Long, Long> appliedBy(SimNode node) {
+        return applied.computeIfAbsent(node.id, _ -> new TreeMap<>(Map.of(Long.MIN_VALUE, 0L)));
+    }
+
+    /** Returns the oldest index whose state a node may still install. A restart can lower a node's index. */
+    private long oldestIndex(SimNode node) {
+        NavigableMap<Long, Long> indexes = appliedBy(node);
+        Long from = indexes.floorKey(world.now() - OUTDATED_MAX.toNanos());
+        return indexes.tailMap(Objects.requireNonNull(from)).values().stream()
+                .reduce(node.state().appliedIndex(), Math::min);
     }
 
     void changeWanted(SimNode node, FlowDelta delta) {
@@ -53,6 +86,8 @@ final class SwitchChecks {
         for (Flow flow : delta.add()) {
             if (flow.key().table() == MARKER_TABLE) {
                 marked(node, flow);
+            } else if (flow.key().table() == LISTENER_TABLE) {
+                requireReasonToOpen(node, flow, oldestIndex(node));
             }
         }
     }
@@ -94,6 +129,13 @@ final class SwitchChecks {
                                                     .expected()
                                                     .hex())
                                             .orElse("none")));
+        }
+        long oldest = canon.at(oldestIndex(node)).generationNumber(pool);
+        if (number < oldest) {
+            throw new InvariantViolation(
+                    Invariant.ONLY_COMMITTED_IS_INSTALLED,
+                    "%s installs generation %d of pool %d, but has had generation %d for %d ms"
+                            .formatted(node.id, number, pool, oldest, OUTDATED_MAX.toMillis()));
         }
     }
 
@@ -180,7 +222,7 @@ final class SwitchChecks {
             }
         });
         if (!touched) {
-            requireReasonToOpen(node);
+            node.ovs.flows().forEach(flow -> requireReasonToOpen(node, flow, 0));
         }
         node.ovs.lostForeign().ifPresent(flow -> {
             throw new InvariantViolation(Invariant.FOREIGN_FLOWS_STAY, "%s removed %s".formatted(node.id, flow));
@@ -195,24 +237,20 @@ final class SwitchChecks {
                 .anyMatch(flow -> flow.key().table() == LISTENER_TABLE && written(flow, Field.REG0) == set);
     }
 
-    /** Members that are not up get packets only when the policy says so and none was left. */
-    private void requireReasonToOpen(SimNode node) {
-        for (Flow flow : node.ovs.flows()) {
-            long set = flow.key().table() == LISTENER_TABLE ? written(flow, Field.REG0) : 0;
-            int pool = (int) set & (FAIL_OPEN - 1);
-            boolean opens = set >>> 16 == 1;
-            boolean rejects = set >>> 16 == 2;
-            if (rejects && !(canon.hadPolicy(pool, new EmptyPolicy.Reject()) && canon.wasEmpty(pool))) {
-                throw new InvariantViolation(
-                        Invariant.ONLY_ELIGIBLE_MEMBERS,
-                        "%s rejects clients of pool %d, which was never empty".formatted(node.id, pool));
-            }
-            boolean reason = canon.hadPolicy(pool, new EmptyPolicy.FailOpen()) && canon.wasEmpty(pool);
-            if (opens && !reason) {
-                throw new InvariantViolation(
-                        Invariant.ONLY_ELIGIBLE_MEMBERS,
-                        "%s fails open, but its pool always had healthy members".formatted(node.id));
-            }
+    /** A listener rejects clients or fails open only by its policy, and only if its pool was empty from an index on. */
+    private void requireReasonToOpen(SimNode node, Flow flow, long since) {
+        long set = flow.key().table() == LISTENER_TABLE ? written(flow, Field.REG0) : 0;
+        int pool = (int) set & (FAIL_OPEN - 1);
+        boolean opens = set >>> 16 == 1;
+        if (!opens && set >>> 16 != 2) {
+            return;
+        }
+        EmptyPolicy policy = opens ? new EmptyPolicy.FailOpen() : new EmptyPolicy.Reject();
+        if (!canon.hadPolicy(pool, policy) || !canon.wasEmpty(pool, since)) {
+            throw new InvariantViolation(
+                    Invariant.ONLY_ELIGIBLE_MEMBERS,
+                    "%s applies %s to pool %d, which lacks that policy or has not been empty since index %d"
+                            .formatted(node.id, policy, pool, since));
         }
     }
 
@@ -241,7 +279,13 @@ final class SwitchChecks {
                 .filter(member -> member.sameMember(then.member().get()))
                 .isPresent();
         // A converted pool has no lease yet.
-        boolean unleased = now.member().isEmpty() && canon.latest().model().isSinglePrimary(then.set());
+        boolean unleased = now.member().isEmpty()
+                && canon.latest().model().isSinglePrimary(then.set())
+                && canon.latest()
+                        .generation(then.set())
+                        .flatMap(PoolGeneration::primacy)
+                        .map(Primacy::unleased)
+                        .orElse(true);
         if (!moved && !same && !unleased) {
             throw new InvariantViolation(
                     Invariant.UNMOVED_SLOTS_KEEP_THEIR_MEMBER,

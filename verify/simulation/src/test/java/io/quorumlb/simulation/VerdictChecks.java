@@ -28,10 +28,12 @@ final class VerdictChecks {
     void proposed(SimNode leader, Command.CommitGeneration command) {
         ClusterState state = leader.state().cluster();
         requireHeldDownOut(leader, state, command);
-        if (panics(state, command)) {
-            // Then members take traffic, or cease to, whatever is known of their health.
-            return;
-        }
+        boolean panicked = state.generation(command.poolId())
+                .filter(before -> before.cause() == GenerationCause.PANIC)
+                .isPresent();
+        boolean panics = command.cause() == GenerationCause.PANIC
+                && (panicked
+                        || state.model().pools().find(command.poolId()).orElseThrow().guards().panic() > 0);
         for (Member member : state.model().membersOf(command.poolId())) {
             boolean held = state.heldHealth(member.id()).isPresent();
             if (held
@@ -46,6 +48,10 @@ final class VerdictChecks {
                     .filter(weight -> weight > 0)
                     .isPresent();
             boolean after = command.effectiveWeights().getOrDefault(member.id(), 0) > 0;
+            if (after ? panics : panicked) {
+                // Panic admits members whatever their health, and its end removes those that are not known to be up.
+                continue;
+            }
             if (!after
                     && state.model().isSinglePrimary(command.poolId())
                     && state.generation(command.poolId())
@@ -77,11 +83,25 @@ final class VerdictChecks {
         }
     }
 
-    private static boolean panics(ClusterState state, Command.CommitGeneration command) {
-        return command.cause() == GenerationCause.PANIC
-                || state.generation(command.poolId())
-                        .filter(before -> before.cause() == GenerationCause.PANIC)
-                        .isPresent();
+    /** Checks a generation that the state machine has accepted after writes that its plan did not see. */
+    static void requireNoWriteUndone(ClusterState before, ClusterState after, Command.CommitGeneration command) {
+        if (command.revision() == before.revision()) {
+            return;
+        }
+        Optional<PoolGeneration> last = before.generation(command.poolId());
+        for (TableMember admitted : after.generation(command.poolId()).orElseThrow().eligible()) {
+            boolean wanted = before.model()
+                    .members()
+                    .find(admitted.id())
+                    .filter(member -> before.acceptsTraffic(member) && member.ceiling() > 0)
+                    .isPresent();
+            if (!wanted && last.filter(it -> it.serves(admitted.id())).isEmpty()) {
+                throw new InvariantViolation(
+                        Invariant.GENERATIONS_UNDO_NO_WRITE,
+                        "generation %d, planned from revision %d, admits member %d, which is out at revision %d"
+                                .formatted(command.number(), command.revision(), admitted.id(), before.revision()));
+            }
+        }
     }
 
     private void require(SimNode leader, Member member, Health health) {

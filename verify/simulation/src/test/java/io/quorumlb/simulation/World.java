@@ -1,5 +1,6 @@
 package io.quorumlb.simulation;
 
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -20,7 +22,7 @@ import java.util.function.Supplier;
 final class World {
     private static final Duration STALLS_COUNT_FOR = Duration.ofSeconds(10);
 
-    private record Stall(long endedAt, long nanos) {}
+    private record Stall(NodeId node, long endedAt, long nanos) {}
 
     final WorldSettings settings;
     final Coverage coverage = new Coverage();
@@ -50,6 +52,9 @@ final class World {
 
     /** Decides whether a node's controller crashes before the next bundle of a split change. */
     Predicate<SimNode> crashesBetweenBundles = _ -> false;
+
+    /** Runs just before a node's proposal reaches its Raft log. */
+    BiConsumer<SimNode, Command> beforeProposal = (_, _) -> {};
 
     World(WorldSettings settings, PlantedBug planted, Transcript transcript) {
         var dice = new SeededRandom(settings.seed());
@@ -125,15 +130,15 @@ final class World {
         runUntil(now() + time.toNanos());
     }
 
-    void thawed(long nanos) {
-        stalls.addLast(new Stall(now(), nanos));
+    void thawed(NodeId node, long nanos) {
+        stalls.addLast(new Stall(node, now(), nanos));
     }
 
-    /** Returns the longest time that a node lately stood still: messages waited that long in its inbox. */
-    Duration longestRecentStall() {
+    /** Returns the longest recent pause of either of two nodes. Messages waited that long in its inbox. */
+    Duration recentStall(NodeId one, NodeId other) {
         long since = now() - STALLS_COUNT_FOR.toNanos();
         return Duration.ofNanos(stalls.stream()
-                .filter(stall -> stall.endedAt >= since)
+                .filter(stall -> stall.endedAt >= since && (stall.node.equals(one) || stall.node.equals(other)))
                 .mapToLong(Stall::nanos)
                 .max()
                 .orElse(0));
