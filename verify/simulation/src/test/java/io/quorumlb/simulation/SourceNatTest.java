@@ -32,7 +32,7 @@ class SourceNatTest {
     void connectionOpenedWithoutItsControllerIsCopiedAfterTheRestart() {
         opener.stop();
         ClientConnection connection = open(1);
-        ClientConnection halfOpen = startHandshake(2);
+        ClientConnection halfOpen = startHandshake(2, opener);
         requireRelayWithoutReset(connection);
 
         opener.start();
@@ -112,6 +112,52 @@ class SourceNatTest {
     }
 
     @Test
+    void copiesOfAFailedCallAreRepeated() {
+        Fault unreachable = new FaultGenerator(world, dice).slowReplication(third, 100);
+        world.run(Duration.ofSeconds(3));
+        unreachable.on().run();
+        ClientConnection connection = open(1);
+        world.run(Duration.ofSeconds(6));
+        assertEquals(List.of(opener, other), holders(connection));
+
+        unreachable.off().run();
+        world.run(Duration.ofSeconds(6));
+        assertEquals(world.nodes(), holders(connection));
+    }
+
+    @Test
+    void nodesMergeAllTablesWhenNoneIsComplete() {
+        world.run(Duration.ofSeconds(3));
+        // Only transfers can spread the connections now.
+        var faults = new FaultGenerator(world, dice);
+        world.nodes().forEach(node -> faults.slowReplication(node, 100).on().run());
+        List<ClientConnection> connections = List.of(open(1, opener), open(2, other), open(3, third));
+        world.run(Duration.ofSeconds(1));
+
+        world.nodes().forEach(SimNode::freeze);
+        world.run(Duration.ofSeconds(2));
+        world.nodes().forEach(SimNode::thaw);
+        world.run(Duration.ofSeconds(10));
+
+        connections.forEach(connection -> assertEquals(world.nodes(), holders(connection)));
+    }
+
+    @Test
+    void intactNodeKeepsAConnectionThroughTwoFailures() {
+        ClientConnection connection = open(1);
+        world.run(Duration.ofSeconds(3));
+        other.stop();
+        opener.ovs.stop();
+        world.run(Duration.ofSeconds(1));
+        opener.ovs.start();
+        world.run(Duration.ofSeconds(10));
+
+        assertEquals(world.nodes(), holders(connection));
+        assertEquals(new Fate.Delivered(), connection.request(opener, ACK));
+        assertEquals(new Fate.Delivered(), connection.reply(ACK));
+    }
+
+    @Test
     @Tag("long")
     void peerWhoseQueueOverflowsGetsAllConnections() {
         Fault unreachable = new FaultGenerator(world, dice).slowReplication(third, 100);
@@ -142,18 +188,22 @@ class SourceNatTest {
         assertEquals(0, status(other).totals().resets());
     }
 
-    private ClientConnection startHandshake(int client) {
+    private ClientConnection startHandshake(int client, SimNode node) {
         var tuple = new ClientConnection.Tuple(
                 Protocol.TCP, new Ipv4Address(0x0a32_0000 + client), 10_000 + client, world.topology.vip());
         var connection = new ClientConnection(world, new Exclusions(world), tuple);
-        assertEquals(new Fate.Delivered(), connection.request(opener, SYN));
+        assertEquals(new Fate.Delivered(), connection.request(node, SYN));
         assertEquals(new Fate.Delivered(), connection.reply(SYN | ACK));
         return connection;
     }
 
     private ClientConnection open(int client) {
-        ClientConnection connection = startHandshake(client);
-        assertEquals(new Fate.Delivered(), connection.request(opener, ACK));
+        return open(client, opener);
+    }
+
+    private ClientConnection open(int client, SimNode node) {
+        ClientConnection connection = startHandshake(client, node);
+        assertEquals(new Fate.Delivered(), connection.request(node, ACK));
         return connection;
     }
 
