@@ -2,6 +2,7 @@ package io.quorumlb.consensus.log;
 
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.pool.GenerationCause;
+import io.quorumlb.feature.Feature;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,9 +24,6 @@ import java.util.concurrent.Executor;
  * @param <T> a command in the form that the log appends
  */
 public final class ProposalQueue<T> {
-    /** The first feature level at which an entry may have several commands. */
-    public static final int GROUPS_SINCE = 3;
-
     /** The most commands in one entry. */
     public static final int GROUP_COMMANDS_MAX = 128;
 
@@ -67,7 +65,8 @@ public final class ProposalQueue<T> {
      * Proposes a command. A full lane gives {@link ProposeOutcome.NotLeader}, because nothing was written.
      *
      * @param bytes the command's size in the log
-     * @param featureLevel the committed level; below {@value #GROUPS_SINCE} the command gets its own entry at once
+     * @param featureLevel the committed level; without {@link Feature#GROUPED_ENTRIES} the command gets its own entry at
+     *     once
      */
     public CompletableFuture<ProposeOutcome> propose(Command command, T payload, int bytes, int featureLevel) {
         Lane lane = isWrite(command) ? writes : decisions;
@@ -75,7 +74,7 @@ public final class ProposalQueue<T> {
         if (!lane.admit(proposal)) {
             return CompletableFuture.completedFuture(NOT_WRITTEN);
         }
-        if (featureLevel < GROUPS_SINCE) {
+        if (!Feature.GROUPED_ENTRIES.isEnabledAt(featureLevel)) {
             lane.append(List.of(proposal));
         } else {
             lane.enqueue(proposal);

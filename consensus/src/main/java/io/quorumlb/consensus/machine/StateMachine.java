@@ -25,8 +25,8 @@ import io.quorumlb.consensus.machine.state.RequestCache;
 import io.quorumlb.consensus.machine.webhook.MemberEvents;
 import io.quorumlb.consensus.machine.webhook.VipEvents;
 import io.quorumlb.consensus.machine.webhook.WebhookCommands;
-import io.quorumlb.consensus.revision.FairShare;
 import io.quorumlb.consensus.revision.Revision;
+import io.quorumlb.feature.Feature;
 import java.util.Optional;
 
 /** The deterministic state machine: nodes that apply the same commands in the same order reach the same state. */
@@ -35,9 +35,6 @@ public final class StateMachine {
     public static final String INTERNAL_ERROR = "internal_error";
 
     private StateMachine() {}
-
-    /** The first feature level at which the state keeps a revision history. */
-    private static final int REVISIONS_SINCE = 1;
 
     /** Applies a command and returns the next state and the outcome. A rejected command leaves the state unchanged. */
     public static ApplyResult apply(ClusterState state, Command command) {
@@ -69,7 +66,7 @@ public final class StateMachine {
         ApplyResult applied = dispatch(state, command, checkpoint);
         ClusterState next = MemberEvents.publish(state, HandoverUpdate.after(state, applied.state()));
         next = VipEvents.publish(state, next, command);
-        boolean recorded = next.revision() != state.revision() && next.featureLevel() >= REVISIONS_SINCE;
+        boolean recorded = next.revision() != state.revision() && next.supports(Feature.REVISION_HISTORY);
         return new ApplyResult(recorded ? next.with(revision(state, next, command)) : next, applied.outcome());
     }
 
@@ -100,7 +97,7 @@ public final class StateMachine {
         };
         long write = after.requests().audit().last();
         String caller =
-                command instanceof Command.Requested(Origin origin, var _) && after.featureLevel() >= FairShare.SINCE
+                command instanceof Command.Requested(Origin origin, var _) && after.supports(Feature.FAIR_SHARES)
                         ? origin.author().map(author -> author.caller().name()).orElse("")
                         : "";
         return Revision.between(

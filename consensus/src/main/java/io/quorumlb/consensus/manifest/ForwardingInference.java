@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import java.util.ArrayDeque;
@@ -27,9 +28,6 @@ import java.util.stream.Stream;
  * switched, so the request is rejected instead.
  */
 public final class ForwardingInference {
-    /** The feature level that introduced source NAT. */
-    private static final int SOURCE_NAT_SINCE = 2;
-
     private static final int LISTED_MAX = 20;
 
     private final Model model;
@@ -67,7 +65,7 @@ public final class ForwardingInference {
             ClusterState cluster,
             Optional<LabelSelector> pruned,
             Predicate<String> isShared) {
-        if (open.isEmpty() || cluster.featureLevel() < SOURCE_NAT_SINCE) {
+        if (open.isEmpty() || !cluster.supports(Feature.SOURCE_NAT)) {
             return new Result(desired, List.of());
         }
         var inference = new ForwardingInference(

@@ -11,6 +11,7 @@ import io.quorumlb.consensus.revision.MemberTimers;
 import io.quorumlb.consensus.revision.MemberTimers.DrainDeadline;
 import io.quorumlb.consensus.revision.MemberTimers.Hold;
 import io.quorumlb.consensus.revision.Revision;
+import io.quorumlb.feature.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,9 +27,6 @@ import java.util.function.Function;
  * time.
  */
 final class TimerUndo {
-    /** The first feature level at which a batch may have timer commands. */
-    private static final int BATCHED_SINCE = 2;
-
     private final ClusterState state;
     private final Revision revision;
     private final SortedMap<Long, Configuration> since;
@@ -48,7 +46,7 @@ final class TimerUndo {
         SortedSet<Integer> members =
                 new TreeSet<>(revision.reverseDelta().timers().old().keySet());
         members.addAll(revision.reverseDelta().timers().created());
-        boolean batched = state.featureLevel() >= BATCHED_SINCE;
+        boolean batched = state.supports(Feature.BATCHED_TIMERS);
         if (revision.cause() != Revision.Cause.WRITE || (!batched && members.size() != 1)) {
             return Optional.empty();
         }

@@ -13,9 +13,6 @@ import io.quorumlb.net.IpAddress;
  */
 public record ClusterNode(
         NodeId id, IpAddress address, VotingRole role, String disk, Enrollment enrollment, boolean witness) {
-    /** The feature level from which a node can be a witness. */
-    public static final int WITNESS_SINCE = 3;
-
     /** Creates a forwarder. */
     public ClusterNode(NodeId id, IpAddress address, VotingRole role, String disk, Enrollment enrollment) {
         this(id, address, role, disk, enrollment, false);

@@ -1,13 +1,12 @@
 package io.quorumlb.consensus.model;
 
+import io.quorumlb.feature.Feature;
+
 /**
  * The version of the Raft log format that this build supports. Nodes report their levels to each other, the leader
  * commits the minimum, and no entry may require more than that. This allows mixed versions during a rolling upgrade.
  */
 public final class FeatureLevel {
-    /** Incremented with the first new log field or value of a release. */
-    private static final int KNOWN = 3;
-
     /** The level of the previous release, the oldest one that may run beside this version. */
     public static final int PREVIOUS_RELEASE = 2;
 
@@ -20,6 +19,6 @@ public final class FeatureLevel {
 
     /** Returns the highest level that this version supports. */
     public static int known() {
-        return KNOWN;
+        return Feature.highestLevel();
     }
 }

@@ -22,9 +22,6 @@ public record Ownership(
     /** The state of a cluster that has never had an owned VIP. */
     public static final Ownership NONE = new Ownership(new TreeMap<>(), 0, new TreeMap<>());
 
-    /** The first feature level that has ownership entries. */
-    public static final int SINCE = 2;
-
     /** The highest revision. Switches compare revisions in a 32-bit field. */
     public static final long REVISION_MAX = 0xffff_ffffL;
 

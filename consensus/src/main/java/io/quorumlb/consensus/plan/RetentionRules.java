@@ -8,6 +8,7 @@ import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.pool.Retention;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.Protocol;
@@ -21,9 +22,6 @@ import java.util.TreeSet;
 
 /** Decides which members outside a pool's table keep their established connections, and when they lose them. */
 public final class RetentionRules {
-    /** The first feature level whose generations have a {@link Retention}. */
-    public static final int LEVEL = 2;
-
     private final ClusterState state;
     private final Pool pool;
     private final PoolView view;
@@ -50,7 +48,7 @@ public final class RetentionRules {
     static Decision decide(ClusterState state, Pool pool, PoolView view, List<TableMember> next) {
         var rules = new RetentionRules(state, pool, view);
         // The state machine releases all members of a single-primary pool but the primary.
-        if (state.featureLevel() >= LEVEL && !pool.singlePrimary()) {
+        if (state.supports(Feature.CONNECTION_RETENTION) && !pool.singlePrimary()) {
             state.generation(pool.id()).ifPresent(current -> rules.decide(current, next));
         }
         return new Decision(

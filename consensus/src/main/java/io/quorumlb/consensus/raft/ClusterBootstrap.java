@@ -11,6 +11,7 @@ import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.consensus.wire.SnapshotSecrets;
 import io.quorumlb.consensus.wire.WebhookCodec;
 import io.quorumlb.disk.DurableFiles;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.proto.v1.ClusterSnapshot;
 import io.quorumlb.proto.v1.PoolOrBuilder;
 import io.quorumlb.proto.v1.VotingRole;
@@ -167,13 +168,13 @@ public record ClusterBootstrap(String identity, SortedSet<NodeId> nodes) {
             throws IOException {
         ClusterSnapshot.Builder snapshot =
                 ClusterSnapshot.parseFrom(state.state()).toBuilder().clearNodes();
-        if (snapshot.getFeatureLevel() > 0) {
+        if (Feature.COMMITTED_MEMBERSHIP.isEnabledAt(snapshot.getFeatureLevel())) {
             // At feature level 0 only the identity file lists the nodes.
             members.forEach(node -> snapshot.addNodes(io.quorumlb.proto.v1.ClusterNode.newBuilder()
                     .setId(node.id().value())
                     .setAddress(node.address().toString())
                     .setRole(VotingRole.VOTING_ROLE_VOTER)
-                    .setWitness(node.witness() && snapshot.getFeatureLevel() >= ClusterNode.WITNESS_SINCE)));
+                    .setWitness(node.witness() && Feature.WITNESSES.isEnabledAt(snapshot.getFeatureLevel()))));
         }
         if (snapshot.getPoolsList().stream().anyMatch(PoolOrBuilder::getSinglePrimary)) {
             ClusterSnapshot fenced = SnapshotCodec.toWire(Primaries.fenceAll(state(state)));

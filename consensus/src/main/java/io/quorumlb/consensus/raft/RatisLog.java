@@ -14,6 +14,7 @@ import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.consensus.wire.GroupCodec;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.proto.v1.LogEntry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -302,7 +303,10 @@ public final class RatisLog implements ReplicatedLog {
         long start = System.nanoTime();
         int level = stateMachine.featureLevel();
         // The planner has no clock, so the leader sets the time that all nodes record.
-        LogEntry wire = EntryCodec.toWire(level > 0 ? command.proposedAt(System.currentTimeMillis()) : command);
+        LogEntry wire = EntryCodec.toWire(
+                Feature.PROPOSAL_TIMESTAMPS.isEnabledAt(level)
+                        ? command.proposedAt(System.currentTimeMillis())
+                        : command);
         return queue.propose(command, wire, wire.getSerializedSize(), level).thenApply(outcome -> {
             if (outcome instanceof ProposeOutcome.Committed) {
                 commits.increment();

@@ -7,9 +7,6 @@ package io.quorumlb.consensus.revision;
  * @param held the units that a caller may hold for every {@code free} units that remain
  */
 public record FairShare(int held, int free) {
-    /** The first feature level at which the replicated tables are shared fairly. */
-    public static final int SINCE = 3;
-
     /** Returns true if a caller holds more than its share. */
     public boolean isExceeded(long own, long remaining) {
         return own * free > remaining * held;

@@ -3,6 +3,7 @@ package io.quorumlb.consensus.webhook;
 import io.quorumlb.consensus.model.ObjectName;
 import io.quorumlb.consensus.monitor.CaCertificates;
 import io.quorumlb.consensus.monitor.ProbeTls;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.net.PlainText;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -60,9 +61,9 @@ public record WebhookPatch(
         attemptsMax.ifPresent(count -> requireRange("max_attempts", Integer.toUnsignedLong(count), 1, 10_000));
     }
 
-    /** Returns true if nodes below feature level 3 do not know a kind or type of event. */
-    public static boolean needsLevelThree(String event) {
-        return !ALL.contains(event.split("\\.", 2)[0]);
+    /** Returns the feature that added a kind or type of event; empty if webhooks have always had it. */
+    public static Optional<Feature> requiredFeature(String event) {
+        return ALL.contains(event.split("\\.", 2)[0]) ? Optional.empty() : Optional.of(Feature.VIP_EVENTS);
     }
 
     private static void requireEvent(String event) {

@@ -8,6 +8,7 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.ObjectName;
 import io.quorumlb.consensus.webhook.WebhookPatch;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.proto.v1.LevelProto;
 import io.quorumlb.proto.v1.UpdateMember;
 import io.quorumlb.proto.v1.UpdatePool;
@@ -70,7 +71,11 @@ public final class FeatureLevels {
             case WebhookSettings settings ->
                 Math.max(
                         required(settings),
-                        settings.getEventsList().stream().anyMatch(WebhookPatch::needsLevelThree) ? 3 : 0);
+                        settings.getEventsList().stream()
+                                .flatMap(event -> WebhookPatch.requiredFeature(event).stream())
+                                .mapToInt(Feature::level)
+                                .max()
+                                .orElse(0));
             case Message part -> required(part);
             case EnumValueDescriptor enumValue -> enumValue.getOptions().getExtension(LevelProto.valueSince);
             case List<?> parts ->

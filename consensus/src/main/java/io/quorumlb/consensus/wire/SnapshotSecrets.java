@@ -8,6 +8,7 @@ import io.quorumlb.consensus.webhook.WebhookQueue;
 import io.quorumlb.consensus.webhook.WebhookSecret;
 import io.quorumlb.consensus.webhook.WebhookUrl;
 import io.quorumlb.consensus.webhook.Webhooks;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.net.SecretHeaders;
 import io.quorumlb.net.SecretSteps;
 import io.quorumlb.proto.v1.ClusterSnapshot;
@@ -27,9 +28,6 @@ import java.util.stream.Stream;
 
 /** Removes the secrets from the snapshot of a backup, and puts them or their masks back at a restore. */
 public final class SnapshotSecrets {
-    /** Below this level an older version may restore the backup, and it could not unpack the secrets. */
-    private static final int PACKED_SINCE = 3;
-
     // Older clients print these two in their list of omitted secrets. No real pool can have this name.
     private static final String PACK_POOL = "(all)";
     private static final String PACK_HEADER = "packed-secrets";
@@ -105,7 +103,7 @@ public final class SnapshotSecrets {
      * from an unencrypted one. So the masked snapshot gets a revision 0 with one header that holds every secret.
      */
     public static ClusterSnapshot packed(ClusterSnapshot snapshot) {
-        if (snapshot.getFeatureLevel() < PACKED_SINCE || names(snapshot).isEmpty()) {
+        if (!Feature.PACKED_SECRETS.isEnabledAt(snapshot.getFeatureLevel()) || names(snapshot).isEmpty()) {
             return snapshot;
         }
         ClusterSnapshot.Builder secrets = ClusterSnapshot.newBuilder();

@@ -8,6 +8,7 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.model.RequestId;
+import io.quorumlb.feature.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ProposalQueueTest {
-    private static final int LEVEL = ProposalQueue.GROUPS_SINCE;
+    private static final int LEVEL = Feature.GROUPED_ENTRIES.level();
     private static final ProposeOutcome NOT_WRITTEN = new ProposeOutcome.NotLeader(Optional.empty());
     private static final Command DECISION = new Command.AdvanceClock(1);
     private static final Command WRITE = new Command.Requested(

@@ -12,6 +12,7 @@ import io.quorumlb.consensus.model.Enrollment;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.consensus.model.VotingRole;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -74,7 +75,7 @@ final class MembershipCluster implements AutoCloseable {
     /** Commits a node as {@code node add} or {@code node replace} does, then its data directory. Does not start it. */
     TestNode admit(NodeId id, int host, VotingRole role) throws Exception {
         admissions++;
-        Enrollment enrollment = level >= Enrollment.SINCE ? Enrollment.of(admissions) : Enrollment.NONE;
+        Enrollment enrollment = Feature.ENROLLMENTS.isEnabledAt(level) ? Enrollment.of(admissions) : Enrollment.NONE;
         var awaited = new ClusterNode(id, address(host), role, "", enrollment);
         commit(new Command.SetNode(committed(id), awaited));
         ClusterNode seen = awaited.withDisk(enrollment.stamp("joiner " + admissions));

@@ -3,8 +3,8 @@ package io.quorumlb.consensus.wire;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.quorumlb.consensus.log.ProposalQueue;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.proto.v1.CommandGroup;
 import io.quorumlb.proto.v1.LogEntry;
 import io.quorumlb.proto.v1.Origin;
@@ -31,7 +31,7 @@ class GroupCodecTest {
     @Test
     void groupKeepsItsOrderAndNeedsItsFeatureLevel() {
         assertEquals(List.of(FIRST, SECOND), parse(GROUP));
-        assertEquals(ProposalQueue.GROUPS_SINCE, FeatureLevels.required(GROUP));
+        assertEquals(Feature.GROUPED_ENTRIES.level(), FeatureLevels.required(GROUP));
     }
 
     @Test

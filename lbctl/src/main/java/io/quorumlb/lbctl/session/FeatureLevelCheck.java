@@ -9,6 +9,7 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ForwardingClientCall;
 import io.grpc.MethodDescriptor;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.Forwarding;
@@ -25,9 +26,6 @@ import java.util.stream.Stream;
  * would report success and, for example, create a {@code nat} pool in place of a {@code source_nat} pool.
  */
 final class FeatureLevelCheck implements ClientInterceptor {
-    /** Lower levels need no check, which saves their writes a request. */
-    private static final int CHECKED_LEVEL_MIN = 2;
-
     /** A node that ignores this value uses it anyway. */
     private static final EnumValueDescriptor NAT = Forwarding.FORWARDING_NAT.getValueDescriptor();
 
@@ -49,7 +47,8 @@ final class FeatureLevelCheck implements ClientInterceptor {
                 if (request instanceof Message message && isWrite(message)) {
                     requirements(message)
                             .max(Comparator.comparingInt(Requirement::level))
-                            .filter(highest -> highest.level() >= CHECKED_LEVEL_MIN)
+                            // Fields older than source NAT need no check, which saves their writes a request.
+                            .filter(highest -> Feature.SOURCE_NAT.isEnabledAt(highest.level()))
                             .ifPresent(FeatureLevelCheck.this::require);
                 }
                 super.sendMessage(request);

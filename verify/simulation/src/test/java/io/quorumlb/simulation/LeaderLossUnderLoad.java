@@ -1,12 +1,12 @@
 package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.log.Leadership;
-import io.quorumlb.consensus.log.ProposalQueue;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.model.RequestId;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.simulated.log.SimulatedLog;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,7 +66,7 @@ final class LeaderLossUnderLoad {
     /** Runs the scenario, and calls the action when other writers must stop. */
     void run(Runnable stopOtherWrites) {
         int start = world.log.chosen().size();
-        boolean groups = world.checks.canon.latest().featureLevel() >= ProposalQueue.GROUPS_SINCE;
+        boolean groups = world.checks.canon.latest().supports(Feature.GROUPED_ENTRIES);
         writeBurst();
         for (int loss = 0; loss < LOSSES; loss++) {
             world.run(dice.millis(400, 900));

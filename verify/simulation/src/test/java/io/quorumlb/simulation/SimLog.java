@@ -1,10 +1,10 @@
 package io.quorumlb.simulation;
 
-import io.quorumlb.consensus.log.ProposalQueue;
 import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.consensus.wire.FeatureLevels;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.simulated.log.LogSettings;
 import io.quorumlb.simulated.log.SimulatedLog;
 import java.time.Duration;
@@ -113,7 +113,7 @@ final class SimLog {
         }
         SimulatedLog.Chosen chosen = model.chosen().get((int) index - 1);
         return Math.max(
-                chosen.grouped() ? ProposalQueue.GROUPS_SINCE : 0,
+                chosen.grouped() ? Feature.GROUPED_ENTRIES.level() : 0,
                 chosen.command()
                         .map(command -> FeatureLevels.required(EntryCodec.toWire(command)))
                         .orElse(0));

@@ -13,6 +13,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import java.util.Map;
@@ -26,9 +27,6 @@ import java.util.TreeMap;
  * belongs to no host. A VIP also keeps its kind of announcement, BGP or ARP/ND, for as long as it exists.
  */
 public final class AddressChecks {
-    /** The first feature level at which a VIP may lie inside a segment, and node addresses are checked. */
-    private static final int SINCE = 2;
-
     private final ClusterState before;
     private final Model next;
     /** The first member with each address; filled when the first new VIP is checked. */
@@ -69,10 +67,15 @@ public final class AddressChecks {
 
     private Optional<String> checkOwnedVip(IpAddress vip, Segment segment) {
         Segment.Network network = segment.network(vip.family()).orElseThrow();
-        if (before.featureLevel() < SINCE) {
+        if (!before.supports(Feature.VIP_OWNERSHIP)) {
             return Optional.of(
                     "VIP %s is inside segment '%s' (%s), which needs feature level %d, but the cluster is at %d: upgrade all nodes first, or use a VIP outside every segment"
-                            .formatted(vip, segment.name(), segment.prefixes(), SINCE, before.featureLevel()));
+                            .formatted(
+                                    vip,
+                                    segment.name(),
+                                    segment.prefixes(),
+                                    Feature.VIP_OWNERSHIP.level(),
+                                    before.featureLevel()));
         }
         if (network.prefix().reserves(vip)) {
             return Optional.of("VIP %s is the network or broadcast address of segment '%s' (%s): choose a host address"
@@ -178,7 +181,7 @@ public final class AddressChecks {
 
     /** On a shared link the switch takes all packets for these addresses, which would cut off a host that has one. */
     private Optional<Rejected> checkNewSources(Segment segment) {
-        if (before.featureLevel() < SINCE) {
+        if (!before.supports(Feature.NODE_ADDRESS_CHECKS)) {
             return Optional.empty();
         }
         Optional<Segment> old = before.model().segments().find(segment.id());
@@ -231,7 +234,7 @@ public final class AddressChecks {
 
     /** Released versions do not check node addresses, so one that a node already has stays valid. */
     private static boolean isExempt(ClusterState state, IpAddress address) {
-        return state.featureLevel() < SINCE || nodeAt(state, address).isPresent();
+        return !state.supports(Feature.NODE_ADDRESS_CHECKS) || nodeAt(state, address).isPresent();
     }
 
     /** Returns the node that has the address in the committed membership. */

@@ -15,6 +15,7 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.MemberKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,12 +34,6 @@ import java.util.function.Function;
  * ConfigValidator} validates them after the last edit.
  */
 final class ConfigTransaction {
-    /**
-     * The first feature level at which retired members leave the base automatically: when a member is added, or when
-     * there are too many.
-     */
-    private static final int COMPACTED_SINCE = 1;
-
     private final ClusterState before;
     private final Runnable checkpoint;
     private IdMap<Segment> segments;
@@ -268,7 +263,7 @@ final class ConfigTransaction {
                         memberIndex(poolId).retired.get(member.key()))
                 .map(members::get);
         superseded.ifPresent(this::remove);
-        if (superseded.isEmpty() && member.weight() > 0 && before.featureLevel() >= COMPACTED_SINCE) {
+        if (superseded.isEmpty() && member.weight() > 0 && before.supports(Feature.AUTOMATIC_COMPACTION)) {
             // The base changes anyway, and dropping the retired members moves no more slots than keeping them.
             removeRetired(poolId);
         }
@@ -382,7 +377,7 @@ final class ConfigTransaction {
         touched.retiring.put(member.poolId(), subject);
         MemberIndex known = memberIndex(member.poolId());
         boolean tooManyRetired = MemberEdits.tooManyRetired(known.retired.size(), known.retiredWeight, known.weight);
-        if (tooManyRetired && before.featureLevel() >= COMPACTED_SINCE) {
+        if (tooManyRetired && before.supports(Feature.AUTOMATIC_COMPACTION)) {
             removeRetired(member.poolId());
         }
     }

@@ -12,6 +12,7 @@ import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.ReplyKey;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.feature.Feature;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -46,7 +47,7 @@ final class ConfigValidator {
         this.before = transaction.before().model();
         this.next = next;
         this.touched = transaction.touched();
-        this.sharingMax = transaction.before().featureLevel() > 0 ? ReplyKey.SHARING_MAX : 1;
+        this.sharingMax = transaction.before().supports(Feature.SHARED_MEMBER_PORTS) ? ReplyKey.SHARING_MAX : 1;
     }
 
     /**

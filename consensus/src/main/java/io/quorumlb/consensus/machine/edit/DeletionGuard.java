@@ -10,6 +10,7 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.TableCache;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.Movement;
 import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.maglev.SlotTable;
@@ -29,9 +30,6 @@ import java.util.stream.Collectors;
  * so an excessive deletion is rejected instead.
  */
 final class DeletionGuard {
-    /** The first feature level at which this guard applies. */
-    private static final int SINCE = 1;
-
     private static final int ALL = 100;
 
     /** The maximum number of member names in a message. */
@@ -48,7 +46,7 @@ final class DeletionGuard {
      */
     static Optional<Rejected> check(ClusterState before, Model next, Pool pool) {
         Optional<PoolGeneration> current = before.generation(pool.id());
-        if (before.featureLevel() < SINCE
+        if (!before.supports(Feature.DELETION_GUARD)
                 || current.isEmpty()
                 || before.overriddenGuards(pool).contains(Guard.DISRUPTION)
                 || before.model().listenersReaching(pool.id()).isEmpty()
@@ -84,7 +82,7 @@ final class DeletionGuard {
             ClusterState before, Model next, Listener listener, IntUnaryOperator serving) {
         Listener present = before.model().listeners().get(listener.id());
         Pool pool = next.pools().get(listener.poolId());
-        if (before.featureLevel() < SINCE
+        if (!before.supports(Feature.DELETION_GUARD)
                 || present == null
                 || pool == null
                 || present.poolId() == pool.id()

@@ -11,6 +11,7 @@ import io.quorumlb.consensus.revision.MemberTimers;
 import io.quorumlb.consensus.revision.MemberTimers.DrainDeadline;
 import io.quorumlb.consensus.revision.MemberTimers.Ramp;
 import io.quorumlb.consensus.revision.Timers;
+import io.quorumlb.feature.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +23,6 @@ import java.util.TreeMap;
 public final class MemberTimerExpiry {
     /** The maximum number of timers per entry. The rest fire when the clock next advances. */
     private static final int DUE_MAX = 1000;
-
-    /** The first feature level at which a deletion that was rejected at a drain's deadline is retried. */
-    private static final int RETRY_SINCE = 1;
 
     /** The delay between those retries. It is long because each retry creates a revision. */
     private static final long RETRY_MILLIS = 600_000;
@@ -61,7 +59,7 @@ public final class MemberTimerExpiry {
         }
         ClusterState edited = applyEdits(now, raises, deletions);
         remaining.keySet().removeIf(id -> isDeleted(edited.model(), id));
-        if (now.featureLevel() >= RETRY_SINCE) {
+        if (now.supports(Feature.DELETION_RETRY)) {
             remaining.replaceAll((id, timers) -> now.timers()
                     .of(id)
                     .drain()

@@ -5,6 +5,7 @@ import io.quorumlb.consensus.machine.state.ClusterState.LastIds;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
 import java.util.OptionalInt;
@@ -16,9 +17,6 @@ import java.util.TreeSet;
  * reused as late as possible. By then no flow, counter or probe of its earlier object remains.
  */
 public final class ObjectIds {
-    /** The first feature level at which IDs are reused. */
-    private static final int REUSE_SINCE = 1;
-
     public static final int MAX = 65_535;
     private static final int ALL = 100;
     private static final int SCARCE_PERCENT = 80;
@@ -35,7 +33,7 @@ public final class ObjectIds {
     static OptionalInt next(ClusterState before, LastIds last, ObjectKind kind, IdMap<?> now) {
         int max = max(kind);
         int start = last(last, kind);
-        if (before.featureLevel() < REUSE_SINCE) {
+        if (!before.supports(Feature.ID_REUSE)) {
             return start < max ? OptionalInt.of(start + 1) : OptionalInt.empty();
         }
         IdMap<?> previous = objects(before.model(), kind);
@@ -56,9 +54,9 @@ public final class ObjectIds {
     public static SortedSet<ObjectKind> nearlyExhausted(ClusterState state) {
         SortedSet<ObjectKind> scarce = new TreeSet<>();
         for (ObjectKind kind : ObjectKind.values()) {
-            long used = state.featureLevel() < REUSE_SINCE
-                    ? last(state.lastIds(), kind)
-                    : objects(state.model(), kind).size();
+            long used = state.supports(Feature.ID_REUSE)
+                    ? objects(state.model(), kind).size()
+                    : last(state.lastIds(), kind);
             if (used * ALL >= (long) max(kind) * SCARCE_PERCENT) {
                 scarce.add(kind);
             }

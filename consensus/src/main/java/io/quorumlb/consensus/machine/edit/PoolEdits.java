@@ -14,6 +14,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.revision.MemberTimers;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableError;
 import io.quorumlb.net.EmptyPolicy;
@@ -25,12 +26,6 @@ import java.util.function.Predicate;
 
 /** Applies pool edits. Members and generations are handled elsewhere. */
 public final class PoolEdits {
-    /** The first feature level at which a changed monitor goes through a trial before it can empty a pool. */
-    private static final int MONITOR_TRIED_SINCE = 1;
-
-    /** The first feature level at which the total slot count is limited. */
-    private static final int SLOTS_LIMITED_SINCE = 1;
-
     /**
      * The maximum total slot count of all pools. Each slot is a flow in every switch, and a node reads all flows back
      * when it starts.
@@ -150,7 +145,7 @@ public final class PoolEdits {
      * unknown.
      */
     private static boolean needsTrial(ClusterState before, Pool pool, HealthMonitor monitor) {
-        return before.featureLevel() >= MONITOR_TRIED_SINCE
+        return before.supports(Feature.MONITOR_TRIAL)
                 && !monitor.equals(pool.monitor())
                 && before.generation(pool.id())
                         .filter(generation -> !generation.eligible().isEmpty())
@@ -183,7 +178,7 @@ public final class PoolEdits {
 
     /** Rejects a configuration that exceeds the slot limit and has more slots than before. */
     static Optional<Rejected> tooManySlots(ClusterState before, Model next) {
-        if (before.featureLevel() < SLOTS_LIMITED_SINCE) {
+        if (!before.supports(Feature.SLOT_LIMIT)) {
             return Optional.empty();
         }
         long slots = slots(next);

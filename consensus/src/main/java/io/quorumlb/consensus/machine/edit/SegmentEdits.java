@@ -11,6 +11,7 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpFamily;
 import java.util.List;
 import java.util.Optional;
@@ -20,9 +21,6 @@ import java.util.stream.Collectors;
 
 /** Applies and validates segment edits. */
 final class SegmentEdits {
-    /** The first feature level at which a segment can gain or lose an address family. */
-    private static final int FAMILIES_CHANGE_SINCE = 2;
-
     private SegmentEdits() {}
 
     static Outcome create(ConfigTransaction transaction, Segment segment) {
@@ -46,13 +44,13 @@ final class SegmentEdits {
             transaction.put(next);
         } else if (present.isRenumberedBy(desired)) {
             return prefixChangeRejected(present, desired, "create another segment");
-        } else if (transaction.before().featureLevel() < FAMILIES_CHANGE_SINCE) {
+        } else if (!transaction.before().supports(Feature.SEGMENT_FAMILY_CHANGES)) {
             return prefixChangeRejected(
                     present,
                     desired,
                     "adding or removing an address family needs feature level %d, the cluster is at %d: upgrade all nodes first"
                             .formatted(
-                                    FAMILIES_CHANGE_SINCE, transaction.before().featureLevel()));
+                                    Feature.SEGMENT_FAMILY_CHANGES.level(), transaction.before().featureLevel()));
         } else {
             transaction.putWithOtherNetworks(next);
         }

@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.feature.Feature;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -17,7 +18,6 @@ import java.util.function.ToLongFunction;
  * members. A configuration that already exceeds a limit may still shrink.
  */
 public final class SizeLimits {
-    private static final int SINCE = 2;
     public static final long MAX = 1 << 19;
 
     private SizeLimits() {}
@@ -41,7 +41,7 @@ public final class SizeLimits {
     }
 
     private static Optional<Long> exceeded(ClusterState before, Model next, ToLongFunction<Model> counter) {
-        if (before.featureLevel() < SINCE) {
+        if (!before.supports(Feature.SIZE_LIMITS)) {
             return Optional.empty();
         }
         long count = counter.applyAsLong(next);

@@ -14,6 +14,7 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.model.VotingRole;
+import io.quorumlb.feature.Feature;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -27,8 +28,8 @@ public final class MembershipCommands {
     /** The maximum number of nodes in a cluster. */
     static final int NODES_MAX = 100;
 
-    /** The maximum below feature level 2, whose nodes all gossip with each other. */
-    static final int NODES_MAX_RELEASED = 16;
+    /** The maximum without {@link Feature#LARGE_CLUSTERS}. */
+    static final int SMALL_CLUSTER_NODES_MAX = 16;
 
     /** The maximum number of voters. Every write waits for a majority of them. */
     static final int VOTERS_MAX = 5;
@@ -83,7 +84,7 @@ public final class MembershipCommands {
         if (taken.isPresent()) {
             return ApplyResults.rejected(state, Cause.INVALID, "node.address", taken.get());
         }
-        int nodesMax = state.featureLevel() >= 2 ? NODES_MAX : NODES_MAX_RELEASED;
+        int nodesMax = state.supports(Feature.LARGE_CLUSTERS) ? NODES_MAX : SMALL_CLUSTER_NODES_MAX;
         if (members.size() > nodesMax) {
             return ApplyResults.rejected(
                     state, Cause.LIMIT, "node.id", "a cluster can have at most %d nodes".formatted(nodesMax));

@@ -1,10 +1,10 @@
 package io.quorumlb.consensus.machine.state;
 
 import io.quorumlb.consensus.model.Caller;
-import io.quorumlb.consensus.revision.FairShare;
 import io.quorumlb.consensus.revision.Holdings;
 import io.quorumlb.consensus.revision.Holdings.Holding;
 import io.quorumlb.consensus.revision.SlidingList;
+import io.quorumlb.feature.Feature;
 import java.util.List;
 import java.util.Optional;
 
@@ -53,9 +53,9 @@ public record AuditTrail(List<WriteRecord> records, Holdings holdings) {
         if (all.size() <= COUNT_MAX) {
             return new AuditTrail(all, held);
         }
-        WriteRecord evicted = featureLevel < FairShare.SINCE
-                ? all.getFirst()
-                : held.selectEviction(all.stream(), AuditTrail::holder, Holding::olderCount);
+        WriteRecord evicted = Feature.FAIR_SHARES.isEnabledAt(featureLevel)
+                ? held.selectEviction(all.stream(), AuditTrail::holder, Holding::olderCount)
+                : all.getFirst();
         int at = SlidingList.search(all, WriteRecord::sequence, evicted.sequence());
         return new AuditTrail(all.replacing(at, at + 1, List.of()), held.withoutOldest(holder(evicted), 0));
     }

@@ -22,12 +22,12 @@ import io.quorumlb.consensus.pool.PoolHandover;
 import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.pool.SlotMappingChange;
 import io.quorumlb.consensus.revision.Configuration;
-import io.quorumlb.consensus.revision.FairShare;
 import io.quorumlb.consensus.revision.MemberTimers;
 import io.quorumlb.consensus.revision.Revision;
 import io.quorumlb.consensus.revision.RevisionHistory;
 import io.quorumlb.consensus.revision.Timers;
 import io.quorumlb.consensus.webhook.Webhooks;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.ConnectionReset;
@@ -230,10 +230,15 @@ public record ClusterState(
         return withResets(kept);
     }
 
+    /** Returns true if the committed feature level enables the feature. */
+    public boolean supports(Feature feature) {
+        return feature.isEnabledAt(featureLevel);
+    }
+
     /** Returns a copy with the change appended to the revision history. */
     public ClusterState with(Revision change) {
         return withRevisions(
-                featureLevel >= FairShare.SINCE
+                supports(Feature.FAIR_SHARES)
                         ? revisions.withFairEviction(change, configuration())
                         : revisions.with(change));
     }
@@ -310,7 +315,7 @@ public record ClusterState(
 
     public ClusterState with(SlotFunction function) {
         // Versions at feature level 0 do not record that a choice was made.
-        return withHashing(new SlotHashing(function, hashing.chosen() || featureLevel > 0));
+        return withHashing(new SlotHashing(function, hashing.chosen() || supports(Feature.SLOT_FUNCTION_CHOICE)));
     }
 
     /** Returns the ID of the pool that gets a listener's traffic: its fallback pool while its own is empty. */

@@ -6,6 +6,7 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.feature.Feature;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -14,20 +15,17 @@ import java.util.TreeSet;
 /**
  * Decides whether a leader's proposal is still valid after writes that were committed while it was in flight.
  *
- * <p>From feature level {@value #TOLERATED_SINCE} on, a generation is built from the revision that it was planned from,
+ * <p>With {@link Feature#CONCURRENT_WRITES}, a generation is built from the revision that it was planned from,
  * as if it had been committed just before those writes; the next generation reflects them. It is rejected only if it
  * would undo one of the writes. A generation with basis {@link Basis#PREVIOUS} that only removes members undoes none,
  * so no write load can keep a dead member in the table.
  */
 public final class ConcurrentWrites {
-    /** The first feature level at which proposals survive concurrent writes. */
-    private static final int TOLERATED_SINCE = 2;
-
     private ConcurrentWrites() {}
 
     /** Returns true if the cluster's feature level lets proposals survive concurrent writes. */
     public static boolean tolerated(ClusterState state) {
-        return state.featureLevel() >= TOLERATED_SINCE;
+        return state.supports(Feature.CONCURRENT_WRITES);
     }
 
     /** Returns a model with the pool and its members as they were planned; empty if that revision cannot be used. */

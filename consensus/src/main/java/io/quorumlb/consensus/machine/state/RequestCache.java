@@ -10,6 +10,7 @@ import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.consensus.revision.FairShare;
 import io.quorumlb.consensus.revision.Holdings;
 import io.quorumlb.consensus.revision.Holdings.Holding;
+import io.quorumlb.feature.Feature;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -50,12 +51,6 @@ public record RequestCache(
     private static final long MINUTES_KEPT = 10;
 
     private static final long MINUTE_MILLIS = 60_000;
-
-    /**
-     * The first feature level at which far-future timestamps are rejected, and results are evicted while the clock is
-     * stalled.
-     */
-    private static final int BOUNDED_SINCE = 1;
 
     /** The year 2020. An earlier replicated clock was never set, so it cannot bound the next timestamp. */
     private static final long CLOCK_SET_MILLIS = 1_577_836_800_000L;
@@ -158,7 +153,7 @@ public record RequestCache(
     }
 
     private static Optional<Caller> sharingCaller(Origin origin, int featureLevel) {
-        return origin.author().map(AuditInfo::caller).filter(_ -> featureLevel >= FairShare.SINCE);
+        return origin.author().map(AuditInfo::caller).filter(_ -> Feature.FAIR_SHARES.isEnabledAt(featureLevel));
     }
 
     private static FairShare share(Caller caller) {
@@ -182,7 +177,7 @@ public record RequestCache(
 
     /** Rejects an implausibly late timestamp. The replicated clock would adopt it and could never go back. */
     public Optional<Outcome.Rejected> checkClockJump(long millis, int featureLevel) {
-        return featureLevel < BOUNDED_SINCE
+        return !Feature.CLOCK_BOUNDS.isEnabledAt(featureLevel)
                         || clockMillis < CLOCK_SET_MILLIS
                         || millis - clockMillis <= AHEAD_MAX_MILLIS
                 ? Optional.empty()
@@ -199,7 +194,7 @@ public record RequestCache(
      * @param millis the time of the next write on the leader's clock
      */
     public RequestCache evictIfClockStalled(long millis, int featureLevel) {
-        if (featureLevel < BOUNDED_SINCE || !isStalled(millis) || !isFull()) {
+        if (!Feature.CLOCK_BOUNDS.isEnabledAt(featureLevel) || !isStalled(millis) || !isFull()) {
             return this;
         }
         long[] revisions = minutes.values().stream()
@@ -242,7 +237,7 @@ public record RequestCache(
     public RequestCache with(Origin origin, Outcome.Done done, ClusterState before) {
         int level = before.featureLevel();
         Optional<Caller> caller = sharingCaller(origin, level);
-        boolean unchanged = level >= FairShare.SINCE && done.revision() == before.revision();
+        boolean unchanged = Feature.FAIR_SHARES.isEnabledAt(level) && done.revision() == before.revision();
         AuditTrail trail = origin.author()
                 .map(author -> audit.with(
                         new WriteRecord(

@@ -20,6 +20,7 @@ import io.quorumlb.consensus.model.Overflow;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.revision.MemberTimers;
 import io.quorumlb.consensus.revision.Timers;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import java.util.List;
@@ -49,9 +50,6 @@ public final class Confinement {
             new Kind(ObjectKind.LOAD_BALANCER, Model::loadBalancers),
             new Kind(ObjectKind.PREFIX_LIST, Model::prefixLists),
             new Kind(ObjectKind.LISTENER, Model::listeners));
-
-    /** The first feature level at which timers, reachable members and shared capacities are checked too. */
-    private static final int EFFECTS_SINCE = 3;
 
     private final Caller tenant;
     private final Model before;
@@ -85,7 +83,7 @@ public final class Confinement {
                         WRITABLE.stream(),
                         kind -> confinement.checkChanges(kind, applied.state().model()))
                 .or(() ->
-                        state.featureLevel() >= EFFECTS_SINCE && applied.state().revision() != state.revision()
+                        state.supports(Feature.TENANT_EFFECT_CHECKS) && applied.state().revision() != state.revision()
                                 ? confinement.checkEffects(state.timers(), applied.state())
                                 : Optional.empty())
                 .map(rejection -> new ApplyResult(state, rejection))

@@ -4,22 +4,20 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.webhook.WebhookEvent;
 import io.quorumlb.consensus.webhook.WebhookEventType;
+import io.quorumlb.feature.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Queues a webhook event for each VIP that a command has given a new owner, in the log entry of that change. */
 public final class VipEvents {
-    /** The first feature level at which every node queues these events. */
-    private static final int SINCE = 3;
-
     private VipEvents() {}
 
     /** Returns the state after a command, with the events queued. */
     public static ClusterState publish(ClusterState before, ClusterState after, Command command) {
         Command inner = command instanceof Command.Requested write ? write.command() : command;
         if (after.webhooks().isEmpty()
-                || after.featureLevel() < SINCE
+                || !after.supports(Feature.VIP_EVENTS)
                 || !(inner instanceof Command.AssignVips assign)) {
             return after;
         }

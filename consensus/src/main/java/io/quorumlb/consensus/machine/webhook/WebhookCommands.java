@@ -11,6 +11,7 @@ import io.quorumlb.consensus.webhook.WebhookEvent;
 import io.quorumlb.consensus.webhook.WebhookEventType;
 import io.quorumlb.consensus.webhook.WebhookQueue;
 import io.quorumlb.consensus.webhook.Webhooks;
+import io.quorumlb.feature.Feature;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -20,9 +21,6 @@ public final class WebhookCommands {
     /** As a first state these are not sent, or the first webhook would receive an event for every service and node. */
     private static final List<WebhookEventType> NORMAL =
             List.of(WebhookEventType.SERVICE_SERVING, WebhookEventType.SERVICE_IDLE, WebhookEventType.NODE_SERVING);
-
-    /** The first feature level at which a new webhook replaces one that was restored without its secrets. */
-    private static final int REPLACES_OMITTED_SINCE = 3;
 
     private WebhookCommands() {}
 
@@ -50,7 +48,7 @@ public final class WebhookCommands {
     private static ApplyResult create(ClusterState state, Webhook webhook, long stream) {
         Optional<WebhookQueue> existing = state.webhooks().find(webhook.name());
         if (existing.isPresent()) {
-            if (state.featureLevel() >= REPLACES_OMITTED_SINCE
+            if (state.supports(Feature.WEBHOOK_REPLACEMENT)
                     && existing.get().webhook().omittedSecret().isPresent()) {
                 return put(state, WebhookQueue.empty(webhook, stream));
             }

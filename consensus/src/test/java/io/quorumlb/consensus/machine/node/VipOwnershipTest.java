@@ -21,7 +21,6 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.ownership.NodeLink;
-import io.quorumlb.consensus.ownership.Ownership;
 import io.quorumlb.consensus.ownership.VipAssignment;
 import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.consensus.webhook.TestWebhooks;
@@ -31,6 +30,7 @@ import io.quorumlb.consensus.webhook.WebhookQueue;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.consensus.wire.StateDigest;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
@@ -64,7 +64,7 @@ class VipOwnershipTest {
 
     @BeforeEach
     void configure() {
-        commit(new Command.SetFeatureLevel(Ownership.SINCE));
+        commit(new Command.SetFeatureLevel(Feature.VIP_OWNERSHIP.level()));
         SortedMap<NodeId, IpAddress> gateways = new TreeMap<>();
         SortedMap<NodeId, SortedMap<String, NodeLink>> links = new TreeMap<>();
         List<ClusterNode> members = new ArrayList<>();

@@ -2,6 +2,7 @@ package io.quorumlb.simulated.log;
 
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.feature.Feature;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.function.IntUnaryOperator;
@@ -63,6 +64,6 @@ public record LogSettings(
 
     /** Returns a command as the log stores it: from feature level 1, it may carry the time of its proposal. */
     Command withTimestamp(Command command, int level) {
-        return level > 0 ? command.proposedAt(wallMillis.getAsLong()) : command;
+        return Feature.PROPOSAL_TIMESTAMPS.isEnabledAt(level) ? command.proposedAt(wallMillis.getAsLong()) : command;
     }
 }

@@ -12,7 +12,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
-import io.quorumlb.consensus.ownership.Ownership;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.CommittedChange;
@@ -86,7 +86,7 @@ class OwnedVipApiTest {
     @BeforeAll
     void start() throws Exception {
         cluster = DevCluster.start(ports);
-        assertTrue(cluster.await(state -> state.ready() && state.cluster().featureLevel() >= Ownership.SINCE, TIMEOUT));
+        assertTrue(cluster.await(state -> state.ready() && state.cluster().supports(Feature.VIP_OWNERSHIP), TIMEOUT));
         for (int node = 1; node <= 3; node++) {
             channels.put(
                     "n" + node,

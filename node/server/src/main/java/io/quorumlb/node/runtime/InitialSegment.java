@@ -15,6 +15,7 @@ import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.disk.DurableFiles;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.node.core.state.NodeState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -44,9 +45,6 @@ public final class InitialSegment implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("node");
     private static final String FILE = "initial-segment.json";
     private static final int RETRY_MILLIS = 250;
-
-    /** Segments have routers from this level on. */
-    private static final int FEATURE_LEVEL = 2;
 
     private final Thread thread;
 
@@ -132,7 +130,7 @@ public final class InitialSegment implements AutoCloseable {
         }
         if (leads
                 && !cluster.nodes().members().isEmpty()
-                && cluster.featureLevel() >= FEATURE_LEVEL
+                && cluster.supports(Feature.SEGMENT_ROUTERS)
                 && propose.apply(new Command.CreateSegment(segment)).get()
                         instanceof ProposeOutcome.Committed(Outcome.Rejected rejected)
                 && rejected.cause() != Outcome.Cause.ALREADY_EXISTS) {

@@ -10,8 +10,8 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.consensus.ownership.NodeLink;
-import io.quorumlb.consensus.ownership.Ownership;
 import io.quorumlb.consensus.ownership.VipAssignment;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.proto.v1.AddNodeRequest;
@@ -45,7 +45,7 @@ class VipEvacuationTest {
     private final StandaloneCluster site = StandaloneCluster.serving();
 
     VipEvacuationTest() throws IOException, InterruptedException {
-        var _ = site.node.commit(new Command.SetFeatureLevel(Ownership.SINCE));
+        var _ = site.node.commit(new Command.SetFeatureLevel(Feature.VIP_OWNERSHIP.level()));
         var _ = site.node.commit(new Command.BootstrapCluster(List.of(
                 new ClusterNode(StandaloneNode.N1, IpAddress.parse("192.0.2.11"), VotingRole.VOTER, "disk"),
                 new ClusterNode(N4, IpAddress.parse("192.0.2.14"), VotingRole.NON_VOTER, "other disk"))));
@@ -107,7 +107,7 @@ class VipEvacuationTest {
 
     @Test
     void dryRunsOfMembershipChangesDescribeThemAndChangeNothing() {
-        var _ = site.node.commit(new Command.SetFeatureLevel(ClusterNode.WITNESS_SINCE));
+        var _ = site.node.commit(new Command.SetFeatureLevel(Feature.WITNESSES.level()));
         List<Command> before = site.node.log.proposed();
 
         var added = dryRun(DryRunRequest.newBuilder()

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.FieldMask;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.command.Command;
-import io.quorumlb.consensus.ownership.Ownership;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.consensus.pool.Suspicion;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.node.core.gossip.state.EntryContent;
 import io.quorumlb.node.core.gossip.state.EntryKey;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
@@ -70,7 +70,7 @@ class WebUiStatusTest extends WebUiFixture {
 
     @Test
     void showsForwardingModesAndVipOwners() throws IOException {
-        var _ = node.commit(new Command.SetFeatureLevel(Ownership.SINCE));
+        var _ = node.commit(new Command.SetFeatureLevel(Feature.VIP_OWNERSHIP.level()));
         var _ = node.api()
                 .apply(ApplyRequest.newBuilder()
                         .setSite(Site.newBuilder()

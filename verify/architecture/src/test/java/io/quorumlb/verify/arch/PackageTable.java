@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 final class PackageTable {
     static final String ROOT = "io.quorumlb.";
 
+    /** The package that every other may use. */
+    private static final String SHARED = "feature";
+
     private static final String GRPC = "io.grpc";
     private static final String JACKSON = "tools.jackson";
     private static final String NETTY = "io.netty";
@@ -117,6 +120,7 @@ final class PackageTable {
     private static final SortedMap<String, Row> ROWS = new TreeMap<>();
 
     static {
+        pure(SHARED);
         pure("net");
         pure("maglev", "net");
         pure("consensus.monitor", "maglev", "net");
@@ -562,7 +566,7 @@ final class PackageTable {
     private PackageTable() {}
 
     /**
-     * The dependencies that one package may use beside itself and the JDK.
+     * The dependencies that one package may use beside itself, {@link #SHARED} and the JDK.
      *
      * @param pure true if it may use only the side-effect-free parts of the JDK
      * @param everything true for a wiring package, which may use all of the project's packages
@@ -571,7 +575,8 @@ final class PackageTable {
      */
     record Row(boolean pure, boolean everything, SortedSet<String> packages, List<String> libraries) {
         boolean uses(String packageName) {
-            return packages.stream().anyMatch(used -> packageName.equals(used) || packageName.startsWith(used + "."));
+            return packageName.equals(SHARED)
+                    || packages.stream().anyMatch(used -> packageName.equals(used) || packageName.startsWith(used + "."));
         }
 
         void with(String... prefixes) {

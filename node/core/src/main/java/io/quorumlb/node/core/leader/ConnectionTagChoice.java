@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.leader;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.node.core.proposal.Proposals;
 import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
@@ -8,14 +9,12 @@ import io.quorumlb.node.core.state.StepContext;
 
 /** Turns the replicated connection table on, on the leader, once every node supports it. */
 public final class ConnectionTagChoice {
-    private static final int LEVEL = 2;
-
     private ConnectionTagChoice() {}
 
     public static void tick(StepContext step) {
         ClusterState cluster = step.log().cluster();
         if (cluster.connectionTag().isPresent()
-                || cluster.featureLevel() < LEVEL
+                || !cluster.supports(Feature.CONNECTION_TABLE)
                 || !Proposals.mayPropose(step, ProposalTopic.CONNECTION_TAG.key())) {
             return;
         }

@@ -5,6 +5,7 @@ import io.quorumlb.consensus.machine.state.ClusterNodes;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.proposal.Proposals;
 import io.quorumlb.node.core.proposal.state.ProposalTopic;
@@ -24,15 +25,13 @@ import java.util.Optional;
  * table.
  */
 public final class MembershipChanges {
-    private static final int FEATURE_LEVEL_MIN = 1;
-
     private MembershipChanges() {}
 
     public static void tick(StepContext step) {
         // Runs once per heartbeat. The commands are idempotent.
         if (Proposals.mayPropose(step, ProposalTopic.MEMBERSHIP.key())
                 && step.now.reached(step.gossip().nextHeartbeat())
-                && step.log().cluster().featureLevel() >= FEATURE_LEVEL_MIN) {
+                && step.log().cluster().supports(Feature.COMMITTED_MEMBERSHIP)) {
             NodeState state = step.state();
             next(state, step.now)
                     .ifPresent(command -> Proposals.propose(step, ProposalTopic.MEMBERSHIP.key(), command));
@@ -65,7 +64,7 @@ public final class MembershipChanges {
             boolean witness = state.settings().membership().isWitness(node);
             if (address == null
                     || disk.isEmpty()
-                    || (witness && state.cluster().featureLevel() < ClusterNode.WITNESS_SINCE)) {
+                    || (witness && !state.cluster().supports(Feature.WITNESSES))) {
                 return Optional.empty();
             }
             initialNodes.add(new ClusterNode(node, address, VotingRole.VOTER, disk).withWitness(witness));

@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.plan.Verdicts;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.node.core.gossip.state.EntryKey;
 import io.quorumlb.node.core.gossip.state.RecordEntry;
 import io.quorumlb.node.core.gossip.state.RecordVersion;
@@ -87,9 +88,9 @@ final class PlanningScope {
     }
 
     private static int proposalsMax(StepContext step) {
-        return step.log().cluster().featureLevel() < ProposalQueue.GROUPS_SINCE
-                ? UNGROUPED_PROPOSALS_MAX
-                : ProposalQueue.GROUP_COMMANDS_MAX;
+        return step.log().cluster().supports(Feature.GROUPED_ENTRIES)
+                ? ProposalQueue.GROUP_COMMANDS_MAX
+                : UNGROUPED_PROPOSALS_MAX;
     }
 
     /** Makes pools due no later than the given time. */

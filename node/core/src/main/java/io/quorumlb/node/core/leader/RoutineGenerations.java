@@ -7,6 +7,7 @@ import io.quorumlb.consensus.plan.Plan;
 import io.quorumlb.consensus.plan.PoolView;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.Health;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.node.core.leader.state.PoolHistory;
 import io.quorumlb.node.core.memo.Deadlines;
 import io.quorumlb.node.core.proposal.Proposals;
@@ -111,7 +112,7 @@ final class RoutineGenerations {
     }
 
     private static boolean isGrouped(StepContext step) {
-        return step.log().cluster().featureLevel() >= ProposalQueue.GROUPS_SINCE;
+        return step.log().cluster().supports(Feature.GROUPED_ENTRIES);
     }
 
     private static long inFlight(StepContext step) {

@@ -2,6 +2,7 @@ package io.quorumlb.node.core.leader;
 
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.node.core.install.HashFingerprint;
 import io.quorumlb.node.core.proposal.Proposals;
@@ -20,8 +21,6 @@ public final class SlotFunctionChoice {
     /** Best first. A single node on the kernel datapath verifies both. */
     private static final List<SlotFunction> CANDIDATES = List.of(SlotFunction.PACKET_MARK, SlotFunction.DP_HASH);
 
-    private static final int PACKET_MARK_LEVEL = 2;
-
     /** Longer than a newly started node needs to verify its slot functions. */
     private static final Duration FINGERPRINT_WAIT = Duration.ofSeconds(15);
 
@@ -29,7 +28,7 @@ public final class SlotFunctionChoice {
 
     public static void tick(StepContext step) {
         if (!Proposals.mayPropose(step, ProposalTopic.SLOT_FUNCTION.key())
-                || step.log().cluster().featureLevel() == 0
+                || !step.log().cluster().supports(Feature.SLOT_FUNCTION_CHOICE)
                 || !FeatureLevelUpgrade.isSettled(step)
                 || !isUndecided(step.log().cluster())) {
             return;
@@ -37,7 +36,7 @@ public final class SlotFunctionChoice {
         // Nodes that have verified the packet mark are about to raise the level.
         Optional<SlotFunction> best = bestVerified(step)
                 .filter(function -> function != SlotFunction.PACKET_MARK
-                        || step.log().cluster().featureLevel() >= PACKET_MARK_LEVEL);
+                        || step.log().cluster().supports(Feature.PACKET_MARK));
         if (best.isPresent()) {
             step.logEvent(
                     Severity.INFO,
@@ -51,7 +50,7 @@ public final class SlotFunctionChoice {
     /** Returns true if the first members should wait, because the nodes are about to report their fingerprints. */
     static boolean pending(StepContext step) {
         return !step.now.reached(step.log().leadershipSince().plus(FINGERPRINT_WAIT))
-                && step.settings().featureLevel() > 0
+                && Feature.SLOT_FUNCTION_CHOICE.isEnabledAt(step.settings().featureLevel())
                 && isUndecided(step.log().cluster())
                 && (!HashFingerprint.allKnown(step.state())
                         || bestVerified(step).isPresent());

@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.vip;
 
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.gateway.state.VipOwnerState;
@@ -44,9 +45,6 @@ public final class AddressConflicts {
 
     private static final int CONFLICTS_PER_VIP_MAX = 8;
 
-    /** From this feature level on, the nodes know each other's MAC addresses. */
-    private static final int LINKS_LEVEL = 2;
-
     private AddressConflicts() {}
 
     /**
@@ -56,7 +54,7 @@ public final class AddressConflicts {
     static SortedMap<IpAddress, String> watched(
             StepContext step, SwitchIntent verified, SortedMap<IpAddress, String> ownedVips) {
         SortedMap<IpAddress, String> watched = new TreeMap<>(ownedVips);
-        if (step.log().cluster().featureLevel() < LINKS_LEVEL) {
+        if (!step.log().cluster().supports(Feature.NODE_LINKS)) {
             return watched;
         }
         verified.segments()

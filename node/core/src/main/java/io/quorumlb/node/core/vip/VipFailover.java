@@ -3,9 +3,9 @@ package io.quorumlb.node.core.vip;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.consensus.ownership.Ownership;
 import io.quorumlb.consensus.ownership.VipAssignment;
 import io.quorumlb.consensus.ownership.VipOwner;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.VipWithdrawal;
 import io.quorumlb.node.core.gateway.NodeRatings;
@@ -70,7 +70,7 @@ public final class VipFailover {
 
     public static void tick(StepContext step) {
         VipFailoverState state = step.gateways().vipFailover();
-        if (!Proposals.leads(step) || step.log().cluster().featureLevel() < Ownership.SINCE) {
+        if (!Proposals.leads(step) || !step.log().cluster().supports(Feature.VIP_OWNERSHIP)) {
             if (!state.unanswered().isEmpty() || state.proposedFrom().isPresent()) {
                 update(step, VipFailoverState.initial(step.now));
             }

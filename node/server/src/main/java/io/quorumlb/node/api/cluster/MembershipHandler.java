@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.Enrollment;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.consensus.wire.NodesCodec;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.api.error.ApiErrors;
@@ -98,7 +99,7 @@ public final class MembershipHandler {
         IpAddress address = request.getAddress().isEmpty() ? node.address() : address(request.getAddress());
         VotingRole role = node.role() == VotingRole.NON_VOTER ? VotingRole.NON_VOTER : VotingRole.JOINING;
         boolean moves = !address.equals(node.address());
-        if (moves && !node.isAwaited() && state.cluster().featureLevel() < Enrollment.SINCE) {
+        if (moves && !node.isAwaited() && !state.cluster().supports(Feature.ENROLLMENTS)) {
             throw ApiErrors.rejected(new Outcome.Rejected(
                     Outcome.Cause.LIMIT,
                     "address",
@@ -107,7 +108,7 @@ public final class MembershipHandler {
                             .formatted(
                                     node.id(),
                                     address,
-                                    Enrollment.SINCE,
+                                    Feature.ENROLLMENTS.level(),
                                     state.cluster().featureLevel())));
         }
         boolean repeated = node.isAwaited() && !moves && !node.enrollment().isNone();
@@ -117,7 +118,7 @@ public final class MembershipHandler {
     }
 
     private static Enrollment newEnrollment(NodeState state) {
-        return state.cluster().featureLevel() >= Enrollment.SINCE ? Enrollment.of(RANDOM.nextLong()) : Enrollment.NONE;
+        return state.cluster().supports(Feature.ENROLLMENTS) ? Enrollment.of(RANDOM.nextLong()) : Enrollment.NONE;
     }
 
     public static Command.RemoveNode of(RemoveNodeRequest request, NodeState state, MonotonicTime now) {

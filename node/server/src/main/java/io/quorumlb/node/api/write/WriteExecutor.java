@@ -15,6 +15,7 @@ import io.quorumlb.consensus.machine.state.RequestCache;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.consensus.wire.OriginCodec;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.node.api.call.ReadConsistency;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.error.StateRejection;
@@ -38,9 +39,6 @@ import java.util.stream.Stream;
  * the first attempt.
  */
 public final class WriteExecutor {
-    /** The feature level from which entries identify writes by their request, and carry responses and audit details. */
-    private static final int REQUESTS_SINCE = 2;
-
     private static final Command EMPTY_BATCH = new Command.Batch(List.of());
 
     /** The size up to which it does no harm if the Raft log rejects a write. */
@@ -160,7 +158,7 @@ public final class WriteExecutor {
         Origin origin = Commands.origin(WriteOptions.getDefaultInstance(), OriginCodec.content(EMPTY_BATCH));
         if (origin.author().isPresent()) {
             List<AuditChange> changes =
-                    watch.current().cluster().featureLevel() < REQUESTS_SINCE ? List.of() : List.of(change);
+                    watch.current().cluster().supports(Feature.WRITE_DETAILS) ? List.of(change) : List.of();
             if (writes.propose(new Command.Requested(withAuditDetails(origin, "", changes), EMPTY_BATCH))
                     instanceof Outcome.Rejected rejection) {
                 throw ApiErrors.rejected(rejection);
@@ -231,7 +229,7 @@ public final class WriteExecutor {
     private Command.Requested entry(WritePlan plan, Origin origin, String levelOneDigest) {
         ClusterState cluster = watch.current().cluster();
         Origin expecting = plan.withPrecondition(origin);
-        if (cluster.featureLevel() < REQUESTS_SINCE) {
+        if (!cluster.supports(Feature.WRITE_DETAILS)) {
             // A retry may reach a node of the earlier release, which must compute the same digest.
             return new Command.Requested(
                     withAuditDetails(expecting, plan.object(), List.of()).withContent(levelOneDigest), plan.command());
@@ -302,7 +300,7 @@ public final class WriteExecutor {
         if (done.isEmpty() && !(malformed && state.leader().isEmpty())) {
             // From level 2 on, only a write that this node has applied can have the digest of level 1.
             List<String> possible =
-                    state.cluster().featureLevel() < REQUESTS_SINCE ? digests : List.of(origin.content());
+                    !state.cluster().supports(Feature.WRITE_DETAILS) ? digests : List.of(origin.content());
             try {
                 for (int i = 0; i < possible.size() && done.isEmpty(); i++) {
                     done = committed(origin, possible.get(i));

@@ -1,0 +1,114 @@
+package io.quorumlb.feature;
+
+import java.util.Arrays;
+
+/**
+ * The behaviours that depend on the cluster's feature level, each with the level that enables it. Code asks for a
+ * feature by name and never compares a level with a number.
+ *
+ * <p>The state machine replays old Raft logs by these levels, so a released constant keeps its level. A new one takes
+ * the level after that of the previous release. A field that is only accepted or rejected as a whole needs just its
+ * {@code since} mark in the {@code .proto} file, but every marked level has at least one constant here.
+ */
+public enum Feature {
+    // Release 0.2.
+
+    /** The state keeps a history of revisions, which can be undone. */
+    REVISION_HISTORY(1),
+    /** The nodes and their voting status are committed. */
+    COMMITTED_MEMBERSHIP(1),
+    /** A command may carry the time of its proposal. */
+    PROPOSAL_TIMESTAMPS(1),
+    /** Far-future timestamps are rejected, and results of requests are evicted while the clock is stalled. */
+    CLOCK_BOUNDS(1),
+    /** Retired members leave a table's base when a member is added, or when there are too many. */
+    AUTOMATIC_COMPACTION(1),
+    /** Deleting members or moving a listener is subject to the disruption guard. */
+    DELETION_GUARD(1),
+    /** A deletion that was rejected at a drain's deadline is retried. */
+    DELETION_RETRY(1),
+    /** The IDs of deleted objects are reused. */
+    ID_REUSE(1),
+    /** A changed monitor goes through a trial before it can empty a pool. */
+    MONITOR_TRIAL(1),
+    /** The total slot count is limited. */
+    SLOT_LIMIT(1),
+    /** Several listeners may share a member port. */
+    SHARED_MEMBER_PORTS(1),
+    /** The state records that a slot function was chosen, and the leader chooses one for a new cluster. */
+    SLOT_FUNCTION_CHOICE(1),
+
+    // Release 0.3.
+
+    /** A VIP may lie inside a segment, and has a committed owner that answers ARP and NDP. */
+    VIP_OWNERSHIP(2),
+    /** A VIP or source address may not be the address of a node. */
+    NODE_ADDRESS_CHECKS(2),
+    /** The MAC addresses of the nodes' links are committed. */
+    NODE_LINKS(2),
+    /** A segment may have a router. */
+    SEGMENT_ROUTERS(2),
+    /** A segment can gain or lose an address family. */
+    SEGMENT_FAMILY_CHANGES(2),
+    /** A pool may forward by source NAT. */
+    SOURCE_NAT(2),
+    /** The nodes share one connection table. */
+    CONNECTION_TABLE(2),
+    /** A generation names the members outside its table that keep their connections. */
+    CONNECTION_RETENTION(2),
+    /** The packet mark may be the slot function. */
+    PACKET_MARK(2),
+    /** A proposed generation survives writes that were committed since it was planned. */
+    CONCURRENT_WRITES(2),
+    /** The listener-member pairs and the members of linked pools are limited. */
+    SIZE_LIMITS(2),
+    /** A cluster may have more than 16 nodes. */
+    LARGE_CLUSTERS(2),
+    /** Each admission of a node has its own enrollment, and with it its own Ratis peer ID. */
+    ENROLLMENTS(2),
+    /** A batch may have timer commands. */
+    BATCHED_TIMERS(2),
+    /** The entry of a write carries its response and the changes for its audit record. */
+    WRITE_DETAILS(2),
+
+    // Release 1.0.0.
+
+    /** One Raft log entry may have several commands. */
+    GROUPED_ENTRIES(3),
+    /** The request cache, the audit log and the revision history are shared fairly between callers. */
+    FAIR_SHARES(3),
+    /** A tenant's write is also checked for its effects on timers, reachable members and shared capacities. */
+    TENANT_EFFECT_CHECKS(3),
+    /** A node may be a witness. */
+    WITNESSES(3),
+    /** Webhooks receive an event when a VIP gets a new owner. */
+    VIP_EVENTS(3),
+    /** A new webhook replaces one that was restored without its secrets. */
+    WEBHOOK_REPLACEMENT(3),
+    /** A backup for a client that does not choose its secrets has them packed into one header. */
+    PACKED_SECRETS(3);
+
+    private static final int HIGHEST_LEVEL =
+            Arrays.stream(values()).mapToInt(Feature::level).max().orElseThrow();
+
+    private final int level;
+
+    Feature(int level) {
+        this.level = level;
+    }
+
+    /** Returns the lowest feature level that has this feature. */
+    public int level() {
+        return level;
+    }
+
+    /** Returns true if a cluster, node or backup at the given feature level has this feature. */
+    public boolean isEnabledAt(int featureLevel) {
+        return featureLevel >= level;
+    }
+
+    /** Returns the lowest level that has every feature. */
+    public static int highestLevel() {
+        return HIGHEST_LEVEL;
+    }
+}
