@@ -15,17 +15,17 @@ public sealed interface ConntrackZones {
     /** The number of zones over which the userspace datapath spreads the connection table; a power of two. */
     int SHARDS = 32;
 
-    /** Returns the zone of the connections to a shared member port that this node has announced to the others. */
-    int announced();
+    /** Returns the zone below those of shared member ports. No flow uses it; it fixes the numbers of the others. */
+    int reserved();
 
     /** Returns the zone of the TCP handshakes on a shared member port. */
     default int opening() {
-        return announced() + 1;
+        return reserved() + 1;
     }
 
     /** Returns the zone of the reply entries of shared member ports, for established connections and UDP flows. */
     default int established() {
-        return announced() + 2;
+        return reserved() + 2;
     }
 
     /** Returns the zone of source NAT connections between clients and VIPs. */
@@ -78,13 +78,13 @@ public sealed interface ConntrackZones {
     /** The layout of a node without a configured range: the highest zones. */
     record Unconfigured() implements ConntrackZones {
         @Override
-        public int announced() {
+        public int reserved() {
             return ZONE_MAX - 2;
         }
 
         @Override
         public int clientSide() {
-            return announced() - 1;
+            return reserved() - 1;
         }
 
         @Override
@@ -132,7 +132,7 @@ public sealed interface ConntrackZones {
         }
 
         @Override
-        public int announced() {
+        public int reserved() {
             return first;
         }
 

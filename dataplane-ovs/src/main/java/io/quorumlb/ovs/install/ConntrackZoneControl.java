@@ -141,13 +141,6 @@ final class ConntrackZoneControl {
         }
     }
 
-    /** Makes the node announce its connections on shared member ports to the other nodes again. */
-    void flushAnnounced(OpenFlowConnection flows) throws OpenFlowException {
-        if (uses.navigableKeySet().contains(zones.announced())) {
-            flows.flushZone(zones.announced());
-        }
-    }
-
     /** Returns the number of entries per zone; none if the switch does not respond within half a second. */
     TrackedConnections count() {
         try (var control = UnixControl.open(bridge.controlSocket(), COUNT_TIMEOUT)) {

@@ -78,14 +78,6 @@ public interface Datapath extends AutoCloseable {
      */
     void packetOut(int port, byte[] frame) throws DatapathException;
 
-    /**
-     * Makes the switch announce each connection's VIP to the other nodes again, on the client's next packet. Does
-     * nothing unless listeners share a member port.
-     *
-     * @throws DatapathException if the switch rejected the request or did not respond
-     */
-    void reannounceConnections() throws DatapathException;
-
     /** Returns the switch's connection table. Its calls run concurrently with the others. */
     ConnectionTable connections();
 

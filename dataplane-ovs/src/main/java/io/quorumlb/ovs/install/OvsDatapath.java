@@ -266,18 +266,6 @@ public final class OvsDatapath implements Datapath {
     }
 
     @Override
-    public void reannounceConnections() throws DatapathException {
-        lock();
-        try {
-            zoneManager.flushAnnounced(connect());
-        } catch (OpenFlowException failed) {
-            throw failure("change", failed);
-        } finally {
-            callLock.unlock();
-        }
-    }
-
-    @Override
     public ConnectionTable connections() {
         return connections;
     }

@@ -148,8 +148,8 @@ final class SimEffectPerformer {
                                 new NodeEvent.NameResolved(query, world.dns.respond(node.id, world.now()))));
             }
             case NodeEffect.SendFrames send -> node.ovs.send(send);
-            case NodeEffect.ResendVipMarks _, NodeEffect.ConnectNodes _ -> {
-                // The model's switches forget nothing.
+            case NodeEffect.ConnectNodes _ -> {
+                // The simulated network needs no connections.
             }
             case NodeEffect.ProbePeerPath check -> probePath(check);
             case NodeEffect.ReadNetwork _ -> {

@@ -106,20 +106,6 @@ class GatewayFailoverTest {
                         .size());
     }
 
-    /** Who gets replies from now on may have forgotten which VIPs were asked. */
-    @Test
-    void vipMarksAreResentWhenRepliesTakeAnotherPath() {
-        assertEquals(0, cluster.node(N2).wanted(NodeEffect.ResendVipMarks.class).size());
-        freeze(N3);
-        cluster.until(this::away, Duration.ofSeconds(3));
-        cluster.run(Duration.ofMillis(100));
-        assertEquals(1, cluster.node(N2).wanted(NodeEffect.ResendVipMarks.class).size());
-        thaw(N3);
-        cluster.until(() -> !away(), Duration.ofSeconds(30));
-        cluster.run(Duration.ofMillis(100));
-        assertEquals(2, cluster.node(N2).wanted(NodeEffect.ResendVipMarks.class).size());
-    }
-
     @Test
     void gatewaysOfAFrozenLeaderFailOverToo() {
         freeze(N1);

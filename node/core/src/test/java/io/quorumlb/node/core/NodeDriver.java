@@ -241,7 +241,6 @@ public final class NodeDriver {
             case NodeEffect.TakeFingerprint(long number, var _, var _) ->
                 deliver(new NodeEvent.FingerprintTaken(number, ovs.fingerprint));
             case NodeEffect.SendFrames _,
-                    NodeEffect.ResendVipMarks _,
                     NodeEffect.ResolveName _,
                     NodeEffect.ConnectNodes _ -> {
                 // Kept with the others.

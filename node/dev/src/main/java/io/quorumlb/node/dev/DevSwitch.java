@@ -121,11 +121,6 @@ final class DevSwitch implements Datapath {
     }
 
     @Override
-    public synchronized void reannounceConnections() throws DatapathException {
-        model.reannounceConnections();
-    }
-
-    @Override
     public ConnectionTable connections() {
         return new LockedTable();
     }

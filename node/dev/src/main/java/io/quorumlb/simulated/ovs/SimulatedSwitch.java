@@ -174,12 +174,6 @@ public final class SimulatedSwitch implements Datapath {
         }
 
         @Override
-        public void reannounceConnections() throws DatapathException {
-            // The simulation keeps no record of earlier notifications.
-            connect("change");
-        }
-
-        @Override
         public ConnectionTable connections() {
             return new SimulatedConnectionTable(SimulatedSwitch.this, () -> connect("use the connection table of"));
         }
@@ -244,11 +238,6 @@ public final class SimulatedSwitch implements Datapath {
     @Override
     public void packetOut(int port, byte[] frame) throws DatapathException {
         first.packetOut(port, frame);
-    }
-
-    @Override
-    public void reannounceConnections() throws DatapathException {
-        first.reannounceConnections();
     }
 
     @Override

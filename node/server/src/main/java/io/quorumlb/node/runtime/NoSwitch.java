@@ -83,11 +83,6 @@ final class NoSwitch implements Datapath, ConnectionTable {
     }
 
     @Override
-    public void reannounceConnections() throws DatapathException {
-        throw absent();
-    }
-
-    @Override
     public ConnectionTable connections() {
         return this;
     }

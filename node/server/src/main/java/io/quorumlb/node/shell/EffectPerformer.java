@@ -253,7 +253,6 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
                                 new NodeEvent.NameResolved(query, SourceResolver.resolve(query.source()))));
             case NodeEffect.SendFrames send -> spawn(effect, () -> sendFrames(send));
             case NodeEffect.ConnectNodes connect -> connect(connect);
-            case NodeEffect.ResendVipMarks _ -> spawn(effect, this::resendHandoverState);
             case NodeEffect.ProbePeerPath pathProbe -> probePath(pathProbe);
             case NodeEffect.ReadNetwork _ -> {
                 readNetwork(effect);
@@ -404,15 +403,6 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
         } catch (DatapathException e) {
             framesFailed.incrementAndGet();
             LOG.debug("frames out of port {} not sent: {}", send.port(), e.getMessage());
-        }
-    }
-
-    /** Best effort: state that has been quiet for 30 s is sent again anyway. */
-    private void resendHandoverState() {
-        try {
-            ports.datapath().reannounceConnections();
-        } catch (DatapathException e) {
-            LOG.debug("cannot resend to the other nodes: {}", e.getMessage());
         }
     }
 

@@ -306,7 +306,6 @@ final class StandaloneNode implements AutoCloseable {
             case NodeEffect.Gossip _,
                     NodeEffect.LogEvent _,
                     NodeEffect.SendFrames _,
-                    NodeEffect.ResendVipMarks _,
                     NodeEffect.ResolveName _,
                     NodeEffect.SendWebhook _,
                     NodeEffect.ObserveStatus _,

@@ -352,11 +352,6 @@ class EffectPerformerTest {
         }
 
         @Override
-        public void reannounceConnections() throws DatapathException {
-            throw new DatapathException(DatapathException.Outcome.REFUSED, "refused");
-        }
-
-        @Override
         public ConnectionTable connections() {
             throw new IllegalStateException("broken");
         }

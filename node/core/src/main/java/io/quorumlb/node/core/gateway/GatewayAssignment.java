@@ -8,7 +8,6 @@ import io.quorumlb.node.core.gateway.state.NodeStability;
 import io.quorumlb.node.core.memo.CheckTimer;
 import io.quorumlb.node.core.proposal.Proposals;
 import io.quorumlb.node.core.proposal.state.ProposalTopic;
-import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import java.time.Duration;
@@ -42,11 +41,6 @@ public final class GatewayAssignment {
                 .filter(node -> !old.handovers().failedNodes().contains(node))
                 .forEach(node -> stability.put(node, NodeStability.NONE));
         step.setStability(stability);
-        if (!old.movedGateways().equals(cluster.movedGateways())
-                && !step.settings().isWitness()) {
-            // Replies now arrive at a node whose switch may have restarted since.
-            step.emit(new NodeEffect.ResendVipMarks());
-        }
     }
 
     public static void tick(StepContext step) {

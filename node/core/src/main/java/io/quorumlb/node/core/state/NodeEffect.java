@@ -146,12 +146,6 @@ public sealed interface NodeEffect {
     }
 
     /**
-     * Makes the switch resend the VIP marks of its connections to the other nodes, because one of them may have lost
-     * them.
-     */
-    record ResendVipMarks() implements NodeEffect {}
-
-    /**
      * Probes another node's switch and kernel. Results in {@link NodeEvent.PeerPathProbed}.
      *
      * @param node the other node
