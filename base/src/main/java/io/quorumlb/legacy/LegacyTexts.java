@@ -1,30 +1,14 @@
 package io.quorumlb.legacy;
 
-import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Maps the texts of the previous release to the codes and details that this release sends beside them. Only wire codecs call it.
- * The texts are those of a released program, so they never change.
+ * Derives the details of a rejection from its message, for a client of a node of release 0.3 or earlier. The texts are
+ * those of released programs, so they never change.
  */
 public final class LegacyTexts {
-    private record Prefix(String text, String code) {}
-
-    private static final List<Prefix> CONDITIONS = List.of(
-            new Prefix("has stopped: ", "log-failed"),
-            new Prefix("the disk of this node's log is slow", "disk-slow"),
-            new Prefix("no Raft leader: ", "no-leader"),
-            new Prefix("internal error in ", "defect-contained"),
-            new Prefix("the switch has not been read yet", "switch-unread"),
-            new Prefix("cannot reach Open vSwitch: ", "switch-unreachable"),
-            new Prefix("another program keeps changing quorumlb flows", "flows-contested"),
-            new Prefix("cannot read OVSDB: ", "database-unreachable"),
-            new Prefix("slot function: ", "slot-function"),
-            new Prefix("route announcer: ", "announcer-trouble"),
-            new Prefix("asked to leave service, ", "leave-pending"));
-
     private static final String OBJECT =
             "(?<kind>segment|pool|member|listener|load balancer|prefix list) '(?<name>[^']*)'"
                     + "(?: (?:in|of) pool '(?<pool>[^']*)')?";
@@ -35,15 +19,6 @@ public final class LegacyTexts {
     private static final Pattern LINKED = Pattern.compile("pool '[^']+' follows '([^']+)' and mirrors its members");
 
     private LegacyTexts() {}
-
-    /** Returns the doctor code of a problem in a node's report; empty if the text is not recognised. */
-    public static String conditionCode(String problem) {
-        return CONDITIONS.stream()
-                .filter(prefix -> problem.startsWith(prefix.text()))
-                .map(Prefix::code)
-                .findFirst()
-                .orElse("");
-    }
 
     /** Returns the metadata that this release sends with a rejection's message; empty if the text is not recognised. */
     public static Map<String, String> rejectionDetails(String message) {

@@ -1,4 +1,4 @@
-/** The only code that interprets quorumlb's own messages: those of the previous release, which sends no codes. */
+/** The only code that interprets quorumlb's own messages: the rejections of releases before 1.0.0. */
 @NullMarked
 package io.quorumlb.legacy;
 

@@ -1,11 +1,9 @@
 package io.quorumlb.consensus.wire;
 
 import io.quorumlb.consensus.machine.command.Outcome;
-import io.quorumlb.legacy.LegacyTexts;
 import io.quorumlb.proto.v1.Done;
 import io.quorumlb.proto.v1.EntryOutcome;
 import io.quorumlb.proto.v1.Refused;
-import java.util.Map;
 
 /** Converts the outcomes of log entries. Decoding throws IllegalArgumentException. */
 public final class OutcomeCodec {
@@ -51,13 +49,10 @@ public final class OutcomeCodec {
                 .build();
     }
 
-    /** Returns the rejection of a message. A leader of the previous release sends no details. */
+    /** Returns the rejection of a message. */
     public static Outcome.Rejected fromWire(Refused message) {
         Outcome.Cause cause = WireEnums.REJECTION_CAUSE.fromWire("refused.cause", message.getCause());
-        Map<String, String> details = message.getDetailsCount() == 0
-                ? LegacyTexts.rejectionDetails(message.getMessage())
-                : message.getDetailsMap();
         return new Outcome.Rejected(
-                cause, message.getField(), message.getMessage(), RejectionDetailCodec.fromWire(cause, details));
+                cause, message.getField(), message.getMessage(), RejectionDetailCodec.fromWire(cause, message.getDetailsMap()));
     }
 }

@@ -7,12 +7,13 @@ import io.quorumlb.consensus.machine.command.Outcome.Cause;
 import io.quorumlb.consensus.machine.command.Outcome.Rejected;
 import io.quorumlb.consensus.machine.command.RejectionDetail;
 import io.quorumlb.consensus.machine.command.Rejections;
+import io.quorumlb.legacy.LegacyTexts;
 import io.quorumlb.proto.v1.Refused;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A follower learns a rejection's detail from a leader of this release and of the previous one. */
+/** A follower learns a rejection's detail from its leader. */
 class RejectionDetailCodecTest {
     private static final List<Rejected> REJECTIONS = List.of(
             Rejections.notFound("pool.name", ObjectRef.pool("web")),
@@ -39,15 +40,11 @@ class RejectionDetailCodecTest {
         }
     }
 
-    /** This also keeps the messages in the form that the previous release parses. */
     @Test
-    void messageOfThePreviousReleaseYieldsTheSameDetail() {
+    void messagesKeepTheFormThatOlderClientsParse() {
         for (Rejected rejection : REJECTIONS) {
             assertEquals(
-                    rejection,
-                    OutcomeCodec.fromWire(OutcomeCodec.toWire(rejection).toBuilder()
-                            .clearDetails()
-                            .build()));
+                    OutcomeCodec.toWire(rejection).getDetailsMap(), LegacyTexts.rejectionDetails(rejection.message()));
         }
     }
 

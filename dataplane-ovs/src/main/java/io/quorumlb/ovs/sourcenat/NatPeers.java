@@ -39,9 +39,8 @@ public interface NatPeers {
     /**
      * The call has failed, and may have had an effect.
      *
-     * @param unsupported whether the peer's version lacks the call
      */
-    record Failed(boolean unsupported, String reason) implements Result {}
+    record Failed(String reason) implements Result {}
 
     /** Starts a call without blocking. The consumer gets exactly one result, on any thread, within a few seconds. */
     void send(String peer, Request request, Consumer<Result> result);

@@ -188,7 +188,7 @@ final class PeerQueue implements AutoCloseable {
         if (result instanceof NatPeers.Failed failed) {
             failure = Optional.of(failed);
             failures++;
-            retryAt = context.now() + (failed.unsupported() || failures > QUICK_RETRIES ? SLOW_RETRY : RETRY);
+            retryAt = context.now() + (failures > QUICK_RETRIES ? SLOW_RETRY : RETRY);
             if (responding) {
                 batch.reversed().forEach(queue::addFirst);
             }

@@ -130,9 +130,9 @@ public final class FlatNatController {
                 result.accept(
                         receiver.isPresent()
                                 ? new NatPeers.Done(receiver.get().replicator().receive(request))
-                                : new NatPeers.Failed(false, "unreachable"));
+                                : new NatPeers.Failed("unreachable"));
             } catch (DatapathException rejected) {
-                result.accept(new NatPeers.Failed(false, rejected.getMessage()));
+                result.accept(new NatPeers.Failed(rejected.getMessage()));
             }
         });
     }

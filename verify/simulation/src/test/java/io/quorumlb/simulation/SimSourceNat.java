@@ -140,7 +140,7 @@ final class SimSourceNat {
 
         void start() {
             request.copies().forEach(world.sourceNat::onCopy);
-            world.scheduler.after(CALL_DEADLINE, () -> finish(new NatPeers.Failed(false, "deadline exceeded")));
+            world.scheduler.after(CALL_DEADLINE, () -> finish(new NatPeers.Failed("deadline exceeded")));
             peer.ifPresent(to -> transmit(node, to, () -> handle(to, to.life())));
         }
 
@@ -164,7 +164,7 @@ final class SimSourceNat {
                 return;
             }
             NatPeers.Result result = receiver.map(it -> it.receive(node, request))
-                    .orElseGet(() -> new NatPeers.Failed(false, "connection refused"));
+                    .orElseGet(() -> new NatPeers.Failed("connection refused"));
             transmit(to, node, () -> finish(result));
         }
 
@@ -186,7 +186,7 @@ final class SimSourceNat {
             }
             return new NatPeers.Done(found);
         } catch (DatapathException failed) {
-            return new NatPeers.Failed(false, failed.getMessage());
+            return new NatPeers.Failed(failed.getMessage());
         }
     }
 }

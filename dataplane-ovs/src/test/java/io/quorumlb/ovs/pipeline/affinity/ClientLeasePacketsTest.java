@@ -165,7 +165,6 @@ public class ClientLeasePacketsTest {
         assertTrue(hasEntries(1, clients, 1));
     }
 
-    /** A node of an earlier release rejects the call too. */
     @Test
     void peerWhoseControllerDoesNotRespondGetsFrames() throws Exception {
         serve(onFirst(), 1, 2);

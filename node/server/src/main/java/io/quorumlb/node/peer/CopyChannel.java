@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * queue in front of gossip. It opens with the first call, and lasts no longer than the gossip connection. Thread-safe.
  */
 final class CopyChannel {
-    static final NatPeers.Failed NOT_CONNECTED = new NatPeers.Failed(false, "not connected");
+    static final NatPeers.Failed NOT_CONNECTED = new NatPeers.Failed("not connected");
 
     private static final int REASON_MAX = 200;
 
@@ -79,7 +79,7 @@ final class CopyChannel {
     private final class Call implements StreamObserver<CopyConnectionsResponse> {
         private final ManagedChannel used;
         private final Consumer<NatPeers.Result> consumer;
-        private NatPeers.Result result = new NatPeers.Failed(false, "the call ended without a response");
+        private NatPeers.Result result = new NatPeers.Failed("the call ended without a response");
 
         Call(ManagedChannel used, Consumer<NatPeers.Result> consumer) {
             this.used = used;
@@ -109,7 +109,6 @@ final class CopyChannel {
             }
             consumer.accept(
                     switch (status.getCode()) {
-                        case UNIMPLEMENTED -> new NatPeers.Failed(true, "it runs an older release");
                         case UNAVAILABLE -> NOT_CONNECTED;
                         case DEADLINE_EXCEEDED -> failed("request timed out");
                         default ->
@@ -121,7 +120,7 @@ final class CopyChannel {
         }
 
         private static NatPeers.Failed failed(String reason) {
-            return new NatPeers.Failed(false, PlainText.of(reason, REASON_MAX));
+            return new NatPeers.Failed(PlainText.of(reason, REASON_MAX));
         }
     }
 }

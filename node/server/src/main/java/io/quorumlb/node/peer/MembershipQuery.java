@@ -2,7 +2,6 @@ package io.quorumlb.node.peer;
 
 import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
-import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
@@ -98,15 +97,12 @@ public final class MembershipQuery {
         }
     }
 
-    /** A version without this request has no committed membership either. */
     private static Optional<GetMembershipResponse> await(Future<GetMembershipResponse> pending)
             throws InterruptedException {
         try {
             return Optional.of(pending.get());
-        } catch (ExecutionException e) {
-            return Status.fromThrowable(e).getCode() == Status.Code.UNIMPLEMENTED
-                    ? Optional.of(GetMembershipResponse.getDefaultInstance())
-                    : Optional.empty();
+        } catch (ExecutionException _) {
+            return Optional.empty();
         }
     }
 

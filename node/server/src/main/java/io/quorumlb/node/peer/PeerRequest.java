@@ -3,7 +3,6 @@ package io.quorumlb.node.peer;
 import io.grpc.stub.StreamObserver;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.wire.ConnectionQueryCodec;
-import io.quorumlb.node.wire.CountersCodec;
 import io.quorumlb.ovs.sourcenat.ConnectionQuery;
 import io.quorumlb.proto.v1.Caller;
 import io.quorumlb.proto.v1.Examination;
@@ -70,19 +69,16 @@ public record PeerRequest<R, T>(
                         .build());
     }
 
-    /** Requests the node's traffic. For an older node, the current rates of its listeners are derived from its counters. */
+    /** Requests the node's traffic. */
     public static PeerRequest<GetNodeCountersResponse, NodeTrafficReport> traffic(NodeTrafficQuery query) {
         return new PeerRequest<>(
                 (peer, caller, observer) -> peer.getNodeCounters(
                         GetNodeCountersRequest.newBuilder()
                                 .setCaller(caller)
-                                .setWanted(GetCountersRequest.newBuilder().setListenersOnly(true))
                                 .setTraffic(query)
                                 .build(),
                         observer),
-                (_, response) -> response.hasTraffic()
-                        ? response.getTraffic()
-                        : CountersCodec.toTraffic(response.getCounters(), query),
+                (_, response) -> response.getTraffic(),
                 (_, reason) -> NodeTrafficReport.newBuilder().setError(reason).build());
     }
 

@@ -126,11 +126,9 @@ public final class TableReceiver {
     }
 
     private static String describe(Status status) {
-        return status.getCode() == Status.Code.UNIMPLEMENTED
-                ? "the node's version does not implement this request"
-                : PeerLink.rootCauseMessage(status)
-                        .or(() -> Optional.ofNullable(status.getDescription()))
-                        .orElse(status.getCode().name());
+        return PeerLink.rootCauseMessage(status)
+                .or(() -> Optional.ofNullable(status.getDescription()))
+                .orElse(status.getCode().name());
     }
 
     private static NodeEvent failed(NodeEffect.PullTable pull, String reason) {

@@ -1,7 +1,5 @@
 package io.quorumlb.node.wire;
 
-import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.legacy.LegacyTexts;
 import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.proto.v1.ConditionSubject;
@@ -22,13 +20,7 @@ final class ConditionCodec {
                 .build();
     }
 
-    /** Decodes the conditions of a report. A node of the previous release sends only their texts. */
-    static List<Condition> fromWire(NodeId reporter, NodeReport report) {
-        if (report.getConditionsCount() == 0) {
-            return report.getProblemsList().stream()
-                    .map(text -> Condition.ofNode(reporter.value(), code(LegacyTexts.conditionCode(text)), text))
-                    .toList();
-        }
+    static List<Condition> fromWire(NodeReport report) {
         return report.getConditionsList().stream()
                 .map(condition -> new Condition(
                         code(condition.getCode()),

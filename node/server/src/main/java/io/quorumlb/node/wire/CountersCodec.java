@@ -21,10 +21,6 @@ import io.quorumlb.proto.v1.LeavingMember;
 import io.quorumlb.proto.v1.ListenerCounters;
 import io.quorumlb.proto.v1.MemberCounters;
 import io.quorumlb.proto.v1.NodeCounters;
-import io.quorumlb.proto.v1.NodeTrafficQuery;
-import io.quorumlb.proto.v1.NodeTrafficReport;
-import io.quorumlb.proto.v1.TrafficEntry;
-import io.quorumlb.proto.v1.TrafficStats;
 import io.quorumlb.proto.v1.VipCounters;
 import java.util.Optional;
 
@@ -80,24 +76,6 @@ public final class CountersCodec {
                         .setMember(entry.member().name())
                         .setConnections(entry.connections())));
         return counters.build();
-    }
-
-    /** Returns the traffic report of an older node, which responds to every query with its listeners' counters. */
-    public static NodeTrafficReport toTraffic(NodeCounters counters, NodeTrafficQuery query) {
-        var report = NodeTrafficReport.newBuilder();
-        if (query.getHistory()) {
-            return report.setError("the node's version keeps no history").build();
-        }
-        for (ListenerCounters listener : counters.getListenersList()) {
-            report.addListeners(TrafficEntry.newBuilder()
-                    .setListenerId(listener.getListenerId())
-                    .setTraffic(TrafficStats.newBuilder()
-                            .setReceivedPacketsPerSecond(listener.getReceived().getPacketsPerSecond())
-                            .setReceivedBitsPerSecond(listener.getReceived().getBytesPerSecond() * Byte.SIZE)
-                            .setReturnedPacketsPerSecond(listener.getReturned().getPacketsPerSecond())
-                            .setReturnedBitsPerSecond(listener.getReturned().getBytesPerSecond() * Byte.SIZE)));
-        }
-        return report.setError(counters.getReason()).build();
     }
 
     private static boolean matches(String filter, String name) {

@@ -129,7 +129,7 @@ public final class ReportCodec {
                         PEER_TLS.value(message.getPeerTls()).orElse(PeerTls.OFF)),
                 WireField.number("report.feature_level", message.getFeatureLevel(), 0, Integer.MAX_VALUE),
                 message.getDisk(),
-                ConditionCodec.fromWire(reporter, message),
+                ConditionCodec.fromWire(message),
                 message.getDefectsList().stream().map(DefectCodec::fromWire).toList());
     }
 

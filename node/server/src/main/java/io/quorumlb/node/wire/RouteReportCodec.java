@@ -8,7 +8,7 @@ import io.quorumlb.node.core.report.state.RouteReport;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Converts a node's BGP sessions and unannounced VIPs. An older node sends neither, which reads as no gaps. */
+/** Converts a node's BGP sessions and unannounced VIPs. */
 final class RouteReportCodec {
     private RouteReportCodec() {}
 

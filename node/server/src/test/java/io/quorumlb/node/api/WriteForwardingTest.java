@@ -11,8 +11,10 @@ import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.command.Rejections;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.write.LinkProbe;
@@ -80,8 +82,7 @@ class WriteForwardingTest {
 
     @Test
     void leadersRejectionIsReturned() {
-        leaderLog.answer(_ -> new ProposeOutcome.Committed(
-                new Outcome.Rejected(Outcome.Cause.NOT_FOUND, "pool", "pool 'web' does not exist")));
+        leaderLog.answer(_ -> new ProposeOutcome.Committed(Rejections.notFound("pool", ObjectRef.pool("web"))));
         StatusRuntimeException refused = failed(Code.NOT_FOUND);
         assertEquals(
                 "pool 'web' does not exist: there are none", refused.getStatus().getDescription());

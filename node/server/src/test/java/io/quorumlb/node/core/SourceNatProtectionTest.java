@@ -35,9 +35,7 @@ import io.quorumlb.proto.v1.GetNodeMaintenanceRequest;
 import io.quorumlb.proto.v1.GetNodeMaintenanceResponse;
 import io.quorumlb.proto.v1.MoveVipRequest;
 import io.quorumlb.proto.v1.MoveVipResponse;
-import io.quorumlb.proto.v1.RebalanceVipsResponse;
 import io.quorumlb.proto.v1.SetNodeMaintenanceRequest;
-import io.quorumlb.proto.v1.SetNodeMaintenanceResponse;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -147,35 +145,6 @@ class SourceNatProtectionTest {
 
         assertEquals(0, report().orElseThrow().unprotected());
         assertTrue(progress("n3").getUnproven().contains(LACK), progress("n3")::toString);
-    }
-
-    @Test
-    void mixedVersionsWarnWhileASourceNatPoolExists() throws InterruptedException {
-        assertEquals(List.of(), moveVip().getWarningsList());
-        sim.featureLevels.put(N3, 2);
-        sim.log.load(sim.log.state().withFeatureLevel(2));
-        sim.restartControllers(N1, N2, N3);
-        sim.answers(OwnedVipCluster.MEMBER, true);
-        sim.run(Duration.ofSeconds(6));
-        observe(12);
-        sim.run(SETTLE);
-
-        Condition mixed = conditions(N1).getFirst();
-        assertEquals(FindingCode.SOURCE_NAT_MIXED_VERSIONS, mixed.code());
-        assertTrue(mixed.text().contains("between the upgraded nodes and n3"), mixed::text);
-        List<String> warnings = List.of(mixed.text());
-        assertEquals(warnings, moveVip().getWarningsList());
-        assertEquals(
-                warnings,
-                ((SetNodeMaintenanceResponse) startMaintenance("n2").response().orElseThrow()).getWarningsList());
-        cluster.move(OwnedVipCluster.OF_N1, N2);
-        sim.run(SETTLE);
-        assertEquals(
-                warnings, ((RebalanceVipsResponse) vips().rebalance().response().orElseThrow()).getWarningsList());
-
-        sim.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.NAT)));
-        sim.run(SETTLE);
-        assertEquals(List.of(), conditions(N1));
     }
 
     /** Makes n2's controller report connections that n3 lacks. */

@@ -11,11 +11,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
-import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.NettyServerBuilder;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.wire.GossipMessages;
@@ -28,7 +26,6 @@ import io.quorumlb.proto.v1.PeerServiceGrpc;
 import io.quorumlb.proto.v1.SourceNatConnection;
 import io.quorumlb.testing.Await;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collections;
@@ -114,7 +111,7 @@ class CopyConnectionsTest {
     void switchThatIsNotReadyFailsOnlyThatCall() {
         peer.sourceNat.failures.set(1);
 
-        assertEquals(new NatPeers.Failed(false, FakeSourceNatTable.NOT_READY), await(send(ONE)));
+        assertEquals(new NatPeers.Failed(FakeSourceNatTable.NOT_READY), await(send(ONE)));
         assertEquals(DONE, await(send(ONE)));
     }
 
@@ -144,23 +141,8 @@ class CopyConnectionsTest {
         peer.sourceNat.beforeRequest = released::join;
 
         assertEquals(
-                new NatPeers.Failed(false, "request timed out"),
+                new NatPeers.Failed("request timed out"),
                 callOnce(peer.address(), LoopbackPeer.settings(N1), Duration.ofMillis(100)));
-    }
-
-    @Test
-    void olderReleaseIsUnsupported() throws IOException {
-        Server older = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .build()
-                .start();
-        try {
-            var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), older.getPort());
-            assertEquals(
-                    new NatPeers.Failed(true, "it runs an older release"),
-                    callOnce(address, LoopbackPeer.settings(N1), Await.HANG));
-        } finally {
-            older.shutdownNow();
-        }
     }
 
     @Test

@@ -134,7 +134,7 @@ class LeaderRoutesTest {
     }
 
     @Test
-    void outcomeStaysUnknownIfAnOlderNodeCannotRelay() throws InterruptedException {
+    void outcomeStaysUnknownIfTheOtherNodeCannotRelay() throws InterruptedException {
         direct.shut();
         third.leader = UnreachableLeader.forOthers();
         assertInstanceOf(ProposeOutcome.Unknown.class, propose(Duration.ofSeconds(3)), "the leader may have heard it");

@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.InsecureChannelCredentials;
-import io.grpc.Status;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.install.state.SwitchState;
@@ -183,13 +182,6 @@ class TableTransferTest {
     }
 
     @Test
-    void olderPeerFailsTheTransfer() {
-        peer.connections = (_, response) -> response.onError(Status.UNIMPLEMENTED.asRuntimeException());
-
-        assertEquals("the node's version does not implement this request", failure(pull(new FakeTable(List.of()))));
-    }
-
-    @Test
     void nodeOfAnotherClusterGetsNoEntry() {
         var theirs = new FakeTable(List.of(entries(1)));
         peer.connections = new TableSender(theirs, peer.sourceNat, () -> COMPLETE, List::of);
@@ -214,7 +206,7 @@ class TableTransferTest {
     }
 
     @Test
-    void requesterOfAnOlderReleaseGetsNoSourceNatConnectionAndNoCompleteTable() {
+    void requesterWithoutSourceNatGetsNoSourceNatConnectionAndNoCompleteTable() {
         serveSourceNat(10);
 
         assertEquals(new NodeEvent.TableTransferred(NUMBER, 1, false), pull(new FakeTable(List.of())));

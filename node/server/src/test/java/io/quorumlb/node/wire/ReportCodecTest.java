@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.node.core.raft.state.LogHealth;
 import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.NodeReport;
@@ -36,22 +35,6 @@ class ReportCodecTest {
         assertEquals(
                 report.conditions().stream().map(Condition::text).toList(),
                 ReportCodec.toWire(report).getProblemsList());
-    }
-
-    @Test
-    void problemsOfThePreviousReleaseGetCodes() {
-        String slow = "the disk of this node's log is slow: it has taken more than a second to store an entry";
-        var old = ReportCodec.toWire(GossipMessages.report(new Random(1))).toBuilder()
-                .clearConditions()
-                .clearProblems()
-                .addAllProblems(List.of(slow, "has stopped: disk full", "something else"));
-        assertEquals(
-                List.of(
-                        Condition.ofNode("n2", FindingCode.DISK_SLOW, slow),
-                        Condition.ofNode("n2", FindingCode.LOG_FAILED, "has stopped: disk full"),
-                        Condition.ofNode("n2", FindingCode.UNCLASSIFIED, "something else")),
-                ReportCodec.fromWire(N2, old.build()).conditions());
-        assertEquals(slow, LogHealth.SLOW_DISK, "a leader of the previous release compares this text");
     }
 
     @Test

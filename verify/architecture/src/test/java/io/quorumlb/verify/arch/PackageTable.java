@@ -235,7 +235,6 @@ final class PackageTable {
         shell("consensus.log", "consensus.machine", "consensus.model", "consensus.pool");
         shell(
                         "consensus.wire",
-                        "legacy",
                         "consensus.webhook",
                         "consensus.ownership",
                         "consensus.field",
@@ -320,7 +319,6 @@ final class PackageTable {
         shell("node.state", "node.core", "consensus.machine");
         shell(
                         "node.wire",
-                        "legacy",
                         "node.core",
                         "consensus.ownership",
                         "consensus.log",

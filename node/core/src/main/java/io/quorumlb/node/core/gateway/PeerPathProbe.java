@@ -165,7 +165,7 @@ public final class PeerPathProbe {
 
     private static SortedSet<NodeId> withResult(NodeState state, PeerPathState.Result result) {
         SortedSet<NodeId> nodes = new TreeSet<>();
-        if (Hubs.of(state.settings(), state.cluster()).isSpoke()) {
+        if (Hubs.of(state.settings()).isSpoke()) {
             return nodes;
         }
         state.gateways().paths().forEach((node, pathState) -> {

@@ -149,7 +149,7 @@ final class RecordPublisher {
 
     /** Only the leader lists the spokes. Every node receives every heartbeat, so full lists would grow as nodes cubed. */
     private SortedMap<NodeId, Duration> peerAges(NodeReport report) {
-        Hubs hubs = Hubs.of(state.settings(), state.cluster());
+        Hubs hubs = Hubs.of(state.settings());
         SortedMap<NodeId, Duration> ages = new TreeMap<>(report.peers());
         ages.keySet().removeIf(node -> !hubs.contains(node) && !(report.leadership() instanceof Leadership.Leading));
         return ages;

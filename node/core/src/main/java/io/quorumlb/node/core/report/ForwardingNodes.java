@@ -69,7 +69,7 @@ public final class ForwardingNodes {
         reporters.put(node, new Reporter(report, tables, uninstalledListeners(report)));
     }
 
-    /** Without a verified revision, as during a repair or on an earlier release, only the tables are known. */
+    /** Without a verified revision, as during a repair, only the tables are known. */
     private SortedSet<Integer> uninstalledListeners(NodeReport report) {
         long verified =
                 report.datapath().revision().map(VerifiedRevision::revision).orElse(0L);

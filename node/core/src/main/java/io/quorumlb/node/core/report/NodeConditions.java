@@ -64,7 +64,6 @@ public final class NodeConditions {
 
     private void checkRaftLog() {
         LogHealth health = state.log().health();
-        // Peers of the previous release match this prefix.
         addIfSet(FindingCode.LOG_FAILED, "has stopped: ", health.failure());
         if (health.disk() != DiskLatency.NORMAL) {
             add(FindingCode.DISK_SLOW, LogHealth.SLOW_DISK);
@@ -148,7 +147,6 @@ public final class NodeConditions {
         if (datapath.lease().expired()) {
             add(FindingCode.NO_LEASE, "no lease: this node forwards nothing to single-primary pools");
         }
-        SourceNatGaps.mixedVersions(state).ifPresent(message -> add(FindingCode.SOURCE_NAT_MIXED_VERSIONS, message));
     }
 
     private void checkNetwork() {

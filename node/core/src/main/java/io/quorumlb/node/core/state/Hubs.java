@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.state;
 
-import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import java.time.Duration;
 import java.util.SortedSet;
@@ -13,9 +12,6 @@ import java.util.TreeSet;
 public final class Hubs {
     private static final int COUNT = 5;
 
-    /** An earlier version expects every node's heartbeats directly. */
-    private static final int FEATURE_LEVEL_MIN = 2;
-
     /** A relayed heartbeat waits up to one period at the hub, and its changes are then requested. */
     private static final Duration RELAY_DELAY = Duration.ofSeconds(1);
 
@@ -27,9 +23,9 @@ public final class Hubs {
         this.hubs = hubs;
     }
 
-    /** Returns the hubs according to a node's applied state. */
-    public static Hubs of(NodeSettings settings, ClusterState cluster) {
-        if (settings.nodes().size() <= COUNT || cluster.featureLevel() < FEATURE_LEVEL_MIN) {
+    /** Returns the hubs according to a node's membership. */
+    public static Hubs of(NodeSettings settings) {
+        if (settings.nodes().size() <= COUNT) {
             return new Hubs(settings, settings.nodes());
         }
         if (settings.voters().size() >= COUNT) {
@@ -45,7 +41,7 @@ public final class Hubs {
 
     /** Returns the hubs in a step. */
     public static Hubs of(StepContext step) {
-        return of(step.settings(), step.log().cluster());
+        return of(step.settings());
     }
 
     public boolean contains(NodeId node) {

@@ -68,11 +68,8 @@ public final class MaintenanceHandler {
         NodeId node = NodeNames.find("node", request.getNode(), state.settings().nodes());
         MemberCommands.requireReason(request.getReason());
         var response = SetNodeMaintenanceResponse.newBuilder();
-        if (request.getMaintenance()) {
-            SourceNatGaps.mixedVersions(state).ifPresent(response::addWarnings);
-            if (state.settings().forwarders().contains(node)) {
-                response.addAllWarnings(WitnessWarnings.blind(state, now()));
-            }
+        if (request.getMaintenance() && state.settings().forwarders().contains(node)) {
+            response.addAllWarnings(WitnessWarnings.blind(state, now()));
         }
         return WritePlan.of(command(state, node, request, origin), response.build());
     }

@@ -10,7 +10,6 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.NodeNames;
 import io.quorumlb.node.api.write.WritePlan;
-import io.quorumlb.node.core.report.SourceNatGaps;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.core.vip.VipPlan;
@@ -66,8 +65,6 @@ public final class VipMoveHandler {
                         new Command.AssignVips(List.of(VipAssignment.move(vip, to)), "moved by an operator"),
                         MoveVipResponse.newBuilder()
                                 .setMove(toWire(state.cluster(), vip, to))
-                                .addAllWarnings(SourceNatGaps.mixedVersions(state).stream()
-                                        .toList())
                                 .build())
                 .withObjects("vip " + vip);
     }
@@ -106,7 +103,6 @@ public final class VipMoveHandler {
         plan.rebalance();
         SortedMap<IpAddress, NodeId> moves = plan.moves();
         var response = RebalanceVipsResponse.newBuilder().addAllWarnings(skippedNodes(state, false));
-        SourceNatGaps.mixedVersions(state).filter(_ -> !moves.isEmpty()).ifPresent(response::addWarnings);
         moves.forEach((vip, to) -> response.addMoves(toWire(state.cluster(), vip, to)));
         return WritePlan.of(Vips.command(moves, "rebalanced by an operator"), response.build())
                 .withObjects(moves.isEmpty() ? "" : "vip " + Vips.names(moves.keySet()));

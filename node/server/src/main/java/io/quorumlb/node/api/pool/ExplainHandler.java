@@ -30,7 +30,6 @@ import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.MemberCommands;
 import io.quorumlb.node.core.leader.GenerationProposer;
 import io.quorumlb.node.core.leader.HealthHistory;
-import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.MissingObservations;
 import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.state.NodeState;
@@ -144,14 +143,6 @@ public final class ExplainHandler {
                 .setFreshForMillis(ObservationCodec.millis(Verdicts.freshFor(pool.monitor())));
         pending.forEach((node, probes) -> {
             var view = ObserverView.newBuilder().setObserver(node.value()).setProbes(probes.join());
-            NodeProbes reported = view.getProbes();
-            if (reported.getAnswered()
-                    && reported.getResultsCount() == 0
-                    && reported.getObstacle().isEmpty()
-                    && ClusterViews.view(state, node, now).reachable()) {
-                // An earlier release names no obstacle, so it is derived from that node's gossip.
-                MissingObservations.of(state, node, member, now).ifPresent(view.getProbesBuilder()::setObstacle);
-            }
             observations.stream()
                     .filter(observation -> observation.observer().equals(node))
                     .findFirst()

@@ -59,7 +59,7 @@ public final class CurrentTraffic {
 
     /** Returns the total, the services and the nodes. */
     static GetTrafficResponse.Builder withoutMembers(NodeState state, ServiceSelection selection, NodeReports reports) {
-        Set<Figure> reported = reports.listenerFigures();
+        Set<Figure> reported = reports.figures();
         var response = GetTrafficResponse.newBuilder()
                 .setAnsweredBy(state.settings().self().value())
                 .setSimulated(reports.simulated())
@@ -79,7 +79,7 @@ public final class CurrentTraffic {
             GetTrafficResponse.Builder response, ServiceSelection selection, NodeReports reports) {
         Model model = selection.cluster().model();
         Map<Integer, TrafficSum> sums = reports.byMember(selection::contains);
-        Set<Figure> reported = reports.memberFigures();
+        Set<Figure> reported = reports.figures();
         List<Member> members = new ArrayList<>();
         selection.pools().forEach(pool -> members.addAll(model.presentMembersOf(pool)));
         members.sort(
@@ -101,7 +101,7 @@ public final class CurrentTraffic {
             if (report.getError().isEmpty()) {
                 NodeReports one = reports.only(node);
                 traffic.setTraffic(
-                        one.total(selection::contains).toWire(selection.figures(pools, one.listenerFigures())));
+                        one.total(selection::contains).toWire(selection.figures(pools, one.figures())));
             }
             nodes.add(traffic.build());
         });
@@ -112,7 +112,7 @@ public final class CurrentTraffic {
     public static ListServicesResponse addTo(ListServicesResponse list, NodeState state, NodeReports reports) {
         var selection = ServiceSelection.visible(state.cluster());
         Map<Integer, TrafficSum> sums = reports.byListener();
-        Set<Figure> reported = reports.listenerFigures();
+        Set<Figure> reported = reports.figures();
         var response = list.toBuilder().setTrafficSource(reports.source());
         for (ServiceStatus.Builder service : response.getServicesBuilderList()) {
             TrafficSum sum = sum(sums, service.getListener().getId());
@@ -129,7 +129,7 @@ public final class CurrentTraffic {
     public static ListMembersResponse addTo(ListMembersResponse list, NodeState state, NodeReports reports) {
         var selection = ServiceSelection.visible(state.cluster());
         Map<Integer, TrafficSum> sums = reports.byMember(selection::contains);
-        Set<Figure> reported = reports.memberFigures();
+        Set<Figure> reported = reports.figures();
         SortedSet<Integer> pools = selection.pools();
         var response = list.toBuilder().setTrafficSource(reports.source());
         for (MemberStatus.Builder status : response.getMembersBuilderList()) {

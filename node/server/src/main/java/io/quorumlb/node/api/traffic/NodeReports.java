@@ -32,22 +32,14 @@ public record NodeReports(SortedMap<NodeId, NodeTrafficReport> reports, boolean 
                 .toList();
     }
 
-    /** Returns the figures that can be summed. An older node would make a sum of connections too low. */
-    Set<Figure> listenerFigures() {
+    /** Returns the figures that can be summed. */
+    Set<Figure> figures() {
         List<NodeTrafficReport> included = included();
         Set<Figure> figures = included.isEmpty() ? EnumSet.noneOf(Figure.class) : EnumSet.allOf(Figure.class);
-        if (!included.stream().allMatch(NodeTrafficReport::getComplete)) {
-            figures.removeAll(Set.of(Figure.OPEN_CONNECTIONS, Figure.NEW_CONNECTIONS));
-        }
         if (included.stream().noneMatch(NodeTrafficReport::getCountsOpenConnections)) {
             figures.remove(Figure.OPEN_CONNECTIONS);
         }
         return figures;
-    }
-
-    /** Returns the same for members, which an older node does not report. */
-    Set<Figure> memberFigures() {
-        return included().stream().allMatch(NodeTrafficReport::getComplete) ? listenerFigures() : Set.of();
     }
 
     /** Returns the sums by listener ID. Idle listeners are absent. */

@@ -51,7 +51,7 @@ public final class TrafficScope {
     /** Returns the traffic of any member; empty if no selected service reaches it. */
     public Function<Member, Optional<TrafficStats>> members() {
         Map<Integer, TrafficSum> sums = reports.byMember(selection::contains);
-        var reported = reports.memberFigures();
+        var reported = reports.figures();
         Set<Integer> pools = selection.pools();
         return member -> pools.contains(member.poolId())
                 ? Optional.of(sums.getOrDefault(member.id(), new TrafficSum())

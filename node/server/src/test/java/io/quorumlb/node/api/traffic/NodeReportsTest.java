@@ -1,16 +1,10 @@
 package io.quorumlb.node.api.traffic;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.traffic.Figure;
 import io.quorumlb.node.traffic.TrafficHistory;
-import io.quorumlb.node.wire.CountersCodec;
-import io.quorumlb.proto.v1.Count;
-import io.quorumlb.proto.v1.ListenerCounters;
-import io.quorumlb.proto.v1.NodeCounters;
-import io.quorumlb.proto.v1.NodeTrafficQuery;
 import io.quorumlb.proto.v1.NodeTrafficReport;
 import io.quorumlb.proto.v1.TrafficEntry;
 import io.quorumlb.proto.v1.TrafficPoint;
@@ -43,7 +37,7 @@ class NodeReportsTest {
     }
 
     private static TrafficStats total(NodeReports reports) {
-        return reports.total(_ -> true).toWire(reports.listenerFigures());
+        return reports.total(_ -> true).toWire(reports.figures());
     }
 
     private static NodeTrafficReport history(int ageMillis, double... bits) {
@@ -77,27 +71,6 @@ class NodeReportsTest {
                 List.of("n2"),
                 reports.missing().stream().map(node -> node.getNode()).toList());
         assertEquals(TrafficStats.getDefaultInstance(), total(of(UNREACHABLE)));
-    }
-
-    @Test
-    void olderNodeAddsItsRatesAndHidesConnectionsAndMembers() {
-        var counters = NodeCounters.newBuilder()
-                .addListeners(ListenerCounters.newBuilder()
-                        .setListenerId(1)
-                        .setReceived(Count.newBuilder().setBytesPerSecond(10)))
-                .build();
-        NodeReports reports = of(CURRENT, CountersCodec.toTraffic(counters, NodeTrafficQuery.getDefaultInstance()));
-
-        assertEquals(180, total(reports).getReceivedBitsPerSecond());
-        assertFalse(total(reports).hasOpenConnections());
-        assertFalse(total(reports).hasNewConnectionsPerSecond());
-        assertEquals(Set.of(), reports.memberFigures());
-        assertEquals(
-                "the node's version keeps no history",
-                CountersCodec.toTraffic(
-                                counters,
-                                NodeTrafficQuery.newBuilder().setHistory(true).build())
-                        .getError());
     }
 
     @Test

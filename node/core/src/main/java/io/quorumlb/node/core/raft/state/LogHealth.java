@@ -9,7 +9,7 @@ import io.quorumlb.consensus.log.DiskLatency;
  * @param failure the reason why the log closed permanently; empty while it is open
  */
 public record LogHealth(DiskLatency disk, String failure) {
-    /** The text of the slow disk condition. Peers of the previous release compare it, so it must not change. */
+    /** The text of the slow disk condition. */
     public static final String SLOW_DISK =
             "the disk of this node's log is slow: it has taken more than a second to store an entry";
 

@@ -366,12 +366,6 @@ public enum FindingCode {
                     + " of this node. They can break if this node fails or their traffic moves.",
             "Check the controller, the switch and the peer port of the node that the message names. The copies resume by"
                     + " themselves."),
-    SOURCE_NAT_MIXED_VERSIONS(
-            "source-nat-mixed-versions",
-            Severity.WARNING,
-            "The cluster has a source NAT pool, and nodes of an older release, which exchange no source NAT connections"
-                    + " with this node.",
-            "[Upgrade the remaining nodes in place](../operations/upgrade.md#source-nat), without maintenance or VIP moves."),
     SWITCH_UNREAD(
             "switch-unread",
             Severity.WARNING,
