@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * Executes every write RPC at most once per request ID and returns the first response to retries.
@@ -89,14 +88,11 @@ public final class WriteExecutor {
             throws InterruptedException {
         WriteOptions options = method.options(request);
         Origin origin = Commands.origin(options, method.digest(request));
-        Optional<String> levelOneDigest = method.levelOneDigest(request);
-        List<String> digests = Stream.concat(Stream.of(origin.content()), levelOneDigest.stream())
-                .toList();
         boolean confirmed = false;
         AddressGate.Check addressCheck = addresses.check(options, origin);
         for (int attempt = 1; ; attempt++) {
             ClusterState planned = watch.current().cluster();
-            Optional<Outcome.Done> applied = applied(origin.request(), digests);
+            Optional<Outcome.Done> applied = applied(origin);
             if (applied.isPresent()) {
                 return response(method, origin, applied.get(), Optional.empty());
             }
@@ -123,22 +119,14 @@ public final class WriteExecutor {
                     throw rejection;
                 }
                 boolean stale = !confirmed && dependsOnState(rejection) && !isMalformed(rejection);
-                Outcome.Done first = committedDespite(rejection, origin, digests)
+                Outcome.Done first = committedDespite(rejection, origin)
                         .orElseThrow(() -> stale ? ApiErrors.unconfirmed(rejection) : rejection);
                 return response(method, origin, first, Optional.empty());
             }
-            String levelOne = levelOneDigest.orElseGet(() -> OriginCodec.content(plan.command()));
-            Command.Requested entry = entry(plan, origin, levelOne);
+            Command.Requested entry = entry(plan, origin);
             switch (plan.simulated() ? writes.propose(entry) : checkAndPropose(entry)) {
                 case Outcome.Done done -> {
                     addressCheck.onCommitted();
-                    return response(method, origin, done, Optional.of(plan));
-                }
-                case Outcome.Rejected rejection
-                when rejection.field().equals("options.request_id") && rejection.cause() == Outcome.Cause.INVALID -> {
-                    // The first attempt may have been made at another feature level.
-                    String other = entry.origin().content().equals(levelOne) ? origin.content() : levelOne;
-                    Outcome.Done done = committed(origin, other).orElseThrow(() -> ApiErrors.rejected(rejection));
                     return response(method, origin, done, Optional.of(plan));
                 }
                 case Outcome.Rejected rejection ->
@@ -178,7 +166,7 @@ public final class WriteExecutor {
                     "a dry run must not commit " + command.getClass().getSimpleName());
         }
         Origin origin = Commands.origin(WriteOptions.getDefaultInstance(), OriginCodec.content(command));
-        if (writes.propose(entry(WritePlan.of(command), origin, origin.content()))
+        if (writes.propose(entry(WritePlan.of(command), origin))
                 instanceof Outcome.Rejected rejection) {
             throw ApiErrors.rejected(rejection);
         }
@@ -226,13 +214,11 @@ public final class WriteExecutor {
         }
     }
 
-    private Command.Requested entry(WritePlan plan, Origin origin, String levelOneDigest) {
+    private Command.Requested entry(WritePlan plan, Origin origin) {
         ClusterState cluster = watch.current().cluster();
         Origin expecting = plan.withPrecondition(origin);
         if (!cluster.supports(Feature.WRITE_DETAILS)) {
-            // A retry may reach a node of the earlier release, which must compute the same digest.
-            return new Command.Requested(
-                    withAuditDetails(expecting, plan.object(), List.of()).withContent(levelOneDigest), plan.command());
+            return new Command.Requested(withAuditDetails(expecting, plan.object(), List.of()), plan.command());
         }
         Optional<StoredResponse> response = plan.response()
                 .filter(message -> message.getSerializedSize() <= StoredResponse.BYTES_MAX)
@@ -253,12 +239,12 @@ public final class WriteExecutor {
                         changes)));
     }
 
-    private Optional<Outcome.Done> applied(RequestId request, List<String> digests) {
+    private Optional<Outcome.Done> applied(Origin origin) {
         return watch.current()
                 .cluster()
                 .requests()
-                .lookup(request)
-                .filter(stored -> digests.contains(stored.content()))
+                .lookup(origin.request())
+                .filter(stored -> stored.content().equals(origin.content()))
                 .map(RequestCache.CachedResult::done);
     }
 
@@ -291,20 +277,15 @@ public final class WriteExecutor {
     }
 
     /** Returns the first outcome of a write that this node rejects now; empty if there was none. */
-    private Optional<Outcome.Done> committedDespite(
-            StatusRuntimeException rejection, Origin origin, List<String> digests) throws InterruptedException {
+    private Optional<Outcome.Done> committedDespite(StatusRuntimeException rejection, Origin origin)
+            throws InterruptedException {
         // A malformed request is rejected without a leader, too.
         boolean malformed = isMalformed(rejection);
         NodeState state = watch.current();
-        Optional<Outcome.Done> done = applied(origin.request(), digests);
+        Optional<Outcome.Done> done = applied(origin);
         if (done.isEmpty() && !(malformed && state.leader().isEmpty())) {
-            // From level 2 on, only a write that this node has applied can have the digest of level 1.
-            List<String> possible =
-                    !state.cluster().supports(Feature.WRITE_DETAILS) ? digests : List.of(origin.content());
             try {
-                for (int i = 0; i < possible.size() && done.isEmpty(); i++) {
-                    done = committed(origin, possible.get(i));
-                }
+                done = committed(origin);
             } catch (StatusRuntimeException unreachable) {
                 throw malformed ? rejection : ApiErrors.unconfirmed(rejection);
             }
@@ -316,9 +297,9 @@ public final class WriteExecutor {
      * Looks a request up in the Raft log, by an entry that expects an impossible revision and so cannot change
      * anything.
      */
-    private Optional<Outcome.Done> committed(Origin origin, String digest) throws InterruptedException {
+    private Optional<Outcome.Done> committed(Origin origin) throws InterruptedException {
         var lookup = new Origin(
-                origin.request(), digest, 0, OptionalLong.of(Long.MAX_VALUE), OptionalLong.empty(), Optional.empty());
+                origin.request(), origin.content(), 0, OptionalLong.of(Long.MAX_VALUE), OptionalLong.empty(), Optional.empty());
         return writes.propose(new Command.Requested(lookup, EMPTY_BATCH)) instanceof Outcome.Done done
                 ? Optional.of(done)
                 : Optional.empty();

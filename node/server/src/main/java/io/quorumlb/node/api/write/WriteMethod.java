@@ -15,7 +15,6 @@ import io.quorumlb.proto.v1.WriteOptions;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -23,21 +22,6 @@ import java.util.function.Supplier;
  * optionally an {@code id}.
  */
 public final class WriteMethod<Q extends Message, A> {
-    /** The methods that nodes of feature level 1 identify by their request. */
-    private static final Set<String> LEVEL_ONE_BY_REQUEST = Set.of(
-            "Apply",
-            "Undo",
-            "UpdatePool",
-            "UpdateMember",
-            "ChangeMembers",
-            "DeleteCascade",
-            "RollbackPool",
-            "AddNode",
-            "SetNodeRole",
-            "ReplaceNode",
-            "RemoveNode",
-            "SetNodeMaintenance");
-
     private final String name;
     private final FieldDescriptor options;
     private final Message responsePrototype;
@@ -76,13 +60,6 @@ public final class WriteMethod<Q extends Message, A> {
                 .setTypeUrl(name)
                 .setValue(ByteString.copyFromUtf8(OriginCodec.content(withoutOptions(request))))
                 .build());
-    }
-
-    /** Returns the digest of a request below feature level 2; empty if that is the digest of its command. */
-    Optional<String> levelOneDigest(Q request) {
-        return LEVEL_ONE_BY_REQUEST.contains(name)
-                ? Optional.of(OriginCodec.content(withoutOptions(request)))
-                : Optional.empty();
     }
 
     private Message withoutOptions(Q request) {
