@@ -85,10 +85,8 @@ public record ComparisonScope(SortedSet<Integer> pools, Optional<FlowPatch> patc
                                         .equals(Optional.of(withoutVips(segment.getValue()))))
                 && before.routers().equals(after.routers())
                 && before.slotFunction() == after.slotFunction()
-                && before.vipCookies() == after.vipCookies()
                 && before.zones().equals(after.zones())
                 && before.tunnels().equals(after.tunnels())
-                && before.segmentClients() == after.segmentClients()
                 && before.replication().equals(after.replication())
                 && before.links().equals(after.links());
     }

@@ -57,14 +57,13 @@ import java.util.stream.Stream;
  */
 public final class Pipeline {
     private final SwitchIntent intent;
-    private final FlowList flows;
+    private final FlowList flows = new FlowList();
     private final Map<Forwarding, ForwardingFlows> modes = new EnumMap<>(Forwarding.class);
 
     private final Map<Integer, List<ServedListener>> listenersByPool = new HashMap<>();
 
     private Pipeline(SwitchIntent intent, IntPredicate pools) {
         this.intent = intent;
-        flows = new FlowList(intent.vipCookies());
         for (ServedListener listener : intent.listeners()) {
             if (listener.reachesOtherPools() || pools.test(listener.poolId())) {
                 listener.pools()
@@ -102,7 +101,7 @@ public final class Pipeline {
         IngressFlows.add(intent, pipeline.flows);
         intent.segments().values().forEach(segment -> YieldFlows.add(segment, pipeline.flows));
         NeighbourAnnouncementFlows.add(intent, pipeline.flows);
-        ResponderFlows.addShared(intent, pipeline.flows);
+        ResponderFlows.addShared(pipeline.flows);
         ClientLimitFlows.add(intent, pipeline.flows);
         SegmentClientFlows.addIngress(intent, pipeline.flows);
         intent.probes().ifPresent(probes -> VipProbeFlows.add(intent, probes, pipeline.flows));
@@ -119,7 +118,7 @@ public final class Pipeline {
         });
         SortedSet<Forwarding> modes = modes(intent);
         modes.forEach(mode -> pipeline.flowsOf(mode).shared().run());
-        // A switch with only nat pools keeps the released flows.
+        // A switch with only nat pools needs no relays.
         if (modes.size() > 1 || intent.tunnels().isPresent()) {
             SourceNatReplyFlows.addRelays(intent, pipeline.flows);
         }
@@ -189,8 +188,8 @@ public final class Pipeline {
     private void addPool(ServedPool pool) {
         List<ServedListener> listeners = listenersOf(pool);
         listeners.forEach(listener -> SlotFunctions.add(intent, pool, listener, flows));
-        SegmentClientFlows.addRejection(intent, pool, flows);
-        SlotSets.add(intent, pool, listeners, flows);
+        SegmentClientFlows.addRejection(pool, flows);
+        SlotSets.add(pool, listeners, flows);
         ConnectionTableFlows.addPool(intent, pool, listeners, flows);
         AffinityFlows.addPool(intent, pool, listeners, flows);
         flowsOf(pool.forwarding()).ofPool().accept(pool, listeners);

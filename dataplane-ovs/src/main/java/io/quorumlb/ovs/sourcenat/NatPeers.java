@@ -36,10 +36,7 @@ public interface NatPeers {
     /** The peer has stored the copies, and has found these of the wanted connections. */
     record Done(List<NatCopy> found) implements Result {}
 
-    /**
-     * The call has failed, and may have had an effect.
-     *
-     */
+    /** The call has failed, and may have had an effect. */
     record Failed(String reason) implements Result {}
 
     /** Starts a call without blocking. The consumer gets exactly one result, on any thread, within a few seconds. */

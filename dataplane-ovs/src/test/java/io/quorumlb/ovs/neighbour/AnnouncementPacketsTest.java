@@ -12,8 +12,6 @@ import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.packet.AddressFrame;
 import io.quorumlb.ovs.packet.NeighbourUpdate;
 import io.quorumlb.ovs.pipeline.PoolChanges;
-import io.quorumlb.ovs.pipeline.intent.Links;
-import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.testbed.Conditions;
 import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.ovs.testbed.DualStackLab;
@@ -38,16 +36,11 @@ public class AnnouncementPacketsTest {
     private final List<NeighbourUpdate> frames = new ArrayList<>();
     private final InterfaceSockets sockets = new InterfaceSockets("own" + NETWORK, moves::add);
 
-    /** Returns an intent with dedicated links at feature level 3. */
-    public static SwitchIntent intent() {
-        return DualStackFixture.intent().withLinks(new Links(true, List.of(), List.of()));
-    }
-
     @Test
     void movesAreReportedOnceAndAFloodIsNotRead(@TempDir Path directory) throws Exception {
         try (var lab = new DualStackLab(directory);
                 var node = lab.datapath()) {
-            PoolChanges.install(node, intent());
+            PoolChanges.install(node, DualStackFixture.intent());
             // The kernel would now learn from every announcement that it accepts.
             lab.node().run("sysctl", "-qw", "net.ipv4.conf.all.arp_accept=1");
             var _ = lab.node().call(() -> {

@@ -55,7 +55,8 @@ class AmbiguityTest {
                         listener(2, OTHER_VIP, new Ports(Protocol.TCP, new PortRange(80, 80), OptionalInt.of(8081))))
                 .size();
         // Table 8 and 10, four members in 13 and 15, and the new VIP's ARP, echo, fragments, ICMP and way in.
-        assertEquals(2 + 8 + 5, both - alone);
+        // Its requests and ICMP also have a way in from each of the two segments.
+        assertEquals(2 + 8 + 5 + 4, both - alone);
     }
 
     /** A reply belongs to the listener with the lowest id, unless the tracker knows better. */

@@ -76,7 +76,7 @@ public final class LabIntent {
                     TestIntents.listener(id, POOL, new Ipv4Address(0x0a63_0000 + id), Traffic.port(Protocol.TCP, 80))
                             .with(mode));
         }
-        return lab.with(listeners, List.of(lab.pools().getFirst().with(mode))).withVipCookies(true);
+        return lab.with(listeners, List.of(lab.pools().getFirst().with(mode)));
     }
 
     static SwitchIntent allUp(int node) {

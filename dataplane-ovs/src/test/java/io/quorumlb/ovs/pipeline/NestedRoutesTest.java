@@ -34,7 +34,7 @@ class NestedRoutesTest {
         for (int length = OUTERMOST; length <= 128; length++) {
             routes.add(route(new InterfacePrefix(NETWORK, length), length));
         }
-        return DualStackFixture.intent().withLinks(new Links(false, List.of(), routes));
+        return DualStackFixture.intent().withLinks(new Links(List.of(), routes));
     }
 
     private static ClientRoute route(InterfacePrefix prefix, int router) {

@@ -18,7 +18,6 @@ import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.flow.InstalledFlow;
-import io.quorumlb.ovs.pipeline.counter.FlowCounterKey;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import io.quorumlb.ovs.pipeline.intent.SegmentVip;
 import io.quorumlb.ovs.pipeline.intent.SourceFilters;
@@ -32,7 +31,6 @@ import io.quorumlb.ovs.pipeline.slot.SlotFunctions;
 import io.quorumlb.ovs.testbed.EmptyPoolFixture;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
@@ -146,23 +144,6 @@ class PipelineDifferenceTest {
                 .toList();
 
         assertEquals(built.getFirst(), built.getLast());
-    }
-
-    @Test
-    void vipCookiesChangeOnlyTheObjectOfFlowsThatHadNone() {
-        for (int seed = 0; seed < RANDOM_INTENTS; seed++) {
-            SwitchIntent intent = RandomIntents.of(seed);
-            FlowSet released = Pipeline.flowSet(intent.withVipCookies(false));
-            FlowDelta delta = FlowDelta.between(released, Pipeline.flowSet(intent.withVipCookies(true)));
-
-            assertEquals(List.of(), delta.delete());
-            assertEquals(intent.listeners().isEmpty(), delta.isEmpty());
-            for (Flow flow : delta.add()) {
-                Flow old = released.pool(0).others().mapped(InstalledFlow::flow).get(flow.key());
-                assertEquals(old, new Flow(flow.key(), flow.cookie() & ~Cookie.OBJECT_MASK, flow.instructions()));
-                assertEquals(FlowCounterKey.of(Objects.requireNonNull(old)), FlowCounterKey.of(flow));
-            }
-        }
     }
 
     private static boolean isValid(SwitchIntent intent) {

@@ -21,7 +21,6 @@ import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
-import io.quorumlb.ovs.neighbour.AnnouncementPacketsTest;
 import io.quorumlb.ovs.pipeline.admission.SegmentClientPacketsTest;
 import io.quorumlb.ovs.pipeline.filter.SourceFilterFlowsTest;
 import io.quorumlb.ovs.pipeline.fragment.FragmentPacketsTest;
@@ -83,10 +82,8 @@ class PipelineDocumentTest {
                     SourceFilterFlowsTest.list("::/0", "10.0.0.0/8"),
                     SourceFilterFlowsTest.list("10.1.2.3")),
             overflowing(),
-            AnnouncementPacketsTest.intent(),
             sourceNat(IpFamily.IPV4, DatapathType.SYSTEM, false)
                     .withLinks(new Links(
-                            true,
                             List.of(),
                             List.of(new ClientRoute(
                                     FlatFixture.PORT, InterfacePrefix.parse("10.8.0.0/16"), Optional.empty())))),

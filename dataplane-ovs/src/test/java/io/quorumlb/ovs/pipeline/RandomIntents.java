@@ -106,14 +106,12 @@ final class RandomIntents {
                 pick(List.of(SlotFunction.values())),
                 pick(List.of(DatapathType.values())),
                 oneIn(2) ? new ConntrackZones.Unconfigured() : new ConntrackZones.Range(40_000, 59_999),
-                oneIn(2),
                 filters(),
                 some(listeners.stream().map(ServedListener::id).toList()),
                 probes(),
                 tunnels(),
                 Optional.of(replication()),
-                new Links(oneIn(2), oneIn(4) ? List.of(port(4)) : List.of(), routes()),
-                oneIn(2));
+                new Links(oneIn(4) ? List.of(port(4)) : List.of(), routes()));
     }
 
     private Port port(int network) {

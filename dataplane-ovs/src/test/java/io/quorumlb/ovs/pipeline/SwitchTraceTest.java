@@ -209,9 +209,8 @@ class SwitchTraceTest {
         assertTrue(vip.contains("IN_PORT") && vip.contains("set_field:2->arp_op"), vip);
         assertTrue(vip.contains("set_field:" + LabIntent.ownMac(1, 10) + "->arp_sha"), vip);
         assertTrue(trace(request.formatted(LabIntent.P2, "10.20.0.251")).contains("IN_PORT"), "its own gateway");
-        assertTrue(
-                trace(request.formatted(LabIntent.P2, "10.20.0.252")).contains("Datapath actions: drop"),
-                "another node's gateway");
+        String other = trace(request.formatted(LabIntent.P2, "10.20.0.252"));
+        assertTrue(other.contains("priority 970") && !other.contains("IN_PORT"), other);
         assertTrue(trace(request.formatted(LabIntent.P2, "10.20.0.11")).contains("IN_PORT"), "its own address");
     }
 }

@@ -37,9 +37,6 @@ public final class SegmentClientFlows {
 
     /** Adds the table 0 flows that accept requests for each VIP on the dedicated ports of the other segments. */
     public static void addIngress(SwitchIntent intent, FlowList flows) {
-        if (!intent.segmentClients()) {
-            return;
-        }
         intent.listeners().stream()
                 .map(ServedListener::vip)
                 .distinct()
@@ -68,13 +65,13 @@ public final class SegmentClientFlows {
     }
 
     /** Adds the table 10 flow with which a {@code nat} pool rejects the requests that arrived in a segment. */
-    public static void addRejection(SwitchIntent intent, ServedPool pool, FlowList flows) {
-        if (intent.segmentClients() && pool.forwarding() == Forwarding.NAT) {
+    public static void addRejection(ServedPool pool, FlowList flows) {
+        if (pool.forwarding() == Forwarding.NAT) {
             flows.add(
                     SlotFunctionPriority.SEGMENT_CLIENT,
                     SlotSets.ofPool(pool.id()).with(Field.REG14, FROM_SEGMENT, FROM_SEGMENT),
                     Cookie.of(Cookie.Kind.NAT_NEIGHBOUR, pool.id(), 0),
-                    SlotSets.rejection(intent));
+                    SlotSets.rejection());
         }
     }
 }

@@ -67,7 +67,7 @@ public final class IngressFlows {
      * datapath.
      */
     public static List<Flow> localFlows(Port port) {
-        var flows = new FlowList(false);
+        var flows = new FlowList();
         new IngressFlows(flows).addLocal(port);
         return flows.flows();
     }

@@ -45,11 +45,8 @@ public final class NeighbourAnnouncementFlows {
                 add(port.port(), addresses, flows);
             }
         });
-        // Only then does the switch drop the broadcasts of other VLANs.
-        if (intent.links().vlanAware()) {
-            addOtherHosts(intent.uplink(), flows);
-            intent.segments().values().forEach(segment -> addOtherHosts(segment.port(), flows));
-        }
+        addOtherHosts(intent.uplink(), flows);
+        intent.segments().values().forEach(segment -> addOtherHosts(segment.port(), flows));
     }
 
     private static void addOtherHosts(Port port, FlowList flows) {

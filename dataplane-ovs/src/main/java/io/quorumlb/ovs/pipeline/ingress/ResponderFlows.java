@@ -82,7 +82,7 @@ public final class ResponderFlows {
             case Ipv6Address ipv6 -> {
                 switch (intent.datapath()) {
                     case NETDEV -> addSolicitation(port, ipv6, role, flows);
-                    case SYSTEM -> addSolicitationToController(intent, port, ipv6, flows);
+                    case SYSTEM -> addSolicitationToController(port, ipv6, flows);
                 }
             }
         }
@@ -201,23 +201,22 @@ public final class ResponderFlows {
     }
 
     /** The kernel datapath cannot write the flags of an advertisement. */
-    private static void addSolicitationToController(
-            SwitchIntent intent, Port port, Ipv6Address address, FlowList flows) {
+    private static void addSolicitationToController(Port port, Ipv6Address address, FlowList flows) {
         flows.add(
                 IngressPriority.NEIGHBOUR_REQUEST,
                 solicitation(port, address),
                 Cookie.of(Cookie.Kind.SOLICITATION, 0, 0),
                 ControllerLimit.SOLICITATIONS
-                        .bySource(intent)
+                        .bySource()
                         .then(new Action.Controller(SOLICITATION_BYTES))
                         .apply());
     }
 
     /** Adds the flows in later tables that all addresses share. */
-    public static void addShared(SwitchIntent intent, FlowList flows) {
+    public static void addShared(FlowList flows) {
         for (IpFamily family : IpFamily.values()) {
             addEcho(family, flows);
-            addErrors(intent, family, flows);
+            addErrors(family, flows);
             flows.add(EchoPriority.OTHER, Headers.icmp(family), Cookie.of(Cookie.Kind.ICMP, 0, 0));
         }
         // Needs its own table: only a flow that matches advertisements may set the target link-layer address.
@@ -229,7 +228,7 @@ public final class ResponderFlows {
     }
 
     /** Errors go to the controller because the switch cannot parse the quoted packet. */
-    private static void addErrors(SwitchIntent intent, IpFamily family, FlowList flows) {
+    private static void addErrors(IpFamily family, FlowList flows) {
         long cookie = Cookie.of(Cookie.Kind.ICMP_ERROR, 0, 0);
         Action send = new Action.Controller(ERROR_BYTES);
         for (Match error : errors(family)) {
@@ -237,20 +236,18 @@ public final class ResponderFlows {
                     EchoPriority.ICMP_ERROR,
                     error,
                     cookie,
-                    ControllerLimit.ICMP_ERRORS.bySource(intent).then(send).apply());
+                    ControllerLimit.ICMP_ERRORS.bySource().then(send).apply());
             flows.add(
                     UnDnatPriority.ICMP_ERROR,
                     error,
                     cookie,
-                    ControllerLimit.ICMP_ERRORS.byDestination(intent).then(send).apply());
+                    ControllerLimit.ICMP_ERRORS.byDestination().then(send).apply());
         }
-        if (intent.links().limitsClients()) {
-            flows.add(
-                    EchoPriority.TOO_BIG,
-                    tooBig(family),
-                    cookie,
-                    ControllerLimit.PATH_MTU.bySource(intent).then(send).apply());
-        }
+        flows.add(
+                EchoPriority.TOO_BIG,
+                tooBig(family),
+                cookie,
+                ControllerLimit.PATH_MTU.bySource().then(send).apply());
     }
 
     /** Matches the ICMP errors of path MTU discovery. */

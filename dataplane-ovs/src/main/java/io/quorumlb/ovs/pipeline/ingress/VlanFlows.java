@@ -19,11 +19,8 @@ public final class VlanFlows {
 
     private VlanFlows() {}
 
-    /** Adds the flows for every link, if the intent is aware of VLANs. */
+    /** Adds the flows for every link. */
     public static void add(SwitchIntent intent, FlowList flows) {
-        if (!intent.links().vlanAware()) {
-            return;
-        }
         SortedSet<Integer> ports = new TreeSet<>(List.of(intent.uplink().number()));
         intent.segments().values().forEach(segment -> ports.add(segment.port().number()));
         intent.links().idle().forEach(port -> ports.add(port.number()));

@@ -10,16 +10,14 @@ import java.util.function.ObjIntConsumer;
 /**
  * The parts of an intent that follow from the node's links, whatever they serve.
  *
- * @param vlanAware whether the switch removes priority tags and drops the frames of other VLANs; the released flows
- *     ignore tags
  * @param idle the dedicated ports whose segment does not exist yet. They carry only the node's local traffic, so that
  *     it can probe the addresses of a new segment
  * @param routes the routes that replies take instead of the next hop, sorted by port and prefix. A route inside
  *     {@link #ROUTE_DEPTHS} others is left out
  */
-public record Links(boolean vlanAware, List<Port> idle, List<ClientRoute> routes) {
-    /** Adds nothing to the released flows. */
-    public static final Links NONE = new Links(false, List.of(), List.of());
+public record Links(List<Port> idle, List<ClientRoute> routes) {
+    /** No idle port and no route. */
+    public static final Links NONE = new Links(List.of(), List.of());
 
     /** The levels of nested routes that the flows can tell apart. Only IPv6 prefixes can be nested more deeply. */
     public static final int ROUTE_DEPTHS = 40;
@@ -37,11 +35,6 @@ public record Links(boolean vlanAware, List<Port> idle, List<ClientRoute> routes
                     }
                 });
         routes = List.copyOf(followed);
-    }
-
-    /** Returns true if each group of clients has its own meters. That needs the same feature level as VLANs. */
-    public boolean limitsClients() {
-        return vlanAware;
     }
 
     /** Passes each route of a port with the number of that port's routes that contain it. */

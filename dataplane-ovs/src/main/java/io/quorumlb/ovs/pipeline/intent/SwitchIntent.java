@@ -41,15 +41,12 @@ import java.util.TreeSet;
  * @param slotFunction the hash that assigns slots to packets
  * @param datapath the datapath type, which determines the available actions
  * @param zones the conntrack zones that the flows use
- * @param segmentClients whether hosts in the segments that call a VIP are served or rejected; otherwise their packets
- *     are dropped, as the released flows do
  * @param filters the listeners' allow and deny lists
  * @param fragments the IDs of the listeners that forward fragmented packets
  * @param probes the paths of health checks to VIPs; empty if there are none
  * @param tunnels the tunnels to members and from other clusters; empty if there are none
  * @param replication how the connection table is replicated; empty for a switch without that table, on which no pool can have a handover or a shared member port
- * @param links VLAN handling, ports without a segment and the routes to clients
- * @param vipCookies whether each VIP's flows have their own cookies; otherwise they share them, as the released flows do
+ * @param links the ports without a segment and the routes to clients
  */
 @RecordBuilder
 public record SwitchIntent(
@@ -62,14 +59,12 @@ public record SwitchIntent(
         SlotFunction slotFunction,
         DatapathType datapath,
         ConntrackZones zones,
-        boolean segmentClients,
         SourceFilters filters,
         SortedSet<Integer> fragments,
         Optional<VipProbes> probes,
         Optional<Tunnels> tunnels,
         Optional<Replication> replication,
-        Links links,
-        boolean vipCookies)
+        Links links)
         implements SwitchIntentBuilder.With {
     public SwitchIntent {
         fragments = Collections.unmodifiableSortedSet(new TreeSet<>(fragments));
@@ -100,14 +95,12 @@ public record SwitchIntent(
                 slotFunction,
                 datapath,
                 new ConntrackZones.Unconfigured(),
-                false,
                 SourceFilters.NONE,
                 new TreeSet<>(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Links.NONE,
-                false);
+                Links.NONE);
     }
 
     /** Returns this intent with other conntrack zones. */

@@ -25,17 +25,11 @@ public final class FlowList {
     private final SortedMap<Integer, SlotFlows> slots = new TreeMap<>();
     private final BitSet usedTables = new BitSet();
     private PrefixFlows prefixes = PrefixFlows.NONE;
-    private final boolean vipCookies;
     private Optional<IpAddress> currentVip = Optional.empty();
-
-    /** Creates an empty list. See {@code SwitchIntent.vipCookies} for the argument. */
-    public FlowList(boolean vipCookies) {
-        this.vipCookies = vipCookies;
-    }
 
     /** Runs a builder whose flows all belong to one VIP, and gives them {@linkplain Cookie#ofVip its cookies}. */
     public void addForVip(IpAddress vip, Runnable builder) {
-        currentVip = vipCookies ? Optional.of(vip) : Optional.empty();
+        currentVip = Optional.of(vip);
         builder.run();
         currentVip = Optional.empty();
     }

@@ -28,9 +28,6 @@ public final class ClientLimitFlows {
 
     /** Adds the flows for the limits that an intent uses. */
     public static void add(SwitchIntent intent, FlowList flows) {
-        if (!intent.links().limitsClients()) {
-            return;
-        }
         flows.addTables(Feature.LIMIT);
         for (IpFamily family : IpFamily.values()) {
             addSelection(family, ControllerLimit.BY_SOURCE, Headers.source(family), flows);

@@ -6,7 +6,6 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Meter;
-import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import java.util.List;
@@ -94,20 +93,19 @@ public enum ControllerLimit {
     }
 
     /** Returns the actions that limit the packets from clients. They overwrite {@code reg13}. */
-    public ActionList bySource(SwitchIntent intent) {
-        return actions(intent, BY_SOURCE);
+    public ActionList bySource() {
+        return actions(BY_SOURCE);
     }
 
     /** Returns the actions that limit the packets to clients. They overwrite {@code reg13}. */
-    public ActionList byDestination(SwitchIntent intent) {
-        return actions(intent, BY_DESTINATION);
+    public ActionList byDestination() {
+        return actions(BY_DESTINATION);
     }
 
-    private ActionList actions(SwitchIntent intent, int address) {
-        ActionList group = intent.links().limitsClients()
-                ? new ActionList(
-                        new Action.SetField(SELECTOR, id << Byte.SIZE | address), call(PipelineTable.CLIENT_LIMIT))
-                : new ActionList();
-        return group.then(new Action.ToMeter(id));
+    private ActionList actions(int address) {
+        return new ActionList(
+                new Action.SetField(SELECTOR, id << Byte.SIZE | address),
+                call(PipelineTable.CLIENT_LIMIT),
+                new Action.ToMeter(id));
     }
 }

@@ -47,8 +47,7 @@ public final class SlotMarkFlows {
                 ports.add(intent.portOf(listener.vip()).number());
                 intent.overflowPortOf(listener.vip()).ifPresent(ports::add);
                 // A nat pool serves no client in another segment, so its replies need not pay for the rule.
-                if (intent.segmentClients()
-                        && (intent.forwardingOf(listener) != Forwarding.NAT || intent.returnsDirectly(listener))) {
+                if (intent.forwardingOf(listener) != Forwarding.NAT || intent.returnsDirectly(listener)) {
                     intent.segments().values().stream()
                             .map(SegmentPort::port)
                             .filter(port -> !port.shared())

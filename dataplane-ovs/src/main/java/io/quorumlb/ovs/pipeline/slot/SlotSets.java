@@ -102,7 +102,7 @@ public final class SlotSets {
     }
 
     /** Adds the slot sets of a pool that its listeners can use. */
-    public static void add(SwitchIntent intent, ServedPool pool, List<ServedListener> listeners, FlowList flows) {
+    public static void add(ServedPool pool, List<ServedListener> listeners, FlowList flows) {
 
         int failOpenSlots = pool.failOpen()
                 .map(table -> Math.max(table.slots(), pool.hashedSlots()))
@@ -129,14 +129,14 @@ public final class SlotSets {
                     SlotsPriority.REJECT,
                     Match.of().with(Field.REG0, reject(pool.id())),
                     Cookie.of(Cookie.Kind.REJECT, pool.id(), 0),
-                    rejection(intent));
+                    rejection());
         }
     }
 
     /** Returns the instruction that has the controller reject a client. */
-    public static Instruction rejection(SwitchIntent intent) {
+    public static Instruction rejection() {
         return ControllerLimit.REJECTIONS
-                .bySource(intent)
+                .bySource()
                 .then(new Action.Controller(QUOTED_BYTES))
                 .apply();
     }

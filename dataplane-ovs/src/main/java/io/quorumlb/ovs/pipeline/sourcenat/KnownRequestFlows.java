@@ -126,7 +126,7 @@ final class KnownRequestFlows {
                 boolean repaired = listener.vip().family() == IpFamily.IPV6 && intent.datapath() == DatapathType.NETDEV;
                 Action limited = repaired
                         ? ControllerLimit.ICMPV6_REPAIRS
-                                .bySource(intent)
+                                .bySource()
                                 .then(lookUp)
                                 .cloned()
                         : lookUp;
@@ -156,7 +156,7 @@ final class KnownRequestFlows {
                     opening,
                     cookie,
                     ControllerLimit.RELEASES
-                            .bySource(intent)
+                            .bySource()
                             .then(new Action.Controller(WHOLE_PACKET))
                             .apply());
         }
@@ -164,7 +164,7 @@ final class KnownRequestFlows {
                 KnownMemberPriority.RESET,
                 Headers.transport(family, Protocol.TCP),
                 cookie,
-                SourceNatFlows.toController(intent, ControllerLimit.RELEASES).apply());
+                SourceNatFlows.toController(ControllerLimit.RELEASES).apply());
     }
 
     /**

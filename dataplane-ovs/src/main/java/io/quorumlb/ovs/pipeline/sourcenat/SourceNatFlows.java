@@ -103,8 +103,8 @@ public final class SourceNatFlows {
     }
 
     /** Returns the same actions within the limit of the packet's sender. */
-    static ActionList toController(SwitchIntent intent, ControllerLimit limit) {
-        return limit.bySource(intent).then(new Action.Controller(HEADER_BYTES));
+    static ActionList toController(ControllerLimit limit) {
+        return limit.bySource().then(new Action.Controller(HEADER_BYTES));
     }
 
     /** Adds the flows whose cookies name no pool. */

@@ -118,7 +118,7 @@ public final class SourceNatReplyFlows {
                 ClientReplyPriority.UNKNOWN,
                 Headers.to(TcpFlags.ack(source.family()), source),
                 SourceNatFlows.NO_CONNECTION,
-                SourceNatFlows.toController(intent, ControllerLimit.RELEASES).apply());
+                SourceNatFlows.toController(ControllerLimit.RELEASES).apply());
     }
 
     /** The address's node may be gone, so the node that has taken it over resets the unknown connections. */
@@ -131,7 +131,7 @@ public final class SourceNatReplyFlows {
                     ClientReplyPriority.UNKNOWN,
                     Headers.to(TcpFlags.ack(source.family()), source),
                     SourceNatFlows.NO_CONNECTION,
-                    new ActionList(SourceNatFlows.toController(intent, ControllerLimit.RELEASES)
+                    new ActionList(SourceNatFlows.toController(ControllerLimit.RELEASES)
                                     .cloned())
                             .then(relay.actions())
                             .apply());
@@ -207,7 +207,7 @@ public final class SourceNatReplyFlows {
         List<Action> actions = new ArrayList<>(SourceNatState.toClient());
         if (family == IpFamily.IPV6 && intent.datapath() == DatapathType.NETDEV) {
             actions.addAll(ControllerLimit.ICMPV6_REPAIRS
-                    .byDestination(intent)
+                    .byDestination()
                     .then(new Action.Controller(ResponderFlows.ERROR_BYTES))
                     .actions());
             flows.add(

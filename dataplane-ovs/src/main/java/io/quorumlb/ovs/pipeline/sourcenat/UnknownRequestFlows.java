@@ -71,7 +71,7 @@ final class UnknownRequestFlows {
                     UnknownConnectionPriority.ESTABLISHED,
                     established,
                     SourceNatFlows.NO_CONNECTION,
-                    relay.then(SourceNatFlows.toController(intent, ControllerLimit.UNKNOWN_PACKETS)
+                    relay.then(SourceNatFlows.toController(ControllerLimit.UNKNOWN_PACKETS)
                             .actions()),
                     flows);
             addOpening(TcpFlags.syn(family), flows);
@@ -104,7 +104,7 @@ final class UnknownRequestFlows {
         }
         // OpenFlow drops a plain output to the ingress port.
         var actions = ControllerLimit.RELAYS
-                .bySource(intent)
+                .bySource()
                 .then(new Action.SetField(Field.IP_TTL, RELAYED_TTL), new Action.SetField(Field.IN_PORT, 0));
         for (Replication.Peer peer : peers) {
             actions = actions.then(

@@ -83,7 +83,7 @@ public final class TunnelFlows {
                 recirculated.match(),
                 Cookie.of(Cookie.Kind.TOO_BIG, 0, 0),
                 ControllerLimit.TOO_BIG_FOR_TUNNEL
-                        .bySource(intent)
+                        .bySource()
                         .then(new Action.Controller(WHOLE_PACKET))
                         .apply());
         tunnels.endpointStandIns()

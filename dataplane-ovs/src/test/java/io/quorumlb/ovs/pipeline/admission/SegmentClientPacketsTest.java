@@ -21,9 +21,7 @@ import io.quorumlb.ovs.pipeline.TestIntents;
 import io.quorumlb.ovs.pipeline.counter.DropCause;
 import io.quorumlb.ovs.pipeline.counter.FlowCounterKey;
 import io.quorumlb.ovs.pipeline.counter.FlowCounters;
-import io.quorumlb.ovs.pipeline.intent.Links;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
-import io.quorumlb.ovs.pipeline.intent.SourceFilters;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.trace.PacketPath;
 import io.quorumlb.ovs.testbed.DirectFixture;
@@ -36,10 +34,8 @@ import io.quorumlb.testing.Namespace;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -98,10 +94,10 @@ public class SegmentClientPacketsTest {
         }
     }
 
-    /** Returns the intent of the fixture at feature level 2. */
+    /** Returns the intent of the fixture with the prefixes of its segments. */
     public static SwitchIntent intent() {
-        SwitchIntent released = DualStackFixture.intent();
-        SortedMap<String, SegmentPort> segments = new TreeMap<>(released.segments());
+        SwitchIntent fixture = DualStackFixture.intent();
+        SortedMap<String, SegmentPort> segments = new TreeMap<>(fixture.segments());
         segments.replaceAll((name, segment) -> {
             SortedMap<IpFamily, InterfacePrefix> prefixes = new TreeMap<>();
             int network = name.equals("p2") ? 20 : 30;
@@ -113,24 +109,7 @@ public class SegmentClientPacketsTest {
             }
             return segment.withPrefixes(prefixes);
         });
-        return new SwitchIntent(
-                released.uplink(),
-                released.nextHops(),
-                segments,
-                released.listeners(),
-                released.pools(),
-                released.routers(),
-                released.slotFunction(),
-                released.datapath(),
-                released.zones(),
-                true,
-                SourceFilters.NONE,
-                new TreeSet<>(),
-                released.probes(),
-                Optional.empty(),
-                Optional.empty(),
-                Links.NONE,
-                true);
+        return fixture.withSegments(segments);
     }
 
     private static String call(Namespace from, String kind, IpAddress source, IpAddress vip, int port) {

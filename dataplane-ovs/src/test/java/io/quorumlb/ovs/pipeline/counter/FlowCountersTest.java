@@ -160,11 +160,11 @@ class FlowCountersTest {
                 after(List.of(rows(counted(slot, 9), counted(closed, 2)))).totals());
     }
 
-    /** Every row of the pipeline that drops has a cause, and each row that does anything else has none. */
+    /** Every flow that drops a packet or rejects a client in a segment has a cause, and no other flow has one. */
     @Test
     void everyDropHasACause() {
         for (Flow flow : Pipeline.flows(DualStackFixture.intent())) {
-            boolean drops = flow.instructions().isEmpty();
+            boolean drops = flow.instructions().isEmpty() || Cookie.isKind(flow.cookie(), Cookie.Kind.NAT_NEIGHBOUR);
             boolean silent = Cookie.isKind(flow.cookie(), Cookie.Kind.INGRESS);
             boolean cause = FlowCounterKey.of(flow).stream().anyMatch(FlowCounterKey.Dropped.class::isInstance);
             assertEquals(drops && !silent, cause, flow::toString);

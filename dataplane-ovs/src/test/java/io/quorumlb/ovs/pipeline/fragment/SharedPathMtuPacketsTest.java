@@ -10,7 +10,6 @@ import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.pipeline.TestIntents;
-import io.quorumlb.ovs.pipeline.intent.Links;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.testbed.FlatFixture;
 import io.quorumlb.ovs.testbed.FlatHost;
@@ -74,8 +73,7 @@ public class SharedPathMtuPacketsTest {
                         List.of(
                                 TestIntents.listener(1, POOL, vip, Traffic.port(Protocol.TCP, PORT)),
                                 TestIntents.listener(2, POOL, vip, Traffic.port(Protocol.UDP, PORT))),
-                        List.of(FlatFixture.pool(POOL, Forwarding.SOURCE_NAT, family, MEMBER_PORT, 1)))
-                .withLinks(new Links(true, List.of(), List.of()));
+                        List.of(FlatFixture.pool(POOL, Forwarding.SOURCE_NAT, family, MEMBER_PORT, 1)));
     }
 
     /** Lets the far client download through a narrow path, from which the member learns. */

@@ -82,8 +82,6 @@ public class LinkPacketsTest {
             """;
 
     private static final int PRIORITY_5 = 0xa000;
-    private static final Links VLAN_AWARE = new Links(true, List.of(), List.of());
-
     @SuppressWarnings("NullAway.Init") // set before all tests
     private static FlatNetwork net;
 
@@ -130,7 +128,7 @@ public class LinkPacketsTest {
     @EnumSource
     void priorityTaggedFramesAreServed(IpFamily family) throws DatapathException, IOException {
         IpAddress vip = FlatFixture.vip(family, 0);
-        var _ = install(vip, VLAN_AWARE);
+        var _ = install(vip, Links.NONE);
         assertEquals("untagged", resolve(net.client(), "eth0", vip, PRIORITY_5, "20"));
 
         Namespace client = net.client().namespace();
@@ -155,13 +153,19 @@ public class LinkPacketsTest {
     @EnumSource
     void framesOfRealVlansAreNotServed(IpFamily family) throws DatapathException {
         IpAddress vip = FlatFixture.vip(family, 1);
-        // These flows answer whatever the tc filters pass. A frame sent into the veth arrives as on a dedicated link.
         var _ = install(vip, Links.NONE);
+        // A frame sent into the veth arrives as on a dedicated link.
+        assertEquals("none", resolve(net.node(1).host(), "lbh", vip, PRIORITY_5 | 7, "0.4"));
+
+        // Without its flow for other VLANs, the switch answers whatever the tc filters pass.
+        net.node(1)
+                .ovs()
+                .ofctl(
+                        "del-flows",
+                        "--strict",
+                        "table=0,priority=2000,in_port=%d,vlan_tci=0x1000/0x1000".formatted(FlatFixture.PORT));
         assertNotEquals("none", resolve(net.node(1).host(), "lbh", vip, PRIORITY_5 | 7, "20"));
         assertEquals("none", resolve(net.client(), "eth0", vip, PRIORITY_5 | 7, "0.4"));
-
-        var _ = install(vip, VLAN_AWARE);
-        assertEquals("none", resolve(net.node(1).host(), "lbh", vip, PRIORITY_5 | 7, "0.4"));
     }
 
     private static ClientRoute route(IpFamily family, int network, int hostBits, Optional<MacAddress> router) {
@@ -186,7 +190,7 @@ public class LinkPacketsTest {
         assertEquals(FlatHost.TIMEOUT, net.client().attempt(vip, 80));
 
         for (Optional<MacAddress> mac : List.of(Optional.of(FlatFixture.clientMac()), Optional.<MacAddress>empty())) {
-            var _ = install(vip, new Links(true, List.of(), List.of(route(family, 77, 8, mac))));
+            var _ = install(vip, new Links(List.of(), List.of(route(family, 77, 8, mac))));
             assertEquals(FlatHost.OK, net.client().echo(net.client().connect(vip, 80), 10_000));
             assertEquals("member1", net.client().datagram(vip, 80, 100).server());
             assertEquals("member1", net.farClient().connect(vip, 80).server());
@@ -200,7 +204,6 @@ public class LinkPacketsTest {
         SwitchIntent intent = install(
                 vip,
                 new Links(
-                        true,
                         List.of(),
                         List.of(
                                 route(family, 77, 2, Optional.empty()),

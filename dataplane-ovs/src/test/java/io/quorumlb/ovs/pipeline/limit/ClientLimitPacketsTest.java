@@ -19,7 +19,6 @@ import io.quorumlb.ovs.pipeline.TestIntents;
 import io.quorumlb.ovs.pipeline.counter.DropCause;
 import io.quorumlb.ovs.pipeline.counter.FlowCounterKey;
 import io.quorumlb.ovs.pipeline.fragment.FragmentPacketsTest;
-import io.quorumlb.ovs.pipeline.intent.Links;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
@@ -89,8 +88,7 @@ public class ClientLimitPacketsTest {
                         List.of(
                                 TestIntents.listener(1, POOL, vip, Traffic.port(Protocol.UDP, PORT)),
                                 TestIntents.listener(2, POOL, vip, Traffic.port(Protocol.TCP, PORT))),
-                        List.of(FlatFixture.pool(POOL, Forwarding.DIRECT, family, PORT, 1)))
-                .withLinks(new Links(true, List.of(), List.of()));
+                        List.of(FlatFixture.pool(POOL, Forwarding.DIRECT, family, PORT, 1)));
     }
 
     /** Leaves a quarter of the burst, and almost no rate, to the total meter and that of the client on the link. */

@@ -217,7 +217,7 @@ class EmptyPoolPacketsTest {
         }
     }
 
-    /** The switch deletes the rows with the meter; that they are missing is all that a node needs to see. */
+    /** The switch deletes the flows that start with a deleted meter: those of the groups of clients. */
     @Test
     void deletedMeterIsRestoredWithItsFlows() throws Exception {
         IpFamily family = IpFamily.IPV6;
@@ -227,7 +227,7 @@ class EmptyPoolPacketsTest {
             lab.ovs().ofctl("del-meters");
             FlowDelta missing = FlowDelta.between(node.readBack().ownFlows(), desired);
             assertEquals(
-                    Set.of(Cookie.Kind.REJECT, Cookie.Kind.ICMP_ERROR),
+                    Set.of(Cookie.Kind.CLIENT_LIMIT),
                     missing.add().stream()
                             .map(flow -> Cookie.kind(flow.cookie()).orElseThrow())
                             .collect(Collectors.toSet()));

@@ -112,6 +112,8 @@ class EmptyPoolTest {
         for (Flow row : rows) {
             assertEquals(
                     List.of(Instruction.ApplyActions.of(
+                            new Action.SetField(Field.REG13, 0x5155_40),
+                            new Action.Resubmit(PipelineTable.CLIENT_LIMIT.id()),
                             new Action.ToMeter(
                                     ControllerLimit.REJECTIONS.total().id()),
                             new Action.Controller(1246))),

@@ -34,7 +34,6 @@ public class SourceNatPathPacketsTest extends ThreeNodeFixture {
     private static final MacAddress MOVED = MacAddress.parse("02:00:00:00:77:01");
 
     private final List<Runnable> cleanups = new ArrayList<>();
-    private boolean vipCookies;
 
     @AfterEach
     void cleanUp() {
@@ -45,8 +44,7 @@ public class SourceNatPathPacketsTest extends ThreeNodeFixture {
     SwitchIntent intent(int node, List<ServedListener> listeners, List<ServedPool> pools) {
         return FlatFixture.withSegment(
                         super.intent(node, listeners, pools), segment -> segment.withRouter(new TreeMap<>()))
-                .withNextHops(new TreeMap<>())
-                .withVipCookies(vipCookies);
+                .withNextHops(new TreeMap<>());
     }
 
     /** Passes a node's announcements to its controller, once it has seen the present MAC address of a host. */
@@ -92,29 +90,6 @@ public class SourceNatPathPacketsTest extends ThreeNodeFixture {
         net.nodes().forEach(node -> listen(node, FlatFixture.client(family)));
         move(net.client(), FlatFixture.clientMac());
         assertMemberReaches(near, far, FlatFixture.mac(1));
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void newAndReleasedCookiesReplaceEachOtherWithoutLosingAConnection(IpFamily tested) throws DatapathException {
-        family = tested;
-        serve(pool(1));
-        Connection open = connect(net.client(), 80);
-        awaitCopied(open);
-
-        for (boolean own : List.of(true, false)) {
-            vipCookies = own;
-            long sent = net.node(1).datapath().flowModsSent();
-            // The switches are shared with the other tests of this class.
-            long foreign = net.node(1).datapath().foreignChanges();
-            serve(pool(1));
-
-            assertTrue(net.node(1).datapath().flowModsSent() > sent);
-            assertEquals(List.of(), net.node(1).datapath().readBack().foreign());
-            assertEquals(foreign, net.node(1).datapath().foreignChanges());
-            assertEquals(FlatHost.OK, open.serverSpeaks());
-            assertEquals(FlatHost.OK, connect(net.client(), 80).serverSpeaks());
-        }
     }
 
     @Test

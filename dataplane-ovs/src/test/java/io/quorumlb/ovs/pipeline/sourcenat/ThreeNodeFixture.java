@@ -17,7 +17,6 @@ import io.quorumlb.ovs.install.OvsDatapath;
 import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.TestIntents;
 import io.quorumlb.ovs.pipeline.counter.FlowCounterKey;
-import io.quorumlb.ovs.pipeline.intent.Links;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
@@ -127,8 +126,7 @@ abstract class ThreeNodeFixture {
 
     /** Nodes 2 and 3 accept the replies for node 1's source address. */
     SwitchIntent intent(int node, List<ServedListener> listeners, List<ServedPool> pools) {
-        SwitchIntent intent =
-                TrackingFixture.intent(node, listeners, pools).withLinks(new Links(true, List.of(), List.of()));
+        SwitchIntent intent = TrackingFixture.intent(node, listeners, pools);
         Map<IpAddress, MacAddress> relayed = Map.of(gateway(family, 1), FlatFixture.nodeMac(1));
         return node == 1
                 ? intent

@@ -154,22 +154,6 @@ class AdmissionTest {
         assertEquals(1, rejections(n1).size(), "one flow for the ports of all segments");
     }
 
-    @Test
-    void theReleasedFlowsStayBelowFeatureLevelTwo() {
-        SimCluster mixed = SimCluster.started();
-        mixed.featureLevels.put(ClusterFixture.N3, 1);
-        mixed.restartControllers(ClusterFixture.N3);
-        ClusterFixture.configure(mixed.log);
-        mixed.log.elect(ClusterFixture.N1);
-        NodeDriver node = mixed.node(ClusterFixture.N1);
-        mixed.until(
-                () -> mixed.log.state().featureLevel() == 1
-                        && node.ovs.flows.values().stream()
-                                .anyMatch(flow -> Cookie.isKind(flow.cookie(), Cookie.Kind.MARKER)),
-                AUDIT);
-        assertEquals(List.of(), rejections(node));
-    }
-
     private static List<Flow> rejections(NodeDriver node) {
         return node.ovs.flows.values().stream()
                 .filter(flow -> Cookie.isKind(flow.cookie(), Cookie.Kind.NAT_NEIGHBOUR))

@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
-import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.ownership.VipAssignment;
 import io.quorumlb.net.Forwarding;
@@ -159,19 +158,18 @@ class ManyVipsTest {
     }
 
     @Test
-    void vipsKeepTheReleasedCookiesUntilTheFeatureLevelRises() {
-        cluster = SimCluster.started();
-        cluster.featureLevels.put(N3, FeatureLevel.PREVIOUS_RELEASE);
-        cluster.restartControllers(N3);
-        ClusterFixture.configure(cluster.log);
-        cluster.log.elect(N1);
-        cluster.run(Duration.ofSeconds(5));
+    void sharedCookiesOfAnOlderReleaseAreReplacedAtTheStart() {
+        assertEquals(List.of(0, 0x63_000a), echoObjects());
+        cluster.node(N2)
+                .ovs
+                .flows
+                .replaceAll((key, flow) -> Cookie.isKind(flow.cookie(), Cookie.Kind.ECHO)
+                        ? new Flow(key, flow.cookie() & ~Cookie.OBJECT_MASK, flow.instructions())
+                        : flow);
         assertEquals(List.of(0), echoObjects());
 
-        cluster.featureLevels.remove(N3);
-        cluster.restartControllers(N3);
-        cluster.until(() -> echoObjects().equals(List.of(0, 0x63_000a)), Duration.ofMinutes(2));
-
+        cluster.restartControllers(N2);
+        cluster.until(() -> echoObjects().equals(List.of(0, 0x63_000a)), LIMIT);
         cluster.run(Duration.ofSeconds(3));
         for (NodeDriver node : cluster.nodes()) {
             assertEquals(0, node.state().datapath().repairs().counts().total());

@@ -15,7 +15,6 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.node.api.cluster.ClusterStatusHandler;
 import io.quorumlb.node.api.cluster.MaintenanceHandler;
-import io.quorumlb.node.api.cluster.VipMoveHandler;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.write.WritePlan;
 import io.quorumlb.node.core.report.state.Condition;
@@ -33,8 +32,6 @@ import io.quorumlb.ovs.connection.EntryCounts;
 import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.proto.v1.GetNodeMaintenanceRequest;
 import io.quorumlb.proto.v1.GetNodeMaintenanceResponse;
-import io.quorumlb.proto.v1.MoveVipRequest;
-import io.quorumlb.proto.v1.MoveVipResponse;
 import io.quorumlb.proto.v1.SetNodeMaintenanceRequest;
 import java.time.Duration;
 import java.util.HashSet;
@@ -175,15 +172,6 @@ class SourceNatProtectionTest {
 
     private Optional<SourceNatReport> report() {
         return sim.node(N2).report().datapath().sourceNat();
-    }
-
-    private VipMoveHandler vips() {
-        return new VipMoveHandler(new StateWatch(state(N1)), sim::now);
-    }
-
-    private MoveVipResponse moveVip() throws InterruptedException {
-        var request = MoveVipRequest.newBuilder().setAddress(OwnedVipCluster.OF_N1.toString());
-        return (MoveVipResponse) vips().move(request.build()).response().orElseThrow();
     }
 
     private WritePlan startMaintenance(String node) {

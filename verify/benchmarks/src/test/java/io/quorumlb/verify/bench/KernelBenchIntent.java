@@ -51,7 +51,7 @@ public final class KernelBenchIntent {
 
     private KernelBenchIntent() {}
 
-    /** Returns the intent at feature level 2, outside a handover. */
+    /** Returns the intent outside a handover. */
     public static SwitchIntent of(Forwarding mode) {
         var uplink = new Port(1, 2, MacAddress.parse("02:00:00:00:0a:01"), addresses("10.10.0.11"));
         var port = new Port(3, 4, MacAddress.parse("02:00:00:00:14:01"), addresses("10.20.0.11"));
@@ -74,7 +74,6 @@ public final class KernelBenchIntent {
                         List.of(pool(mode)),
                         addresses("10.10.0.1"),
                         DatapathType.SYSTEM)
-                .withSegmentClients(true)
                 .with(new Replication(TrackingFixture.TAG, paths, paths, false));
     }
 

@@ -28,9 +28,6 @@ import java.util.stream.Stream;
 
 /** Computes the {@link Links} of a node's intent. */
 final class LinkIntents {
-    /** Below this feature level a node may return to a release that knows no VLAN match. */
-    private static final int VLAN_LEVEL = 3;
-
     private final StepContext step;
     private final SwitchSnapshot snapshot;
     private final SortedMap<IpFamily, MacAddress> nextHops;
@@ -47,11 +44,9 @@ final class LinkIntents {
         step.log().cluster().model().segments().values().stream()
                 .flatMap(segment -> Stream.ofNullable(step.settings().segments().get(segment.name())))
                 .forEach(used::add);
-        boolean vlanAware = step.log().cluster().featureLevel() >= VLAN_LEVEL;
         return new Links(
-                vlanAware,
                 step.settings().segments().values().stream()
-                        .filter(link -> vlanAware && !link.shared() && !used.contains(link))
+                        .filter(link -> !link.shared() && !used.contains(link))
                         .distinct()
                         .flatMap(link -> SwitchIntents.port(step, snapshot, link).stream())
                         .toList(),

@@ -38,7 +38,7 @@ public final class ReplicationPaths {
             StepContext step, SortedMap<String, SegmentPort> ports, List<ServedListener> listeners) {
         ClusterState cluster = step.log().cluster();
         if (cluster.connectionTag().isEmpty()) {
-            return Optional.of(LOCAL_ONLY).filter(_ -> cluster.featureLevel() > 0 && mayNeedTable(listeners));
+            return Optional.of(LOCAL_ONLY).filter(_ -> mayNeedTable(listeners));
         }
         List<Segment> segments = byPreference(cluster.model());
         List<Replication.Peer> receivers = new ArrayList<>();
@@ -64,7 +64,7 @@ public final class ReplicationPaths {
                                 .isPresent()));
     }
 
-    /** Returns true if a listener remembers its UDP flows, or two can share a member port. Level 0 has neither. */
+    /** Returns true if a listener remembers its UDP flows, or two can share a member port. */
     private static boolean mayNeedTable(List<ServedListener> listeners) {
         SortedSet<Integer> tcp = new TreeSet<>();
         SortedSet<Integer> udp = new TreeSet<>();

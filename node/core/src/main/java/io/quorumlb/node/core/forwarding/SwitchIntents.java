@@ -52,12 +52,6 @@ import java.util.stream.Stream;
 
 /** Computes the desired switch state from the committed state and this node's network state. */
 public final class SwitchIntents {
-    /** Below this feature level the flows stay the released ones, which drop requests from segments. */
-    private static final int SEGMENT_CLIENTS_LEVEL = 2;
-
-    /** Below this feature level the VIPs keep the released cookies, so neither an upgrade nor a rollback rewrites them. */
-    private static final int VIP_COOKIES_LEVEL = 3;
-
     private SwitchIntents() {}
 
     /**
@@ -268,14 +262,12 @@ public final class SwitchIntents {
                 step.log().cluster().slotFunction(),
                 step.settings().datapath(),
                 step.settings().conntrackZones(),
-                step.log().cluster().featureLevel() >= SEGMENT_CLIENTS_LEVEL,
                 step.datapath().parts().filters(),
                 step.datapath().parts().fragments(),
                 VipProbePaths.desired(step, snapshot, segments),
                 TunnelIntents.desired(step, snapshot, segments),
                 ReplicationPaths.desired(step, segments, listeners),
-                LinkIntents.desired(step, snapshot, nextHops),
-                step.log().cluster().featureLevel() >= VIP_COOKIES_LEVEL));
+                LinkIntents.desired(step, snapshot, nextHops)));
     }
 
     /** Includes listeners whose pool cannot be served yet: it may still forward with the flows found in the switch. */
