@@ -377,7 +377,7 @@ final class Simulation {
         stopClients.run();
     }
 
-    /** Upgrades each node of the previous release at some time during the faults. */
+    /** Upgrades each node of an older feature level at some time during the faults. */
     private void upgrade() {
         var versions = new SeededRandom(world.settings.seed()).fork("upgrades");
         Duration faults = world.settings.faults();

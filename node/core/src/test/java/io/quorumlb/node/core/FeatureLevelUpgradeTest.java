@@ -1,6 +1,7 @@
 package io.quorumlb.node.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.command.Command;
@@ -76,9 +77,28 @@ class FeatureLevelUpgradeTest {
 
         restart(FeatureLevel.PREVIOUS_RELEASE);
         cluster.until(() -> committed() == FeatureLevel.PREVIOUS_RELEASE, SOON);
+        assertFalse(FeatureLevelUpgrade.heldBy(cluster.node(ClusterFixture.N1).state(), cluster.now())
+                .contains(FeatureLevel.UNSUPPORTED_UPGRADE));
+    }
+
+    @Test
+    void everyNodeWarnsOnceOfAPeerBeforeThePreviousRelease() {
+        String warning = FeatureLevel.UNSUPPORTED_UPGRADE + " node=n3";
+        ClusterFixture.configure(cluster.log);
+        restart(FeatureLevel.PREVIOUS_RELEASE);
+        cluster.run(SOON);
+        assertEquals(List.of(), cluster.node(ClusterFixture.N1).logged(warning));
+
+        restart(FeatureLevel.PREVIOUS_RELEASE - 1);
+        cluster.log.elect(ClusterFixture.N1);
+        cluster.run(SOON);
+
+        assertEquals(1, cluster.node(ClusterFixture.N1).logged(warning).size());
+        assertEquals(1, cluster.node(ClusterFixture.N2).logged(warning).size());
         assertEquals(
-                "node n3 supports only level 2",
-                FeatureLevelUpgrade.heldBy(cluster.node(ClusterFixture.N1).state(), cluster.now()));
+                "node n3 supports only level %d; %s"
+                        .formatted(FeatureLevel.PREVIOUS_RELEASE - 1, FeatureLevel.UNSUPPORTED_UPGRADE),
+                FeatureLevelUpgrade.heldBy(cluster.node(ClusterFixture.N2).state(), cluster.now()));
     }
 
     @Test

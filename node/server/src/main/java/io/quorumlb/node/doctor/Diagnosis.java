@@ -215,8 +215,7 @@ public final class Diagnosis {
                 "nodes support different feature levels, so features above the lowest level are rejected",
                 levels);
         if (levels.size() > 1
-                && levels.keySet().stream()
-                        .anyMatch(level -> Integer.parseInt(level) < FeatureLevel.PREVIOUS_RELEASE)) {
+                && levels.keySet().stream().mapToInt(Integer::parseInt).anyMatch(FeatureLevel::isTooOld)) {
             add("", FindingCode.MIXED_VERSIONS, FeatureLevel.UNSUPPORTED_UPGRADE);
         }
         addIfMixed(FindingCode.MIXED_SWITCHES, "nodes run different Open vSwitch versions", switches);

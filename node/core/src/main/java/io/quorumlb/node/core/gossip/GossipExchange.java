@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.gossip;
 
+import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.gossip.state.GossipState;
@@ -140,11 +141,32 @@ public final class GossipExchange {
                 return;
             }
             if (old.content().canApply(delta)) {
-                store(step, delta.owner(), old, old.with(delta));
+                PeerRecord next = old.with(delta);
+                store(step, delta.owner(), old, next);
+                warnIfTooOld(step, delta.owner(), old, next);
             } else if (old.content().isNewer(delta)) {
                 step.markMissing(delta.owner(), from);
             }
         }
+    }
+
+    /** Logs an unsupported peer once, when its first report of that version arrives. */
+    private static void warnIfTooOld(StepContext step, NodeId peer, PeerRecord before, PeerRecord now) {
+        if (isTooOld(now) && !isTooOld(before)) {
+            step.logEvent(
+                    Severity.WARNING,
+                    "peer-too-old",
+                    "%s node=%s level=%d",
+                    FeatureLevel.UNSUPPORTED_UPGRADE,
+                    peer,
+                    now.report().orElseThrow().featureLevel());
+        }
+    }
+
+    private static boolean isTooOld(PeerRecord peer) {
+        return peer.report()
+                .filter(report -> FeatureLevel.isTooOld(report.featureLevel()))
+                .isPresent();
     }
 
     /**

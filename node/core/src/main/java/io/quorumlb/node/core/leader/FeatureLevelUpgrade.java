@@ -51,7 +51,7 @@ public final class FeatureLevelUpgrade {
     }
 
     private static boolean isNew(ClusterState cluster) {
-        return cluster.featureLevel() == 0 && cluster.revision() == 0;
+        return FeatureLevel.isInitial(cluster.featureLevel()) && cluster.revision() == 0;
     }
 
     /** Returns true if the cluster has this node's feature level, and the last check for a higher one is a period old. */
@@ -90,7 +90,7 @@ public final class FeatureLevelUpgrade {
         String nodes = blockers(state, state.settings().featureLevel(), now);
         boolean tooOld = state.settings().nodes().stream()
                 .flatMapToInt(node -> supportedLevel(state, node, now).stream())
-                .anyMatch(supported -> supported < FeatureLevel.PREVIOUS_RELEASE);
+                .anyMatch(FeatureLevel::isTooOld);
         return tooOld && !nodes.isEmpty() ? nodes + "; " + FeatureLevel.UNSUPPORTED_UPGRADE : nodes;
     }
 
