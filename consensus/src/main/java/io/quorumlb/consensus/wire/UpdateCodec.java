@@ -14,9 +14,9 @@ import io.quorumlb.proto.v1.MemberName;
 /**
  * Converts pool and member updates to log entries and back.
  *
- * <p>Released versions have one entry type per field. An update of one such field is still written that way, so that
- * they can read it and compute the same request digest. That set is closed: new fields use only {@code update_pool} and
- * {@code update_member}.
+ * <p>Releases 0.1 and 0.2 have one entry type per field. An update of one such field is still written that way, so
+ * that it is valid at every feature level. That set is closed: new fields use only {@code update_pool} and {@code
+ * update_member}.
  */
 final class UpdateCodec {
     private UpdateCodec() {}

@@ -29,7 +29,7 @@ class UpdateCodecTest {
         return TextFormat.parse(text, LogEntry.class);
     }
 
-    /** Released nodes must read these entries, and compute the same request digest from them. */
+    /** These entries are valid at every feature level. */
     @ParameterizedTest
     @ValueSource(
             strings = {

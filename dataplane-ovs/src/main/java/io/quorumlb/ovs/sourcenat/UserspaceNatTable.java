@@ -308,7 +308,7 @@ public final class UserspaceNatTable implements NatTable {
         execute(requests);
     }
 
-    /** The deletions remove what the index lacks: handshakes, short connections, and the entries of earlier releases. */
+    /** The deletions remove what the index lacks: handshakes, short connections, and the entries of release 0.3. */
     private void create(NatConnection connection, List<PacketInResponse> requests) {
         ClientSide client = connection.client();
         index.byRequest(client.request())

@@ -46,7 +46,7 @@ final class PruneGuard {
             }
         } catch (CommandFailure failure) {
             if (failure.isUnimplemented()) {
-                // Nodes of the first release lack the RPC.
+                // Nodes of release 0.1 lack the RPC.
                 return;
             }
             throw failure;

@@ -7,7 +7,7 @@ import java.util.List;
 public final class ConditionText {
     private ConditionText() {}
 
-    /** Returns one line per problem, ending in its doctor code. A node of the previous release sends no codes. */
+    /** Returns one line per problem, ending in its doctor code. A node before release 1.0.0 sends no codes. */
     public static List<String> lines(NodeReport report) {
         return report.getConditionsCount() == 0
                 ? report.getProblemsList()

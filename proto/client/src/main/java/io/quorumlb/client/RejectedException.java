@@ -64,7 +64,7 @@ public final class RejectedException extends QuorumlbException {
             }
         }
         if (!info.containsMetadata("kind") && !info.containsMetadata("follows") && WITH_DETAILS.contains(code)) {
-            // A node of the previous release states these facts only in the message.
+            // A node before release 1.0.0 states these facts only in the message.
             info = info.toBuilder()
                     .putAllMetadata(LegacyTexts.rejectionDetails(message))
                     .build();

@@ -29,7 +29,7 @@ public enum PipelineTable {
     SLOT_FUNCTION(10, Feature.SLOT),
     /** Finds the member that owns the slot. */
     SLOTS(11, Feature.SLOT),
-    /** Unused. Slot flows that a release of feature level 1 left in the switch may lead here. */
+    /** Unused. Slot flows that release 0.2 left in the switch may lead here. */
     HANDOVER(12, Feature.SLOT),
     /** Writes the member's address and port. */
     MEMBER(13, Feature.NAT),

@@ -53,7 +53,7 @@ class BackupSecretsTest {
             }
             """;
 
-    /** The headers that the lbctl of 491c91d4 keeps in an unencrypted backup. It removes nothing else. */
+    /** The headers that the lbctl of release 0.2 keeps in an unencrypted backup. It removes nothing else. */
     private static final Pattern HARMLESS = Pattern.compile(
             "(?i)host|user-agent|accept(-.*)?|connection|cache-control|content-type|range|x-forwarded-.*");
 
