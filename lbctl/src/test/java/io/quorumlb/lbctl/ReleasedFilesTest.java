@@ -86,6 +86,19 @@ class ReleasedFilesTest {
                 ContextCodec.parse(Files.readString(file)).byName());
     }
 
+    @Test
+    void contextOfFormat4KeepsItsQuotedValues() throws IOException {
+        Path file = ReleasedFiles.ALL.resolve("format-4/contexts.yaml");
+        assertEquals(
+                Map.of(
+                        "prod",
+                        settings(Map.of(
+                                "endpoints", "lb1:7403,[fd00::2]:7403",
+                                "tls-ca", "/etc/lbctl/prod #2.crt",
+                                "token-file", "/home/anna/anna's token"))),
+                ContextCodec.parse(Files.readString(file)).byName());
+    }
+
     private static ConnectionSettings settings(Map<String, String> values) {
         return new ConnectionSettings(new TreeMap<>(values));
     }

@@ -11,6 +11,7 @@ import io.quorumlb.backup.BackupHeader;
 import io.quorumlb.consensus.machine.RandomCommands;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.generation.Primaries;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.FeatureLevel;
@@ -123,7 +124,7 @@ class ClusterBootstrapTest {
         try (TestCluster cluster = restored(backup)) {
             TestNode leader = cluster.leader();
             leader.await("restored", node -> node.state().revision() == recorded.getRevision());
-            // The new cluster has its own nodes, and new message streams for its webhooks.
+            // The new cluster has its own nodes and new message streams for its webhooks, and begins with fences.
             var expected = recorded.toBuilder().clearNodes();
             var webhooks = SnapshotCodec.toWire(leader.state()).getWebhooks();
             for (int i = 0; i < recorded.getWebhooks().getWebhooksCount(); i++) {
@@ -131,8 +132,8 @@ class ClusterBootstrapTest {
                 assertNotEquals(recorded.getWebhooks().getWebhooks(i).getStream(), stream);
                 expected.getWebhooksBuilder().getWebhooksBuilder(i).setStream(stream);
             }
-            ClusterState state = ClusterBootstrap.state(
-                    BackupFile.of(backup.header(), expected.build().toByteArray()));
+            ClusterState state = Primaries.fenceAll(ClusterBootstrap.state(
+                    BackupFile.of(backup.header(), expected.build().toByteArray())));
             assertEquals(recorded.getPoolsCount(), state.model().pools().size());
             for (TestNode node : cluster.nodes()) {
                 node.awaitState(state);

@@ -58,6 +58,11 @@ record ReleasedState(Path directory) {
         }
     }
 
+    /** Returns the feature level of the released version, which is one below its format number. */
+    int featureLevel() {
+        return Integer.parseInt(directory.getFileName().toString().replace("format-", "")) - 1;
+    }
+
     /** Copies the Raft directories of n1 to n3 to directories of these names. */
     void unpack(Path to) throws IOException {
         try (FileSystem archive = FileSystems.newFileSystem(directory.resolve("raft.zip"));
@@ -75,7 +80,7 @@ record ReleasedState(Path directory) {
 
     /** Returns the last state, as the released version has told it; fails if it has a field that is no longer known. */
     ClusterSnapshot state() throws IOException {
-        return TextFormat.parse(Files.readString(directory.resolve("state.txt")), ClusterSnapshot.class);
+        return TextFormat.parse(Repository.readText(directory.resolve("state.txt")), ClusterSnapshot.class);
     }
 
     /** Returns the entries of an unpacked Raft directory by their index. */

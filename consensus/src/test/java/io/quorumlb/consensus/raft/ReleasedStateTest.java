@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
@@ -18,6 +19,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -125,24 +128,54 @@ class ReleasedStateTest {
         released.unpack(directory);
         SortedSet<Integer> found = new TreeSet<>();
         SortedSet<GenerationFooting> footings = new TreeSet<>();
-        for (LogEntryProto entry :
-                ReleasedState.entries(directory.resolve("n2")).values()) {
-            if (entry.hasStateMachineLogEntry()) {
-                LogEntry read = LogEntry.parseFrom(
-                        entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
-                found.add(read.getCommandCase().getNumber());
-                if (read.hasCommitGeneration()) {
-                    footings.add(read.getCommitGeneration().getFooting());
-                }
-                read.getBatch()
-                        .getEntriesList()
-                        .forEach(edit -> found.add(edit.getCommandCase().getNumber()));
+        var unread = new ArrayDeque<>(entries());
+        while (!unread.isEmpty()) {
+            LogEntry entry = unread.pop();
+            found.add(entry.getCommandCase().getNumber());
+            if (entry.hasCommitGeneration()) {
+                footings.add(entry.getCommitGeneration().getFooting());
             }
+            unread.addAll(entry.getBatch().getEntriesList());
+            unread.addAll(entry.getGroup().getCommandsList());
         }
         SortedMap<Integer, String> missing = new TreeMap<>(released.kindsOfEntries());
         missing.keySet().removeAll(found);
         assertEquals(new TreeMap<>(), missing);
         assertTrue(footings.contains(GenerationFooting.GENERATION_FOOTING_PREVIOUS), footings::toString);
         assertTrue(footings.contains(GenerationFooting.GENERATION_FOOTING_UNSPECIFIED), footings::toString);
+    }
+
+    /** Formats 1 to 3 were recorded without this check, and a recording is never edited. */
+    private static Stream<ReleasedState> formatsWithEveryField() {
+        return formats().stream().skip(3);
+    }
+
+    @ParameterizedTest
+    @MethodSource("formatsWithEveryField")
+    void fixtureHasEveryFieldOfItsLevel(ReleasedState released) throws Exception {
+        released.unpack(directory);
+        SortedSet<String> missing = StoredFields.introducedBy(released.featureLevel());
+        assertFalse(missing.isEmpty());
+        // The default is stored as the zero value.
+        missing.remove("quorumlb.v1.BalanceMethod.BALANCE_METHOD_HASH");
+        entries().forEach(entry -> missing.removeAll(StoredFields.usedBy(entry)));
+        missing.removeAll(StoredFields.usedBy(released.state()));
+        if (snapshot(directory.resolve("n1")).indexOffset() > 0) {
+            missing.remove("quorumlb.v1.ClusterSnapshot.index_offset");
+        }
+        assertEquals(new TreeSet<>(), missing, "add these to verify/release/record-release, and record again");
+    }
+
+    /** Returns the complete log of the unpacked recording, without the internal entries of Ratis. */
+    private List<LogEntry> entries() throws IOException {
+        List<LogEntry> entries = new ArrayList<>();
+        for (LogEntryProto entry :
+                ReleasedState.entries(directory.resolve("n2")).values()) {
+            if (entry.hasStateMachineLogEntry()) {
+                entries.add(LogEntry.parseFrom(
+                        entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));
+            }
+        }
+        return entries;
     }
 }

@@ -26,7 +26,6 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.proto.v1.ClusterSnapshot;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -98,9 +97,9 @@ class StopAllUpgradeTest {
     }
 
     @ParameterizedTest(name = "format {0}")
-    @ValueSource(ints = {1, 2, 3})
+    @ValueSource(ints = {1, 2, 3, 4})
     void releasedDataForwardsBeforeAndAfterTheLevelRises(int format) throws IOException {
-        String text = Files.readString(
+        String text = Repository.readText(
                 Repository.path("consensus/src/test/resources/released/format-" + format, "state.txt"));
         ClusterState stored = SnapshotCodec.fromWire(TextFormat.parse(text, ClusterSnapshot.class));
         cluster.log.load(stored);

@@ -18,6 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TokenFileTest {
     static String sha256(String token) {
@@ -46,10 +47,11 @@ class TokenFileTest {
         assertEquals(Optional.empty(), TokenFile.empty().find("", "a:1"));
     }
 
-    @Test
-    void releasedFileWithATenantIsRead() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"format-3", "format-4"})
+    void releasedFileWithATenantIsRead(String format) throws IOException {
         TokenFile file = TokenFile.parse(
-                Files.readString(Path.of("src", "test", "resources", "released", "format-3", "tokens")));
+                Files.readString(Path.of("src", "test", "resources", "released", format, "tokens")));
         assertEquals(3, file.size());
     }
 

@@ -1,6 +1,8 @@
 package io.quorumlb.node.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.PeerTls;
@@ -21,13 +23,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the configuration files of released versions keep their meaning. */
 class ReleasedConfigurationTest {
-    private static final Path FORMAT_1 = Path.of("src", "test", "resources", "released", "format-1");
-
-    private static NodeConfiguration read(String file) throws ConfigurationException {
-        return ConfigurationFile.load(FORMAT_1.resolve(file));
+    private static NodeConfiguration read(int format, String file) throws ConfigurationException {
+        return ConfigurationFile.load(Path.of("src", "test", "resources", "released", "format-" + format, file));
     }
 
     private static Map<NodeId, Ipv4Address> nodes(String prefix, int first, int count) {
@@ -40,7 +42,7 @@ class ReleasedConfigurationTest {
 
     @Test
     void everyField() throws Exception {
-        NodeConfiguration full = read("full.yaml");
+        NodeConfiguration full = read(1, "full.yaml");
         assertEquals(new NodeId("n2"), full.self());
         assertEquals("shop-cluster", full.clusterId());
         assertEquals(nodes("10.0.0.", 1, 5), full.nodes());
@@ -82,7 +84,7 @@ class ReleasedConfigurationTest {
     /** What a file does not say has the default that it had then: whoever relies on it does not learn of another one. */
     @Test
     void omittedFieldsHaveDefaults() throws Exception {
-        NodeConfiguration smallest = read("smallest.yaml");
+        NodeConfiguration smallest = read(1, "smallest.yaml");
         assertEquals(nodes("10.0.0.", 1, 1), smallest.nodes());
         assertEquals(7401, smallest.ports().raft());
         assertEquals(7402, smallest.ports().peer());
@@ -101,7 +103,7 @@ class ReleasedConfigurationTest {
 
     @Test
     void labConfigurationIsRead() throws Exception {
-        NodeConfiguration site = read("site.yaml");
+        NodeConfiguration site = read(1, "site.yaml");
         assertEquals(new NodeId("n1"), site.self());
         assertEquals("quorumlb-site", site.clusterId());
         assertEquals(nodes("172.30.0.", 11, 3), site.nodes());
@@ -118,13 +120,9 @@ class ReleasedConfigurationTest {
                 site.access());
     }
 
-    private static NodeConfiguration readFormat2(String file) throws ConfigurationException {
-        return ConfigurationFile.load(FORMAT_1.resolveSibling("format-2").resolve(file));
-    }
-
     @Test
     void fieldsOfFormat2() throws Exception {
-        NodeConfiguration full = readFormat2("full.yaml");
+        NodeConfiguration full = read(2, "full.yaml");
         assertEquals(DatapathType.SYSTEM, full.dataplane().datapathType());
         assertEquals(new Attachment("eth1", "up0"), full.uplink().attachment());
         assertEquals(Map.of("blue", new Attachment("eth2", "blue")), full.segments());
@@ -143,7 +141,7 @@ class ReleasedConfigurationTest {
 
     @Test
     void defaultsOfFormat2() throws Exception {
-        NodeConfiguration written = readFormat2("init.yaml");
+        NodeConfiguration written = read(2, "init.yaml");
         assertEquals(nodes("172.30.0.", 11, 3), written.nodes());
         assertEquals(DatapathType.NETDEV, written.dataplane().datapathType());
         assertEquals(Map.of("servers", new Attachment("eno3", "servers")), written.segments());
@@ -152,19 +150,8 @@ class ReleasedConfigurationTest {
     }
 
     @Test
-    void labOfFormat2() throws Exception {
-        NodeConfiguration lab = readFormat2("site.yaml");
-        assertEquals(new Attachment("x-uplink", "uplink"), lab.uplink().attachment());
-        assertEquals(Map.of("p2", new Attachment("x-p2", "p2"), "p3", new Attachment("x-p3", "p3")), lab.segments());
-    }
-
-    private static NodeConfiguration readFormat3(String file) throws ConfigurationException {
-        return ConfigurationFile.load(FORMAT_1.resolveSibling("format-3").resolve(file));
-    }
-
-    @Test
     void fieldsOfFormat3() throws Exception {
-        NodeConfiguration full = readFormat3("full.yaml");
+        NodeConfiguration full = read(3, "full.yaml");
         assertEquals(ConntrackZones.Range.parse("40000-59999"), full.dataplane().conntrackZones());
         assertEquals(List.of(new SharedLink("lan", "bond0")), full.sharedLinks());
         assertEquals(List.of("blue", "lan"), List.copyOf(full.segments().keySet()));
@@ -178,7 +165,7 @@ class ReleasedConfigurationTest {
 
     @Test
     void defaultsOfFormat3() throws Exception {
-        NodeConfiguration written = readFormat3("init.yaml");
+        NodeConfiguration written = read(3, "init.yaml");
         assertEquals(nodes("192.0.2.", 11, 3), written.nodes());
         assertEquals(DatapathType.SYSTEM, written.dataplane().datapathType());
         assertEquals(List.of(new SharedLink("lan", "eth0")), written.sharedLinks());
@@ -191,8 +178,29 @@ class ReleasedConfigurationTest {
     }
 
     @Test
-    void labOfFormat3() throws Exception {
-        NodeConfiguration lab = readFormat3("site.yaml");
+    void forwarderOfFormat4() throws Exception {
+        NodeConfiguration written = read(4, "init.yaml");
+        assertEquals(List.of(new NodeId("witness")), List.copyOf(written.witnesses()));
+        assertFalse(written.isWitness());
+        assertEquals(DatapathType.NETDEV, written.dataplane().datapathType());
+        assertEquals(
+                ConntrackZones.Range.parse("40000-59999"), written.dataplane().conntrackZones());
+        assertEquals(Map.of("servers", new Attachment("eno3", "servers")), written.segments());
+    }
+
+    @Test
+    void witnessOfFormat4() throws Exception {
+        NodeConfiguration written = read(4, "witness.yaml");
+        assertTrue(written.isWitness());
+        assertEquals(Ipv4Address.parse("198.51.100.5"), written.nodes().get(written.self()));
+        assertEquals(Map.of(), written.segments());
+        assertEquals(Optional.of(PeerTls.REQUIRE), written.peers().map(PeerSettings::tls));
+    }
+
+    @ParameterizedTest(name = "format {0}")
+    @ValueSource(ints = {2, 3, 4})
+    void labKeepsItsLinks(int format) throws Exception {
+        NodeConfiguration lab = read(format, "site.yaml");
         assertEquals(new Attachment("x-uplink", "uplink"), lab.uplink().attachment());
         assertEquals(Map.of("p2", new Attachment("x-p2", "p2"), "p3", new Attachment("x-p3", "p3")), lab.segments());
     }
