@@ -88,8 +88,7 @@ test-package: ## install, upgrade and purge the packages on Debian 12 and 13, un
 	  'packaging/test-ansible witness' \
 	  'packaging/test-ansible released' \
 	  'packaging/test' \
-	  'packaging/test-upgrade' \
-	  'packaging/test-upgrade first'
+	  'packaging/test-upgrade'
 
 test-kernel: ## test the default install, three nodes on the kernel datapath (as root); TESTS="Failures drain" selects scenarios
 	@$(call suite,TESTS) bash -c 'make build && verify/kernel/rig test $(addprefix -k ,$(TESTS))'

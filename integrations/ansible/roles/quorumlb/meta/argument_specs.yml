@@ -39,7 +39,7 @@ argument_specs:
       quorumlb_upgrade_mode:
         type: str
         choices: [auto, maintenance, in-place]
-        description: Whether a node leaves traffic for its upgrade. With auto, it does unless a node runs a version before 1.0.0.
+        description: Whether a node leaves traffic for its upgrade. It does with auto and with maintenance.
       quorumlb_converge_seconds:
         type: int
         description: How long to wait for the cluster before and after a node's upgrade.

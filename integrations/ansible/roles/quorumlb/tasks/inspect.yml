@@ -42,6 +42,20 @@
     path: /var/lib/quorumlb/raft
   register: quorumlb_log
 
+- name: Reject a rolling upgrade from before the previous release
+  vars:
+    quorumlb_installed: "{{ ansible_facts.packages['quorumlb-node'][0].version }}"
+  ansible.builtin.assert:
+    quiet: true
+    that: quorumlb_installed.split('.')[:2] | join('.') is version(quorumlb_previous_release, '>=')
+    fail_msg: >-
+      This host has {{ quorumlb_installed }}, which cannot run beside {{ quorumlb_version }}.
+      Upgrade to {{ quorumlb_previous_release }} with that release's role first, or stop all controllers as the upgrade page describes.
+  when:
+    - "'quorumlb-node' in ansible_facts.packages"
+    - quorumlb_log.stat.exists
+    - quorumlb_installed != quorumlb_version
+
 - name: Reject a node whose configuration has become invalid
   ansible.builtin.assert:
     quiet: true

@@ -24,11 +24,8 @@
     # The node knows its ID better than the inventory, if the cluster was formed by hand.
     quorumlb_id: "{{ quorumlb_report.answeredBy }}"
     quorumlb_entry: "{{ quorumlb_report.nodes | selectattr('node', 'equalto', quorumlb_report.answeredBy) | first | default({}) }}"
-    # Releases before 1.0.0 exchange no source NAT connections with later ones, so their traffic must not move.
-    quorumlb_in_place: "{{ quorumlb_upgrade_mode == 'in-place'
-      or quorumlb_upgrade_mode == 'auto' and quorumlb_nodes | selectattr('version', 'match', '0[.]') | list | length > 0 }}"
     # An operator's maintenance is neither replaced nor ended.
-    quorumlb_begins: "{{ quorumlb_target.outdated and not quorumlb_in_place and 'maintenance' not in quorumlb_entry }}"
+    quorumlb_begins: "{{ quorumlb_target.outdated and quorumlb_upgrade_mode != 'in-place' and 'maintenance' not in quorumlb_entry }}"
     quorumlb_resumes: "{{ quorumlb_entry.maintenance.reason | default('') == quorumlb_maintenance_reason }}"
   when: not ansible_check_mode
   block:

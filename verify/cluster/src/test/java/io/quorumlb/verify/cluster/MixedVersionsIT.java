@@ -31,7 +31,6 @@ final class MixedVersionsIT {
     private static final String IMAGE_OLD = "quorumlb/node-released";
     private static final String IMAGE_NEW = "quorumlb/node";
 
-    private static final int RELEASED_LEVEL = 2;
     private static final int STOP_SECONDS = 10;
 
     private static final Duration REPLACED = Duration.ofMinutes(2);
@@ -39,10 +38,10 @@ final class MixedVersionsIT {
     private static final Duration DETECTION = Duration.ofSeconds(20);
     private static final Duration ELECTED = Duration.ofMinutes(2);
 
-    /** The first release had no TLS between nodes, so the test then enables it node by node. */
+    /** Release 0.1 had no TLS between nodes, so the test then enables it node by node. */
     @Test
     void upgradesFromTheFirstReleaseWithAllNodesStopped(Lab lab) {
-        LabScript.run("verify/release/released-image", "2f01b72");
+        LabScript.run("verify/release/released-image", "0.1");
         try {
             lab.recreate("released");
             Lab.NODES.forEach(node -> lab.container(node).stop(STOP_SECONDS));
@@ -52,13 +51,13 @@ final class MixedVersionsIT {
         } finally {
             Lab.NODES.forEach(node -> upgrade(lab, node, "require"));
         }
-        awaitLevelAbove(lab, RELEASED_LEVEL);
+        awaitCurrentLevel(lab);
         writesThroughBoth(lab);
     }
 
     @Test
-    void upgradesFromTheLastRelease(Lab lab) {
-        LabScript.run("verify/release/released-image", "b1ed9f01");
+    void upgradesFromThePreviousRelease(Lab lab) {
+        LabScript.run("verify/release/released-image", "previous");
         try {
             lab.recreate("released");
             NEW.forEach(node -> upgrade(lab, node, "require"));
@@ -74,24 +73,29 @@ final class MixedVersionsIT {
             compoundWritesThroughBoth(lab);
             releasedNodeDecidesAVerdict(lab);
 
-            NEW.forEach(node -> {
-                GetClusterStatusResponse status = lab.api(node).status();
-                assertEquals(RELEASED_LEVEL, status.getFeatureLevel(), status.toString());
-                assertTrue(status.getFeatureLevelHeldBy().startsWith("node " + OLD), status.getFeatureLevelHeldBy());
-            });
+            NEW.forEach(node -> assertReleasedLevel(lab.api(node).status(), node));
         } finally {
             lab.heal();
             Lab.NODES.forEach(node -> upgrade(lab, node, "require"));
         }
-        awaitLevelAbove(lab, RELEASED_LEVEL);
+        awaitCurrentLevel(lab);
         writesThroughBoth(lab);
     }
 
-    private static void awaitLevelAbove(Lab lab, int level) {
-        PollTimer.start().until("a higher feature level", REPLACED, () -> {
+    /** The released node holds the level back exactly if this version has a higher one. */
+    private static void assertReleasedLevel(GetClusterStatusResponse status, String upgraded) {
+        int released = NodeApi.reportOf(status, OLD).getFeatureLevel();
+        assertEquals(released, status.getFeatureLevel(), status.toString());
+        assertEquals(
+                NodeApi.reportOf(status, upgraded).getFeatureLevel() > released,
+                status.getFeatureLevelHeldBy().startsWith("node " + OLD),
+                status.getFeatureLevelHeldBy());
+    }
+
+    private static void awaitCurrentLevel(Lab lab) {
+        PollTimer.start().until("the feature level of this version", REPLACED, () -> {
             GetClusterStatusResponse status = lab.api(OLD).status();
-            int known = NodeApi.reportOf(status, OLD).getFeatureLevel();
-            return status.getFeatureLevel() == known && known > level
+            return status.getFeatureLevel() == NodeApi.reportOf(status, OLD).getFeatureLevel()
                     ? Optional.empty()
                     : Optional.of(
                             "%d, held by '%s'".formatted(status.getFeatureLevel(), status.getFeatureLevelHeldBy()));
@@ -120,14 +124,12 @@ final class MixedVersionsIT {
             assertEquals("2 3", minEligibleAndRise(lab));
             lbctl(lab, node, "pool set web2 --min-eligible 1 --rise 2");
             assertEquals("1 2", minEligibleAndRise(lab));
-        }
 
-        // A released node lacks the RPC for bulk changes, but applies their entries and commits them as the leader.
-        String node = NEW.getFirst();
-        lbctl(lab, node, "member drain --host 10.20.0.2 --host fd00:20::2");
-        lab.awaitInstalled(PollTimer.start(), Lab.NODES, Lab.WITHOUT_BE1, WRITE);
-        lbctl(lab, node, "member enable --host 10.20.0.2 --host fd00:20::2");
-        lab.awaitInstalled(PollTimer.start(), Lab.NODES, Lab.ALL, WRITE);
+            lbctl(lab, node, "member drain --host 10.20.0.2 --host fd00:20::2");
+            lab.awaitInstalled(PollTimer.start(), Lab.NODES, Lab.WITHOUT_BE1, WRITE);
+            lbctl(lab, node, "member enable --host 10.20.0.2 --host fd00:20::2");
+            lab.awaitInstalled(PollTimer.start(), Lab.NODES, Lab.ALL, WRITE);
+        }
     }
 
     private static String minEligibleAndRise(Lab lab) {
