@@ -16,12 +16,13 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Forwarding;
-import io.quorumlb.node.core.leader.Successions;
 import io.quorumlb.node.core.query.LapsedPrimaries;
 import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.pipeline.lease.LeaseFlows;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -106,7 +107,8 @@ class SinglePrimaryClusterTest {
         sim.run(Duration.ofSeconds(1));
         sim.log.elect(N2);
         awaitSuccessor();
-        long millis = sim.now().since(fenced).minus(Successions.FENCE_WAIT).toMillis();
+        // The switch may take another 1.5 s to remove an expired flow.
+        long millis = sim.now().since(fenced).minus(LeaseFlows.DURATION).toMillis() - 1_500;
         assertTrue(millis >= 0 && millis < 300, () -> millis + " ms after the wait");
     }
 
@@ -177,5 +179,24 @@ class SinglePrimaryClusterTest {
         sim.node(N3).muted.add(NodeEffect.ConfirmLease.class);
         cluster.awaitMovedFrom(OF_N3, N3, LIMIT);
         assertEquals(1, sim.node(N3).logged("no lease").size());
+    }
+
+    @Test
+    void failedReadBarrierGrantsNothing() {
+        convert();
+        NodeDriver node = sim.node(N3);
+        node.muted.add(NodeEffect.ConfirmLease.class);
+        sim.forget();
+        sim.until(() -> !node.wanted(NodeEffect.ConfirmLease.class).isEmpty(), LIMIT);
+        long number = node.wanted(NodeEffect.ConfirmLease.class).getLast().number();
+        sim.forget();
+
+        node.deliver(new NodeEvent.LeaseConfirmed(number, false));
+        sim.run(Duration.ofSeconds(1));
+
+        List<Long> written = node.wanted(NodeEffect.WriteLease.class).stream()
+                .map(NodeEffect.WriteLease::number)
+                .toList();
+        assertEquals(List.of(number + 1), written, "only the clock of the next attempt");
     }
 }
