@@ -13,12 +13,13 @@ import io.grpc.Server;
 import io.grpc.ServerInterceptors;
 import io.grpc.Status;
 import io.grpc.Status.Code;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.connection.CallThreads;
 import io.quorumlb.node.connection.ConnectionLimits;
 import io.quorumlb.node.connection.EventLoops;
+import io.quorumlb.node.connection.TestChannels;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.ExportRequest;
 import io.quorumlb.proto.v1.ExportResponse;
@@ -32,6 +33,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -44,11 +47,14 @@ class UnreadResponsesTest {
             .build();
 
     private final EventLoops loops = new EventLoops("test-io-", 1);
+    private final ExecutorService handlers = Executors.newCachedThreadPool();
     private final List<Runnable> ends = new ArrayList<>();
 
     @AfterEach
     void stop() {
         ends.reversed().forEach(Runnable::run);
+        // A handler that is still writing needs the event loop to release its response.
+        handlers.close();
         loops.close();
     }
 
@@ -71,16 +77,16 @@ class UnreadResponsesTest {
                                 new InetSocketAddress(HERE, 0), InsecureServerCredentials.create()),
                         new ConnectionLimits(10, 10),
                         1 << 20)
+                .executor(CallThreads.forGrpc(handlers))
                 .addService(ServerInterceptors.intercept(service, guard))
                 .build()
                 .start();
-        ends.add(server::shutdownNow);
+        ends.add(() -> Await.until("the end of the server", server.shutdownNow()::isTerminated));
         return server;
     }
 
     private ManagedChannel connect(Server server) {
-        ManagedChannel channel = NettyChannelBuilder.forAddress(new InetSocketAddress(HERE, server.getPort()))
-                .usePlaintext()
+        ManagedChannel channel = TestChannels.to(new InetSocketAddress(HERE, server.getPort()))
                 .maxInboundMessageSize(16 << 20)
                 .build();
         ends.add(channel::shutdownNow);
@@ -88,7 +94,7 @@ class UnreadResponsesTest {
     }
 
     /** Asks, and takes no message. */
-    private CompletableFuture<Status> ask(ManagedChannel channel) {
+    private static CompletableFuture<Status> ask(ManagedChannel channel) {
         var end = new CompletableFuture<Status>();
         ClientCall<ExportRequest, ExportResponse> call =
                 channel.newCall(ControlServiceGrpc.getExportMethod(), CallOptions.DEFAULT);
@@ -102,8 +108,6 @@ class UnreadResponsesTest {
                 new Metadata());
         call.sendMessage(ExportRequest.getDefaultInstance());
         call.halfClose();
-        // gRPC keeps an unread response until its call is cancelled, even if the connection has closed.
-        ends.add(() -> call.cancel("the test has ended", null));
         return end;
     }
 

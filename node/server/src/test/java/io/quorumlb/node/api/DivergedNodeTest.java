@@ -9,13 +9,13 @@ import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.node.api.write.FencedLog;
 import io.quorumlb.node.api.write.LinkProbe;
+import io.quorumlb.node.connection.TestChannels;
 import io.quorumlb.node.core.raft.state.LogState;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
@@ -99,9 +99,8 @@ class DivergedNodeTest {
                     .addService(endpoint)
                     .build()
                     .start();
-            ManagedChannel channel = NettyChannelBuilder.forAddress(
+            ManagedChannel channel = TestChannels.to(
                             server.getListenSockets().getFirst())
-                    .usePlaintext()
                     .build();
             try {
                 var api = ControlServiceGrpc.newBlockingStub(channel);

@@ -2,9 +2,9 @@ package io.quorumlb.node.api;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.quorumlb.node.api.write.LinkProbe;
+import io.quorumlb.node.connection.TestChannels;
 import io.quorumlb.node.peer.SourceNatTable;
 import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.node.state.StateWatch;
@@ -41,8 +41,7 @@ final class LaggingNode implements AutoCloseable {
                 .addService(control)
                 .build()
                 .start();
-        channel = NettyChannelBuilder.forAddress(new InetSocketAddress(loopback, server.getPort()))
-                .usePlaintext()
+        channel = TestChannels.to(new InetSocketAddress(loopback, server.getPort()))
                 .build();
     }
 

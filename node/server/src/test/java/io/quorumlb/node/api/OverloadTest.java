@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.ManagedChannel;
 import io.grpc.TlsChannelCredentials;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.quorumlb.node.access.TestCa;
 import io.quorumlb.node.connection.BoundedRequests;
 import io.quorumlb.node.connection.RawCalls;
+import io.quorumlb.node.connection.TestChannels;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.Caller;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
@@ -182,7 +182,7 @@ class OverloadTest {
     }
 
     private ControlServiceGrpc.ControlServiceStub viewer() throws IOException {
-        ManagedChannel channel = NettyChannelBuilder.forAddress(
+        ManagedChannel channel = TestChannels.to(
                         at(api),
                         TlsChannelCredentials.newBuilder()
                                 .trustManager(directory.resolve("ca.crt").toFile())
@@ -261,7 +261,7 @@ class OverloadTest {
     /** Strangers with long names. */
     private void unauthenticatedClients() throws Exception {
         ManagedChannel channel =
-                NettyChannelBuilder.forAddress(peerAt()).usePlaintext().build();
+                TestChannels.to(peerAt()).build();
         synchronized (open) {
             open.add(channel::shutdownNow);
         }

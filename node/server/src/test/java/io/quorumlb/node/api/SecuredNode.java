@@ -6,7 +6,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.TlsChannelCredentials;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.grpc.stub.MetadataUtils;
 import io.quorumlb.consensus.machine.command.Command;
@@ -17,6 +16,7 @@ import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.access.AccessSettings;
 import io.quorumlb.node.access.ClientAccess;
 import io.quorumlb.node.api.write.LinkProbe;
+import io.quorumlb.node.connection.TestChannels;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.http.AuthenticatedMetrics;
@@ -169,7 +169,7 @@ public final class SecuredNode implements AutoCloseable {
 
     /** Returns a connection to the port of gRPC, closed with the node. */
     public ManagedChannel channel(ChannelCredentials credentials) {
-        ManagedChannel channel = NettyChannelBuilder.forAddress(
+        ManagedChannel channel = TestChannels.to(
                         new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), grpc.apiPort()), credentials)
                 .overrideAuthority("127.0.0.1")
                 .build();

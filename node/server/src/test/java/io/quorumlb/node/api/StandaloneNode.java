@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
@@ -20,6 +19,7 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.api.write.LinkProbe;
+import io.quorumlb.node.connection.TestChannels;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.network.state.Attachment;
@@ -178,9 +178,8 @@ final class StandaloneNode implements AutoCloseable {
                 watch,
                 NodeState::ready);
         loop = Thread.ofVirtual().start(this::run);
-        channel = NettyChannelBuilder.forAddress(
+        channel = TestChannels.to(
                         new InetSocketAddress(InetAddress.ofLiteral("127.0.0.3"), server.apiPort()))
-                .usePlaintext()
                 .build();
     }
 

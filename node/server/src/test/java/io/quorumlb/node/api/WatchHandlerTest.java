@@ -13,7 +13,6 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -26,6 +25,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.node.api.event.WatchHandler;
+import io.quorumlb.node.connection.TestChannels;
 import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.proto.v1.ChangeKind;
 import io.quorumlb.proto.v1.ClusterEvent;
@@ -173,9 +173,8 @@ class WatchHandlerTest {
                 })
                 .build()
                 .start();
-        ManagedChannel channel = NettyChannelBuilder.forAddress(
+        ManagedChannel channel = TestChannels.to(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), server.getPort()))
-                .usePlaintext()
                 .build();
         try {
             var end = new CompletableFuture<Status>();

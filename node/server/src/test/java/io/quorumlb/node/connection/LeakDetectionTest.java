@@ -26,8 +26,11 @@ class LeakDetectionTest {
     @Test
     void bufferInUseIsNoLeak() {
         ByteBuf buffer = ByteBufAllocator.DEFAULT.directBuffer(1);
-        NettyLeaks.check();
-        assertTrue(buffer.release());
+        try {
+            NettyLeaks.check();
+        } finally {
+            assertTrue(buffer.release());
+        }
     }
 
     private static void assertReported(Runnable leak) {
