@@ -430,6 +430,8 @@
             <systemPropertyVariables>
               <tests.allSeeds>${tests.allSeeds}</tests.allSeeds>
               <tests.prerequisites>${tests.prerequisites}</tests.prerequisites>
+              <!-- Loads NettyLeaks from the test fixtures of base, so that a leaked buffer fails the build. -->
+              <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
               <!-- Only ends hung tests. Many tests compute for seconds and get a quarter of a CPU or less. -->
               <junit.jupiter.execution.timeout.default>${tests.timeout}</junit.jupiter.execution.timeout.default>
               <junit.jupiter.execution.parallel.enabled>${tests.parallel}</junit.jupiter.execution.parallel.enabled>
