@@ -32,7 +32,7 @@ class HealthChecksTest {
 
     @Test
     @Tag("long")
-    void invariantsHoldWithoutProbesInMoreWorlds() {
-        RunSummary.require(CHECKS.from(6, 40, 3).filter(run -> run.seed() % 2 == 0));
+    void invariantsHoldWithOtherChecksInMoreWorlds() {
+        RunSummary.require(CHECKS.from(6, 40, 3));
     }
 }

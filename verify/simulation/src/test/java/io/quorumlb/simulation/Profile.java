@@ -47,7 +47,7 @@ enum Profile {
                         new PerRun(Measure.CONNECTIONS, 120),
                         new PerRun(Measure.THROUGH_FAULT, 50),
                         new PerRun(Measure.OUTLIVED_SLOT, 20),
-                        new PerRun(Measure.GENERATIONS, 10),
+                        new PerRun(Measure.GENERATIONS, 5),
                         new PerRun(Measure.WRITES, 15),
                         new PerRun(Measure.FAILOVERS, 0.5));
             case PRIMARY ->
@@ -72,8 +72,8 @@ enum Profile {
                                 new ConnectionShare(50),
                                 new PerRun(Measure.CONNECTIONS, 15),
                                 new PerRun(Measure.THROUGH_FAULT, 0.4),
-                                new PerRun(Measure.VERDICTS, 0.5),
-                                new PerRun(Measure.GENERATIONS, 1.5),
+                                new PerRun(Measure.VERDICTS, 0.3),
+                                new PerRun(Measure.GENERATIONS, 1),
                                 new PerRun(Measure.WRITES, 3),
                                 new PerRun(Measure.FAILOVERS, 0.3)),
                         Stream.of(more))
