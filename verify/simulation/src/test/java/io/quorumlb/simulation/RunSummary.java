@@ -50,11 +50,11 @@ final class RunSummary {
 
     /** Prints the coverage, and fails after a violation or a shortfall. */
     void requirePassed() {
-        System.err.println(coverageText());
         List<String> problems = problems(2);
         if (!problems.isEmpty()) {
-            throw new AssertionError(String.join(System.lineSeparator(), problems));
+            throw new AssertionError(String.join(System.lineSeparator(), problems) + "\n" + coverageText());
         }
+        System.err.println(coverageText());
     }
 
     synchronized void add(Run run, Simulation.Result result) {
