@@ -62,9 +62,9 @@ class ReleasedLogTest {
         assertEquals(
                 List.of(
                         "quorumlb.v1.Service.SERVICE_OUT is newer than feature level 0: write [(value_since) = N] behind it in"
-                                + " quorumlb/v1/log.proto, N above 0, and N as FeatureLevel.KNOWN if that is lower",
+                                + " quorumlb/v1/log.proto, N above 0, and give Feature a constant of level N",
                         "quorumlb.v1.SetMemberWeight.weight is newer than feature level 0: write [(since) = N] behind it in"
-                                + " quorumlb/v1/log.proto, N above 0, and N as FeatureLevel.KNOWN if that is lower"),
+                                + " quorumlb/v1/log.proto, N above 0, and give Feature a constant of level N"),
                 wrong(before.build(), 0));
     }
 
@@ -116,7 +116,7 @@ class ReleasedLogTest {
     private static Optional<String> text(
             SortedSet<String> known, String name, int since, int level, String option, String file) {
         if (since > FeatureLevel.known()) {
-            return Optional.of("%s needs feature level %d: FeatureLevel.KNOWN must be that".formatted(name, since));
+            return Optional.of("%s needs feature level %d: give Feature a constant of that level".formatted(name, since));
         }
         if (known.contains(name)) {
             return since <= level
@@ -127,7 +127,7 @@ class ReleasedLogTest {
         return since > level
                 ? Optional.empty()
                 : Optional.of(
-                        "%s is newer than feature level %d: write [(%s) = N] behind it in %s, N above %d, and N as FeatureLevel.KNOWN if that is lower"
+                        "%s is newer than feature level %d: write [(%s) = N] behind it in %s, N above %d, and give Feature a constant of level N"
                                 .formatted(name, level, option, file, level));
     }
 
