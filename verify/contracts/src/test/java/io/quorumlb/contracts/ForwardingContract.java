@@ -2,6 +2,7 @@ package io.quorumlb.contracts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.maglev.SlotTable;
@@ -284,8 +285,11 @@ abstract class ForwardingContract {
                         .first()
                         .packet()
                         .get(Field.ARP_SHA));
-        dropped(
-                PipelineTable.INGRESS,
-                Packet.arpRequest(ContractFixture.P2, requester, from, Ipv4Address.parse("10.20.0.252")));
+        // The request for another node's gateway only reaches this node's kernel.
+        Packet other = Packet.arpRequest(ContractFixture.P2, requester, from, Ipv4Address.parse("10.20.0.252"));
+        var passed = assertInstanceOf(Verdict.Sent.class, bench().trace(other));
+        assertEquals(1, passed.departures().size());
+        assertNotEquals(ContractFixture.P2, passed.first().port());
+        assertEquals(1, passed.first().packet().get(Field.ARP_OP));
     }
 }
