@@ -78,7 +78,7 @@ public final class NettyLeaks implements BeforeAllCallback {
         List<String> leaks = new ArrayList<>();
         // Netty itself would report these only at a later allocation.
         for (Set<?> trackers : UNRELEASED) {
-            for (Object tracker : trackers) {
+            for (Object tracker : trackers.toArray()) {
                 if (((Reference<?>) tracker).refersTo(null) && trackers.remove(tracker)) {
                     leaks.add(tracker.toString());
                 }

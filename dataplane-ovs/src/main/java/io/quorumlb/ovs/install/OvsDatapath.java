@@ -205,15 +205,13 @@ public final class OvsDatapath implements Datapath {
                 reader.onChange(delta);
             }
             // A bundle cannot carry meters, and the switch rejects a flow whose meter is missing. The fixed meters
-            // are not read back: deleting one deletes the flows that use it, and the audit detects those.
+            // are not read back: deleting one deletes the flows that start with it, and the audit detects those.
             Set<Integer> used = delta.add().stream()
                     .filter(flow -> !SlotFlows.accepts(flow))
                     .flatMap(Flow::meters)
                     .collect(Collectors.toSet());
-            for (Meter meter : Pipeline.meters()) {
-                if (used.contains(meter.id())) {
-                    open.putMeter(meter);
-                }
+            for (Meter meter : Pipeline.metersFor(used)) {
+                open.putMeter(meter);
             }
             for (Meter meter : delta.putMeters()) {
                 open.putMeter(meter);

@@ -41,9 +41,11 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -157,6 +159,20 @@ public final class Pipeline {
                 pipeline.flows);
         pools.forEach(id -> intent.pool(id).ifPresent(pipeline::addPool));
         return pipeline.flows.toSet();
+    }
+
+    /**
+     * Returns the fixed meters to write before flows that use the given ones. A switch that loses its meters deletes
+     * only the flows that start with one, so the meter of a group of clients brings its limit's total meter with it.
+     */
+    public static List<Meter> metersFor(Set<Integer> used) {
+        Set<Integer> totals = Stream.of(ControllerLimit.values())
+                .filter(limit -> limit.groups().stream().anyMatch(group -> used.contains(group.id())))
+                .map(limit -> limit.total().id())
+                .collect(Collectors.toSet());
+        return meters().stream()
+                .filter(meter -> used.contains(meter.id()) || totals.contains(meter.id()))
+                .toList();
     }
 
     /** Returns all meters that our flows may use, except those of the listeners' connection rates. */

@@ -232,6 +232,8 @@ class EmptyPoolPacketsTest {
                             .map(flow -> Cookie.kind(flow.cookie()).orElseThrow())
                             .collect(Collectors.toSet()));
             node.install(missing);
+            String meters = lab.ovs().ofctl("dump-meters");
+            assertTrue(meters.contains("meter=%d ".formatted(ControllerLimit.REJECTIONS.total().id())), meters);
             assertRefused(family, "tcp", 80);
         }
     }
