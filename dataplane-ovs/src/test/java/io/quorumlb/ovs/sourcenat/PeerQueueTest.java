@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class PeerQueueTest {
     private static final NatPeers.Result DONE = new NatPeers.Done(List.of());
-    private static final NatPeers.Result FAILED = new NatPeers.Failed(false, "no response");
+    private static final NatPeers.Result FAILED = new NatPeers.Failed("no response");
     private static final NatSwitch UNUSED_SWITCH = (NatSwitch) Proxy.newProxyInstance(
             NatSwitch.class.getClassLoader(), new Class<?>[] {NatSwitch.class}, (_, method, _) -> {
                 throw new AssertionError("the queue calls " + method.getName());
