@@ -74,7 +74,7 @@ class ProtocolDocsTest {
     @Test
     void everySimulationInvariantIsDocumented() throws IOException {
         SortedSet<String> rows = new TreeSet<>();
-        ROW.matcher(Files.readString(PROTOCOL.resolve("simulation.md")))
+        ROW.matcher(Files.readString(PROTOCOL.resolve("simulation-invariants.md")))
                 .results()
                 .forEach(row -> rows.add(row.group(1)));
         SortedSet<String> invariants =
