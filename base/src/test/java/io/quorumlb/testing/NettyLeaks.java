@@ -33,9 +33,8 @@ public final class NettyLeaks implements BeforeAllCallback {
     @Override
     public void beforeAll(ExtensionContext context) {
         // JUnit closes the values of the root store after the last test.
-        var _ = context.getRoot()
-                .getStore(ExtensionContext.Namespace.GLOBAL)
-                .computeIfAbsent(NettyLeaks.class, _ -> (AutoCloseable) NettyLeaks::check);
+        var _ = context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL).computeIfAbsent(NettyLeaks.class, _ ->
+                (AutoCloseable) NettyLeaks::check);
     }
 
     private static Optional<Set<?>> install(String netty) {
@@ -89,7 +88,9 @@ public final class NettyLeaks implements BeforeAllCallback {
         }
         if (!leaks.isEmpty()) {
             throw new AssertionError("%d Netty buffers were not released:%s"
-                    .formatted(leaks.size(), String.join("", leaks.stream().distinct().toList())));
+                    .formatted(
+                            leaks.size(),
+                            String.join("", leaks.stream().distinct().toList())));
         }
     }
 }

@@ -68,7 +68,8 @@ class BusyHostTest {
     @Test
     void tinyTimeoutBlamesNoNode() {
         first.neverAnswers("GetClusterStatus");
-        CommandResult ran = CommandResult.at(first, "cluster status --timeout 1ms").endsWith(ExitCode.UNKNOWN);
+        CommandResult ran =
+                CommandResult.at(first, "cluster status --timeout 1ms").endsWith(ExitCode.UNKNOWN);
         assertEquals("lbctl: timed out after 1ms; raise --timeout\n", ran.err());
     }
 

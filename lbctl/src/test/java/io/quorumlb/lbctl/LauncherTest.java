@@ -92,9 +92,12 @@ class LauncherTest {
     /** Runs lbctl on a host whose PATH leads to Java 17. */
     private Ended runWithJavaHome(String javaHome) throws IOException, InterruptedException {
         return run(Map.of(
-                "JAVA_HOME", javaHome,
-                "PATH", jdk("old", "17.0.15").resolve("bin") + ":" + System.getenv("PATH"),
-                "QUORUMLB_JVM_DIRECTORY", home.resolve("jvm").toString()));
+                "JAVA_HOME",
+                javaHome,
+                "PATH",
+                jdk("old", "17.0.15").resolve("bin") + ":" + System.getenv("PATH"),
+                "QUORUMLB_JVM_DIRECTORY",
+                home.resolve("jvm").toString()));
     }
 
     @Test
@@ -115,6 +118,7 @@ class LauncherTest {
         assertEquals("26\n", runWithJavaHome(jdk("chosen", "26").toString()).output());
 
         jdk("runtime", "25.0.3");
-        assertEquals("25.0.3\n", runWithJavaHome(home.resolve("chosen").toString()).output());
+        assertEquals(
+                "25.0.3\n", runWithJavaHome(home.resolve("chosen").toString()).output());
     }
 }

@@ -53,6 +53,9 @@ public final class OutcomeCodec {
     public static Outcome.Rejected fromWire(Refused message) {
         Outcome.Cause cause = WireEnums.REJECTION_CAUSE.fromWire("refused.cause", message.getCause());
         return new Outcome.Rejected(
-                cause, message.getField(), message.getMessage(), RejectionDetailCodec.fromWire(cause, message.getDetailsMap()));
+                cause,
+                message.getField(),
+                message.getMessage(),
+                RejectionDetailCodec.fromWire(cause, message.getDetailsMap()));
     }
 }

@@ -103,7 +103,8 @@ public final class SnapshotSecrets {
      * from an unencrypted one. So the masked snapshot gets a revision 0 with one header that holds every secret.
      */
     public static ClusterSnapshot packed(ClusterSnapshot snapshot) {
-        if (!Feature.PACKED_SECRETS.isEnabledAt(snapshot.getFeatureLevel()) || names(snapshot).isEmpty()) {
+        if (!Feature.PACKED_SECRETS.isEnabledAt(snapshot.getFeatureLevel())
+                || names(snapshot).isEmpty()) {
             return snapshot;
         }
         ClusterSnapshot.Builder secrets = ClusterSnapshot.newBuilder();

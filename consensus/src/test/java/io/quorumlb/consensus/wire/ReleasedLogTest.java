@@ -116,7 +116,8 @@ class ReleasedLogTest {
     private static Optional<String> text(
             SortedSet<String> known, String name, int since, int level, String option, String file) {
         if (since > FeatureLevel.known()) {
-            return Optional.of("%s needs feature level %d: give Feature a constant of that level".formatted(name, since));
+            return Optional.of(
+                    "%s needs feature level %d: give Feature a constant of that level".formatted(name, since));
         }
         if (known.contains(name)) {
             return since <= level

@@ -22,7 +22,8 @@ final class DevCalls {
         return node -> {
             try {
                 return call.apply(DevServiceGrpc.newBlockingStub(node.getChannel())
-                        .withOption(QuorumlbClient.WAIT_LIMIT, node.getCallOptions().getOption(QuorumlbClient.WAIT_LIMIT)));
+                        .withOption(
+                                QuorumlbClient.WAIT_LIMIT, node.getCallOptions().getOption(QuorumlbClient.WAIT_LIMIT)));
             } catch (RejectedException e) {
                 throw e.code() == Status.Code.UNIMPLEMENTED
                         ? new CommandFailure(

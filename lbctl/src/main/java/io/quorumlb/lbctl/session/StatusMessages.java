@@ -61,11 +61,13 @@ final class StatusMessages {
     static CommandFailure failure(UnknownOutcomeException e, Duration timeout) {
         return nodeError(e.failures())
                 .filter(_ -> !e.requestId().isEmpty())
-                .orElseGet(() -> unknown(
-                        "the outcome is unknown: " + (e.failures().isEmpty() ? timedOut(timeout) : describe(e.failures())),
-                        e.requestId().isEmpty()
-                                ? "the request may still take effect: check 'lbctl cluster status' before you retry"
-                                : "the write may still be committed: check 'lbctl status' and 'lbctl history' before you retry"));
+                .orElseGet(
+                        () -> unknown(
+                                "the outcome is unknown: "
+                                        + (e.failures().isEmpty() ? timedOut(timeout) : describe(e.failures())),
+                                e.requestId().isEmpty()
+                                        ? "the request may still take effect: check 'lbctl cluster status' before you retry"
+                                        : "the write may still be committed: check 'lbctl status' and 'lbctl history' before you retry"));
     }
 
     /** Returns the error of the last node, if that node itself reported an unknown outcome. */

@@ -250,7 +250,9 @@ final class Failover implements AutoCloseable {
 
         /** Returns one share of the remaining time. The maximum applies only while there are other shares. */
         private Duration share(int shares, Duration max) {
-            return shares == 1 ? limit.remaining() : WaitLimit.min(limit.remaining().dividedBy(shares), max);
+            return shares == 1
+                    ? limit.remaining()
+                    : WaitLimit.min(limit.remaining().dividedBy(shares), max);
         }
 
         private void record(EndpointFailure failure) {

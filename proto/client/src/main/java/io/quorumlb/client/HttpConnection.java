@@ -89,7 +89,8 @@ final class HttpConnection implements AutoCloseable {
      * @param responseTimeout the time allowed for the response, evaluated after the node is reached
      * @throws CredentialsException if the TLS files are unusable; nothing was sent
      */
-    CallAttempt exchange(Request request, Optional<String> token, WaitLimit connect, Supplier<Duration> responseTimeout) {
+    CallAttempt exchange(
+            Request request, Optional<String> token, WaitLimit connect, Supplier<Duration> responseTimeout) {
         boolean connected = reusable;
         reusable = false;
         readLimit = connect;
@@ -104,7 +105,9 @@ final class HttpConnection implements AutoCloseable {
         } catch (IOException e) {
             return connectFailure(e, connect.total());
         }
-        return first.status() == CONTINUE ? sendBody(request.body(), connect, responseTimeout.get()) : earlyResponse(first);
+        return first.status() == CONTINUE
+                ? sendBody(request.body(), connect, responseTimeout.get())
+                : earlyResponse(first);
     }
 
     private byte[] head(Request request, Optional<String> token, Duration responseTimeout) {

@@ -51,7 +51,11 @@ final class NodeClient implements AutoCloseable {
      * @param responseTimeout the time allowed for the response, evaluated after the node is reached
      */
     CallAttempt call(
-            Request request, Optional<String> token, WaitLimit limit, Duration connectTimeout, Supplier<Duration> responseTimeout) {
+            Request request,
+            Optional<String> token,
+            WaitLimit limit,
+            Duration connectTimeout,
+            Supplier<Duration> responseTimeout) {
         List<SocketAddress> candidates = resolve(limit);
         Optional<EndpointFailure> reported = Optional.empty();
         WaitLimit connect = limit.next(connectTimeout);

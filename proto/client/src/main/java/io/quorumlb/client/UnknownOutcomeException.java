@@ -14,7 +14,9 @@ public final class UnknownOutcomeException extends QuorumlbException {
 
     UnknownOutcomeException(String requestId, List<EndpointFailure> failures) {
         super(
-                (requestId.isEmpty() ? "the request may still take effect: " : "write %s may still be committed: ".formatted(requestId))
+                (requestId.isEmpty()
+                                ? "the request may still take effect: "
+                                : "write %s may still be committed: ".formatted(requestId))
                         + EndpointFailure.describe(failures),
                 null);
         this.requestId = requestId;

@@ -46,7 +46,8 @@ class TimeoutTest {
 
     @Test
     void ownWorkDoesNotUseUpTheNextNodesTime() {
-        try (QuorumlbClient client = both().onRetry(_ -> LockSupport.parkNanos(TIMEOUT.toNanos())).build()) {
+        try (QuorumlbClient client =
+                both().onRetry(_ -> LockSupport.parkNanos(TIMEOUT.toNanos())).build()) {
             UnavailableException failure = failure(client.control());
             assertEquals(2, failure.failures().size(), failure::getMessage);
             assertFalse(failure.getMessage().matches(".*within (0s|\\d\\d?ms).*"), failure::getMessage);

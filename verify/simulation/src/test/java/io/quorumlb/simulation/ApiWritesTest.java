@@ -113,7 +113,8 @@ class ApiWritesTest {
         };
         assertEquals(
                 Optional.empty(),
-                Simulation.run(dedicatedNat(), PlantedBug.NOTHING, Transcript.none(), script).violation());
+                Simulation.run(dedicatedNat(), PlantedBug.NOTHING, Transcript.none(), script)
+                        .violation());
         assertEquals(Set.of("CreatePool", "CreateListener", "DeleteListener"), succeeded);
     }
 }

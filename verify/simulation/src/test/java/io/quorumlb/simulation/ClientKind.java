@@ -57,7 +57,11 @@ enum ClientKind {
     List<Minimum> minimums(Profile profile) {
         return switch (this) {
             case NONE -> profile.minimums();
-            case API -> List.of(new PerRun(Measure.API_WRITES, 30), new PerRun(Measure.API_RETRIES, 10), new PerRun(Measure.GENERATIONS, 3));
+            case API ->
+                List.of(
+                        new PerRun(Measure.API_WRITES, 30),
+                        new PerRun(Measure.API_RETRIES, 10),
+                        new PerRun(Measure.GENERATIONS, 3));
             case LOAD -> List.of(new PerRun(Measure.LOAD_ADJUSTMENTS, 1), new PerRun(Measure.GENERATIONS, 2));
             case DNS -> List.of(new PerRun(Measure.DNS_CHANGES, 5), new PerRun(Measure.CONNECTIONS, 8));
             case WEBHOOKS -> List.of(new PerRun(Measure.WEBHOOK_EVENTS, 3), new PerRun(Measure.GENERATIONS, 1));

@@ -287,7 +287,9 @@ final class ConnectionScript {
             endUnestablished();
             return;
         }
-        exclusion().ifPresentOrElse(reason -> end(() -> world.coverage.countExcused(reason)), () -> end(this::countChecked));
+        exclusion()
+                .ifPresentOrElse(
+                        reason -> end(() -> world.coverage.countExcused(reason)), () -> end(this::countChecked));
     }
 
     private void countChecked() {

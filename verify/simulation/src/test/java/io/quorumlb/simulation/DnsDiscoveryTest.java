@@ -30,7 +30,10 @@ class DnsDiscoveryTest {
     void earlyDrainIsDetected() {
         InvariantViolation found = DNS.from(1, 5, 3)
                 .map(run -> Simulation.run(
-                        run.settings(), PlantedBug.NOTHING, Transcript.none(), DnsScenario.withHold(Duration.ofSeconds(1))))
+                        run.settings(),
+                        PlantedBug.NOTHING,
+                        Transcript.none(),
+                        DnsScenario.withHold(Duration.ofSeconds(1))))
                 .flatMap(result -> result.violation().stream())
                 .findFirst()
                 .orElseThrow();

@@ -464,6 +464,8 @@ final class Exclusions {
         if (since(Condition.Cluster.MODE_CHANGE, from)) {
             return Optional.of(Reason.MODE_CHANGED);
         }
-        return tracked && since(Condition.Cluster.ENTRIES_AT_RISK, from) ? Optional.of(Reason.SECOND_FAILURE) : Optional.empty();
+        return tracked && since(Condition.Cluster.ENTRIES_AT_RISK, from)
+                ? Optional.of(Reason.SECOND_FAILURE)
+                : Optional.empty();
     }
 }

@@ -205,7 +205,13 @@ class ExemptionsTest {
         var cluster = new ScriptedCluster();
         var vip = new Ipv4Address(0x0a63_0063);
         cluster.commit(new Command.CreateLoadBalancer(new LoadBalancer(
-                0, "other", new TreeSet<>(List.of(vip)), LoadBalancer.State.ENABLED, "", Overflow.NONE, ObjectMeta.NONE)));
+                0,
+                "other",
+                new TreeSet<>(List.of(vip)),
+                LoadBalancer.State.ENABLED,
+                "",
+                Overflow.NONE,
+                ObjectMeta.NONE)));
         cluster.commit(new Command.CreateListener(
                 SimTopology.POOL,
                 listener(cluster).withId(0).withName("other").withVip(vip).withLoadBalancer(Optional.of("other"))));

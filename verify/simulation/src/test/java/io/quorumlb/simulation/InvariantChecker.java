@@ -100,7 +100,10 @@ final class InvariantChecker {
             }
             long generation = generation(canon.latest());
             boolean sameTables = sameTables(canon.latest(), state);
-            boolean failsOver = !canon.latest().movedGateways().keySet().containsAll(state.movedGateways().keySet());
+            boolean failsOver = !canon.latest()
+                    .movedGateways()
+                    .keySet()
+                    .containsAll(state.movedGateways().keySet());
             if (canon.applied(node.id, index, state)) {
                 if (failsOver) {
                     world.coverage.count(Measure.FAILOVERS);

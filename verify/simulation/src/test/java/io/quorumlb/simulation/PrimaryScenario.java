@@ -94,7 +94,10 @@ final class PrimaryScenario {
     /** Returns the host of the committed primary; empty during a fence, and until the guarantee begins. */
     static OptionalInt admittedHost(ClusterState state) {
         return state.model().pool(SimTopology.POOL).flatMap(pool -> state.generation(pool.id())).stream()
-                .filter(generation -> generation.primacy().filter(primacy -> !primacy.unleased()).isPresent())
+                .filter(generation -> generation
+                        .primacy()
+                        .filter(primacy -> !primacy.unleased())
+                        .isPresent())
                 .flatMap(generation -> generation.primary().stream())
                 .flatMap(id -> state.model().members().find(id).stream())
                 .mapToInt(member -> SimTopology.host(member.key().ipv4().orElseThrow()))

@@ -17,11 +17,11 @@ record Run(Workload workload, long seed, int nodes, PlantedBug planted) {
 
     Simulation.Result execute(Transcript transcript) {
         obstacle().ifPresent(obstacle -> {
-            throw new IllegalArgumentException(
-                    "seed %d does not work with %s: %s".formatted(seed, workload, obstacle));
+            throw new IllegalArgumentException("seed %d does not work with %s: %s".formatted(seed, workload, obstacle));
         });
         try {
-            return Simulation.run(settings(), planted, transcript, workload.clients().clients());
+            return Simulation.run(
+                    settings(), planted, transcript, workload.clients().clients());
         } catch (RuntimeException | AssertionError e) {
             throw new IllegalStateException("the simulation itself failed: " + command(), e);
         }
@@ -30,6 +30,7 @@ record Run(Workload workload, long seed, int nodes, PlantedBug planted) {
     /** Returns the command that replays this run. */
     String command() {
         return "%s %d --nodes %d %s%s"
-                .formatted(PROGRAM, seed, nodes, workload, planted == PlantedBug.NOTHING ? "" : " --planted " + planted);
+                .formatted(
+                        PROGRAM, seed, nodes, workload, planted == PlantedBug.NOTHING ? "" : " --planted " + planted);
     }
 }

@@ -72,7 +72,8 @@ final class RunSummary {
     }
 
     synchronized int runs() {
-        return failures.size() + sums.values().stream().mapToInt(sum -> sum.runs).sum();
+        return failures.size()
+                + sums.values().stream().mapToInt(sum -> sum.runs).sum();
     }
 
     synchronized int failed() {

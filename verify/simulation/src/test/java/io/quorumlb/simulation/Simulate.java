@@ -8,16 +8,14 @@ import java.util.List;
 
 /** The simulation's command line: one run with its transcript, a soak, or a measurement of the gossip and probes. */
 final class Simulate {
-    private static final String USAGE =
-            """
+    private static final String USAGE = """
             usage: simulate SEED [WORLD] [--transcript full|brief]
                    simulate (--seeds COUNT | --minutes M) [--from SEED] [--reports N] [WORLD]
                    simulate --load NODES,... [--voters N]
             WORLD: [--profile PROFILE] [--clients CLIENTS] [--nodes N] [--planted BUG]
             PROFILE is one of %s
             CLIENTS is one of %s
-            --seeds and --minutes rotate through all profiles and clients that the options leave open."""
-                    .formatted(List.of(Profile.values()), List.of(ClientKind.values()));
+            --seeds and --minutes rotate through all profiles and clients that the options leave open.""".formatted(List.of(Profile.values()), List.of(ClientKind.values()));
 
     private Simulate() {}
 
@@ -38,17 +36,16 @@ final class Simulate {
             err.printf("simulate: %s%n%s%n", e.getMessage(), USAGE);
             return 64;
         }
-        boolean passed =
-                switch (request) {
-                    case Request.Replay(Run run, boolean brief) ->
-                        replay(run, brief ? Transcript.brief(out::println) : Transcript.to(out::println), out);
-                    case Request.Many(SoakPlan plan, long from, Soak.Limit limit, long transcripts) ->
-                        new Soak(plan, from, limit, out).execute(transcripts);
-                    case Request.Load(List<Integer> sizes, int voters) -> {
-                        sizes.forEach(nodes -> measure(nodes, Math.min(nodes, voters), out));
-                        yield true;
-                    }
-                };
+        boolean passed = switch (request) {
+            case Request.Replay(Run run, boolean brief) ->
+                replay(run, brief ? Transcript.brief(out::println) : Transcript.to(out::println), out);
+            case Request.Many(SoakPlan plan, long from, Soak.Limit limit, long transcripts) ->
+                new Soak(plan, from, limit, out).execute(transcripts);
+            case Request.Load(List<Integer> sizes, int voters) -> {
+                sizes.forEach(nodes -> measure(nodes, Math.min(nodes, voters), out));
+                yield true;
+            }
+        };
         return passed ? 0 : 1;
     }
 

@@ -48,12 +48,11 @@ final class SimulateArguments {
                 .filter(options::containsKey)
                 .toList();
         require(modes.size() == 1, "give exactly one of SEED, --seeds, --minutes and --load");
-        Request request =
-                switch (modes.getFirst()) {
-                    case SEED -> replay();
-                    case "--load" -> load();
-                    default -> soak();
-                };
+        Request request = switch (modes.getFirst()) {
+            case SEED -> replay();
+            case "--load" -> load();
+            default -> soak();
+        };
         require(
                 options.isEmpty(),
                 "%s: no such option with %s".formatted(String.join(", ", options.keySet()), modes.getFirst()));
@@ -74,7 +73,10 @@ final class SimulateArguments {
                             seed,
                             workload,
                             obstacle,
-                            workload.from(seed, 1, nodes).findFirst().orElseThrow().seed()));
+                            workload.from(seed, 1, nodes)
+                                    .findFirst()
+                                    .orElseThrow()
+                                    .seed()));
         });
         return new Request.Replay(
                 run, choice("--transcript", List.of("full", "brief")).equals(Optional.of("brief")));
@@ -95,7 +97,9 @@ final class SimulateArguments {
         var plan = new SoakPlan(
                 choice("--profile", List.of(Profile.values())),
                 choice("--clients", List.of(ClientKind.values())),
-                number("--nodes", 3, SoakPlan.NODES_MAX).stream().mapToInt(Long::intValue).findFirst(),
+                number("--nodes", 3, SoakPlan.NODES_MAX).stream()
+                        .mapToInt(Long::intValue)
+                        .findFirst(),
                 choice("--planted", List.of(PlantedBug.values())).orElse(PlantedBug.NOTHING));
         require(!plan.workloads().isEmpty(), "no profile has these clients and nodes");
         return plan;
@@ -105,7 +109,8 @@ final class SimulateArguments {
         List<Integer> sizes = Stream.of(take("--load").orElseThrow().split(",", -1))
                 .map(size -> (int) number("--load", size, 1, SoakPlan.NODES_MAX))
                 .toList();
-        int voters = number("--voters", 1, SoakPlan.NODES_MAX).map(Long::intValue).orElse(WorldSettings.VOTERS_MAX);
+        int voters =
+                number("--voters", 1, SoakPlan.NODES_MAX).map(Long::intValue).orElse(WorldSettings.VOTERS_MAX);
         return new Request.Load(sizes, voters);
     }
 
@@ -114,11 +119,12 @@ final class SimulateArguments {
     }
 
     private <T> Optional<T> choice(String name, List<T> values) {
-        return take(name).map(text -> values.stream()
-                .filter(value -> String.valueOf(value).equals(text))
-                .findFirst()
-                .orElseThrow(() ->
-                        new IllegalArgumentException("%s must be one of %s, not '%s'".formatted(name, values, text))));
+        return take(name)
+                .map(text -> values.stream()
+                        .filter(value -> String.valueOf(value).equals(text))
+                        .findFirst()
+                        .orElseThrow(() -> new IllegalArgumentException(
+                                "%s must be one of %s, not '%s'".formatted(name, values, text))));
     }
 
     private Optional<Long> number(String name, long min, long max) {

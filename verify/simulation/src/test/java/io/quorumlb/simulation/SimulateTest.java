@@ -26,10 +26,7 @@ class SimulateTest {
     private final PrintStream out = new PrintStream(output, true, StandardCharsets.UTF_8);
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     --from 3                                | give exactly one of
                     7 --seeds 3                             | give exactly one of
                     --seeds 3 --minutes 1                   | give exactly one of

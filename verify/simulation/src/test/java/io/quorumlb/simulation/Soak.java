@@ -100,12 +100,10 @@ final class Soak {
     }
 
     private synchronized String command(Limit amount) {
-        String option =
-                switch (amount) {
-                    case Limit.Runs(long count) -> "--seeds " + count;
-                    case Limit.Time(Duration length) ->
-                        "--minutes " + Math.max(1, Math.ceilDiv(length.toSeconds(), 60));
-                };
+        String option = switch (amount) {
+            case Limit.Runs(long count) -> "--seeds " + count;
+            case Limit.Time(Duration length) -> "--minutes " + Math.max(1, Math.ceilDiv(length.toSeconds(), 60));
+        };
         return "%s %s --from %d%s".formatted(Run.PROGRAM, option, nextSeed, plan.options());
     }
 
@@ -121,11 +119,15 @@ final class Soak {
             reported = true;
             out.println(summary.coverageText());
             problems.forEach(out::println);
-            out.printf("longest convergence: %d ms%n", summary.longestConvergence().toMillis());
+            out.printf(
+                    "longest convergence: %d ms%n", summary.longestConvergence().toMillis());
             out.printf("to continue with the next seeds: %s%n", command(limit));
             out.printf(
                     "soak of commit %s %s: %s, %d minimums missed%n",
-                    commit, passed ? "PASSED" : "FAILED", counts(), summary.shortfalls().size());
+                    commit,
+                    passed ? "PASSED" : "FAILED",
+                    counts(),
+                    summary.shortfalls().size());
         }
         return passed;
     }

@@ -23,8 +23,8 @@ record SoakPlan(Optional<Profile> profile, Optional<ClientKind> clients, Optiona
     /** Returns the workloads of the rotation, or throws if the options leave none. */
     List<Workload> workloads() {
         if (profile.isPresent() && nodes.orElse(NODES_MAX) < profile.get().nodesMin()) {
-            throw new IllegalArgumentException(
-                    "--profile %s needs at least %d nodes".formatted(profile.get(), profile.get().nodesMin()));
+            throw new IllegalArgumentException("--profile %s needs at least %d nodes"
+                    .formatted(profile.get(), profile.get().nodesMin()));
         }
         if (profile.isPresent() && clients.isPresent()) {
             return List.of(new Workload(profile.get(), clients.get()));

@@ -33,7 +33,13 @@ final class VerdictChecks {
                 .isPresent();
         boolean panics = command.cause() == GenerationCause.PANIC
                 && (panicked
-                        || state.model().pools().find(command.poolId()).orElseThrow().guards().panic() > 0);
+                        || state.model()
+                                        .pools()
+                                        .find(command.poolId())
+                                        .orElseThrow()
+                                        .guards()
+                                        .panic()
+                                > 0);
         for (Member member : state.model().membersOf(command.poolId())) {
             boolean held = state.heldHealth(member.id()).isPresent();
             if (held
@@ -89,7 +95,8 @@ final class VerdictChecks {
             return;
         }
         Optional<PoolGeneration> last = before.generation(command.poolId());
-        for (TableMember admitted : after.generation(command.poolId()).orElseThrow().eligible()) {
+        for (TableMember admitted :
+                after.generation(command.poolId()).orElseThrow().eligible()) {
             boolean wanted = before.model()
                     .members()
                     .find(admitted.id())

@@ -17,7 +17,8 @@ class WebhooksTest {
     private static final Workload WEBHOOKS = new Workload(Profile.POWER_LOSS, ClientKind.WEBHOOKS);
 
     private static void requireInvariants(long from, int count) {
-        assertEquals(List.of(), RunSummary.require(WEBHOOKS.from(from, count, 3)).missing(List.of("webhook-loss")));
+        assertEquals(
+                List.of(), RunSummary.require(WEBHOOKS.from(from, count, 3)).missing(List.of("webhook-loss")));
     }
 
     @Test

@@ -234,7 +234,8 @@ public final class AddressChecks {
 
     /** Released versions do not check node addresses, so one that a node already has stays valid. */
     private static boolean isExempt(ClusterState state, IpAddress address) {
-        return !state.supports(Feature.NODE_ADDRESS_CHECKS) || nodeAt(state, address).isPresent();
+        return !state.supports(Feature.NODE_ADDRESS_CHECKS)
+                || nodeAt(state, address).isPresent();
     }
 
     /** Returns the node that has the address in the committed membership. */

@@ -50,7 +50,8 @@ final class SegmentEdits {
                     desired,
                     "adding or removing an address family needs feature level %d, the cluster is at %d: upgrade all nodes first"
                             .formatted(
-                                    Feature.SEGMENT_FAMILY_CHANGES.level(), transaction.before().featureLevel()));
+                                    Feature.SEGMENT_FAMILY_CHANGES.level(),
+                                    transaction.before().featureLevel()));
         } else {
             transaction.putWithOtherNetworks(next);
         }

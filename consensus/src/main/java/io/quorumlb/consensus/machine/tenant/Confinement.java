@@ -82,10 +82,10 @@ public final class Confinement {
         return first(
                         WRITABLE.stream(),
                         kind -> confinement.checkChanges(kind, applied.state().model()))
-                .or(() ->
-                        state.supports(Feature.TENANT_EFFECT_CHECKS) && applied.state().revision() != state.revision()
-                                ? confinement.checkEffects(state.timers(), applied.state())
-                                : Optional.empty())
+                .or(() -> state.supports(Feature.TENANT_EFFECT_CHECKS)
+                                && applied.state().revision() != state.revision()
+                        ? confinement.checkEffects(state.timers(), applied.state())
+                        : Optional.empty())
                 .map(rejection -> new ApplyResult(state, rejection))
                 .orElse(applied);
     }

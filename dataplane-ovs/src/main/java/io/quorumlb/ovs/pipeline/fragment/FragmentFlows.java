@@ -219,8 +219,7 @@ public final class FragmentFlows {
     }
 
     private void reassemble(Priority priority, Match match, ControllerLimit limit) {
-        ActionList meters =
-                limit == ControllerLimit.REPLY_FRAGMENTS ? limit.byDestination() : limit.bySource();
+        ActionList meters = limit == ControllerLimit.REPLY_FRAGMENTS ? limit.byDestination() : limit.bySource();
         flows.add(
                 priority,
                 match,

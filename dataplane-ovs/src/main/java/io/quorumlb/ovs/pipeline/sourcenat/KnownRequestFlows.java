@@ -125,10 +125,7 @@ final class KnownRequestFlows {
                 // Table 60 no longer has the sender's address.
                 boolean repaired = listener.vip().family() == IpFamily.IPV6 && intent.datapath() == DatapathType.NETDEV;
                 Action limited = repaired
-                        ? ControllerLimit.ICMPV6_REPAIRS
-                                .bySource()
-                                .then(lookUp)
-                                .cloned()
+                        ? ControllerLimit.ICMPV6_REPAIRS.bySource().then(lookUp).cloned()
                         : lookUp;
                 for (Match error : ResponderFlows.errors(listener.vip().family())) {
                     flows.addForVip(

@@ -69,11 +69,11 @@ public class SharedPathMtuPacketsTest {
     private static SwitchIntent intent(int node, IpFamily family) {
         IpAddress vip = FlatFixture.vip(family);
         return TrackingFixture.intent(
-                        node,
-                        List.of(
-                                TestIntents.listener(1, POOL, vip, Traffic.port(Protocol.TCP, PORT)),
-                                TestIntents.listener(2, POOL, vip, Traffic.port(Protocol.UDP, PORT))),
-                        List.of(FlatFixture.pool(POOL, Forwarding.SOURCE_NAT, family, MEMBER_PORT, 1)));
+                node,
+                List.of(
+                        TestIntents.listener(1, POOL, vip, Traffic.port(Protocol.TCP, PORT)),
+                        TestIntents.listener(2, POOL, vip, Traffic.port(Protocol.UDP, PORT))),
+                List.of(FlatFixture.pool(POOL, Forwarding.SOURCE_NAT, family, MEMBER_PORT, 1)));
     }
 
     /** Lets the far client download through a narrow path, from which the member learns. */

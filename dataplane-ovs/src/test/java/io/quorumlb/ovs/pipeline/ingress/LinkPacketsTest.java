@@ -82,6 +82,7 @@ public class LinkPacketsTest {
             """;
 
     private static final int PRIORITY_5 = 0xa000;
+
     @SuppressWarnings("NullAway.Init") // set before all tests
     private static FlatNetwork net;
 

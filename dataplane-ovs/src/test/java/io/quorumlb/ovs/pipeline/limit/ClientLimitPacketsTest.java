@@ -84,11 +84,11 @@ public class ClientLimitPacketsTest {
     private static SwitchIntent intent(IpFamily family) {
         IpAddress vip = FlatFixture.vip(family);
         return FlatFixture.intent(
-                        1,
-                        List.of(
-                                TestIntents.listener(1, POOL, vip, Traffic.port(Protocol.UDP, PORT)),
-                                TestIntents.listener(2, POOL, vip, Traffic.port(Protocol.TCP, PORT))),
-                        List.of(FlatFixture.pool(POOL, Forwarding.DIRECT, family, PORT, 1)));
+                1,
+                List.of(
+                        TestIntents.listener(1, POOL, vip, Traffic.port(Protocol.UDP, PORT)),
+                        TestIntents.listener(2, POOL, vip, Traffic.port(Protocol.TCP, PORT))),
+                List.of(FlatFixture.pool(POOL, Forwarding.DIRECT, family, PORT, 1)));
     }
 
     /** Leaves a quarter of the burst, and almost no rate, to the total meter and that of the client on the link. */

@@ -233,7 +233,10 @@ class EmptyPoolPacketsTest {
                             .collect(Collectors.toSet()));
             node.install(missing);
             String meters = lab.ovs().ofctl("dump-meters");
-            assertTrue(meters.contains("meter=%d ".formatted(ControllerLimit.REJECTIONS.total().id())), meters);
+            assertTrue(
+                    meters.contains("meter=%d "
+                            .formatted(ControllerLimit.REJECTIONS.total().id())),
+                    meters);
             assertRefused(family, "tcp", 80);
         }
     }

@@ -240,9 +240,7 @@ public final class NodeDriver {
             case NodeEffect.PullTable pull -> deliver(transfers.apply(pull));
             case NodeEffect.TakeFingerprint(long number, var _, var _) ->
                 deliver(new NodeEvent.FingerprintTaken(number, ovs.fingerprint));
-            case NodeEffect.SendFrames _,
-                    NodeEffect.ResolveName _,
-                    NodeEffect.ConnectNodes _ -> {
+            case NodeEffect.SendFrames _, NodeEffect.ResolveName _, NodeEffect.ConnectNodes _ -> {
                 // Kept with the others.
             }
             case NodeEffect.ProbePeerPath _

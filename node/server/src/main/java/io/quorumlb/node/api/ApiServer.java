@@ -193,7 +193,9 @@ public final class ApiServer implements AutoCloseable {
     private final class PeerCallExecutors implements ServerCallExecutorSupplier {
         @Override
         public <Q, R> Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
-            return PeerEndpoint.neverBlocks(call.getMethodDescriptor()) ? Runnable::run : CallThreads.forGrpc(peerCalls);
+            return PeerEndpoint.neverBlocks(call.getMethodDescriptor())
+                    ? Runnable::run
+                    : CallThreads.forGrpc(peerCalls);
         }
     }
 

@@ -50,8 +50,8 @@ class TokenFileTest {
     @ParameterizedTest
     @ValueSource(strings = {"format-3", "format-4"})
     void releasedFileWithATenantIsRead(String format) throws IOException {
-        TokenFile file = TokenFile.parse(
-                Files.readString(Path.of("src", "test", "resources", "released", format, "tokens")));
+        TokenFile file =
+                TokenFile.parse(Files.readString(Path.of("src", "test", "resources", "released", format, "tokens")));
         assertEquals(3, file.size());
     }
 

@@ -99,9 +99,8 @@ class DivergedNodeTest {
                     .addService(endpoint)
                     .build()
                     .start();
-            ManagedChannel channel = TestChannels.to(
-                            server.getListenSockets().getFirst())
-                    .build();
+            ManagedChannel channel =
+                    TestChannels.to(server.getListenSockets().getFirst()).build();
             try {
                 var api = ControlServiceGrpc.newBlockingStub(channel);
                 assertRejected(() -> api.listPools(ListPoolsRequest.getDefaultInstance()));

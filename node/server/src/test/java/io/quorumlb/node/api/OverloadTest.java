@@ -260,8 +260,7 @@ class OverloadTest {
 
     /** Strangers with long names. */
     private void unauthenticatedClients() throws Exception {
-        ManagedChannel channel =
-                TestChannels.to(peerAt()).build();
+        ManagedChannel channel = TestChannels.to(peerAt()).build();
         synchronized (open) {
             open.add(channel::shutdownNow);
         }

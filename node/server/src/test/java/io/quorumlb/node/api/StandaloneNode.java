@@ -178,8 +178,7 @@ final class StandaloneNode implements AutoCloseable {
                 watch,
                 NodeState::ready);
         loop = Thread.ofVirtual().start(this::run);
-        channel = TestChannels.to(
-                        new InetSocketAddress(InetAddress.ofLiteral("127.0.0.3"), server.apiPort()))
+        channel = TestChannels.to(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.3"), server.apiPort()))
                 .build();
     }
 

@@ -574,7 +574,8 @@ final class PackageTable {
     record Row(boolean pure, boolean everything, SortedSet<String> packages, List<String> libraries) {
         boolean uses(String packageName) {
             return packageName.equals(SHARED)
-                    || packages.stream().anyMatch(used -> packageName.equals(used) || packageName.startsWith(used + "."));
+                    || packages.stream()
+                            .anyMatch(used -> packageName.equals(used) || packageName.startsWith(used + "."));
         }
 
         void with(String... prefixes) {

@@ -29,8 +29,9 @@ record Checkout(Path root) {
 
     /** Runs a script, without the settings of the suite that runs this test. */
     Result run(String script) throws IOException, InterruptedException {
-        var builder =
-                new ProcessBuilder("bash", "-c", script).directory(root.toFile()).redirectErrorStream(true);
+        var builder = new ProcessBuilder("bash", "-c", script)
+                .directory(root.toFile())
+                .redirectErrorStream(true);
         List.of("RESUME", "TESTS", "MODULE", "QUORUMLB_PASSED").forEach(builder.environment()::remove);
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         Process process = builder.start();

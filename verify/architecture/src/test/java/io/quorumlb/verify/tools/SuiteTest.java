@@ -102,8 +102,8 @@ class SuiteTest {
                 .with("mvnw", ".mvn/find-jdk", ".mvn/jvm.config", ".mvn/wrapper/maven-wrapper.properties")
                 .with("verify/tools/maven-tests", "pom.xml");
         run(0, "sed -i '/<module>/d; s|<modules>|&<module>demo</module>|' pom.xml");
-        String version =
-                run(0, "sed -n 's|^  <version>\\(.*\\)</version>|\\1|p' pom.xml").strip();
+        String version = run(0, "sed -n 's|^  <version>\\(.*\\)</version>|\\1|p' pom.xml")
+                .strip();
         checkout().write("demo/pom.xml", """
                 <project>
                   <modelVersion>4.0.0</modelVersion>

@@ -99,8 +99,8 @@ final class AffinityRule {
         }
         if (run.nodes.of(NodeFaults.SWITCH_LOST).stream()
                 .flatMap(loss -> run.nodes.secondFailures(loss).stream())
-                .anyMatch(failure -> failure.span().overlaps(time)
-                        && (!failure.intactNode() || recorded.to() >= failure.since()))) {
+                .anyMatch(failure ->
+                        failure.span().overlaps(time) && (!failure.intactNode() || recorded.to() >= failure.since()))) {
             return Optional.of("second node failure");
         }
         return run.nodes.noNodeLeft().stream()

@@ -111,9 +111,11 @@ final class MemberFaults {
     List<Span> leaving(String host) {
         Stream<Span> onsets = faults.stream()
                 .filter(fault -> fault.host().equals(host))
-                .map(fault -> fault.kind() == Kind.FLAP_MEMBER || fault.kind() == Kind.CHANGE_MAC || isUndetectable(fault)
-                        ? fault.down()
-                        : new Span(fault.episode().begin(), fault.episode().active()));
+                .map(fault ->
+                        fault.kind() == Kind.FLAP_MEMBER || fault.kind() == Kind.CHANGE_MAC || isUndetectable(fault)
+                                ? fault.down()
+                                : new Span(
+                                        fault.episode().begin(), fault.episode().active()));
         return Span.union(Stream.concat(onsets, falseVerdicts.stream())
                 .flatMap(
                         onset -> run

@@ -319,7 +319,8 @@ final class NodeFaults {
         return reports.nodesAt(time.from()).keySet().stream()
                 .filter(node -> !reports.isWitness(node) && !failed.contains(node))
                 .anyMatch(node -> ofForwarders.stream()
-                        .filter(fault -> fault.node().equals(node) && fault.span().overlaps(time))
+                        .filter(fault ->
+                                fault.node().equals(node) && fault.span().overlaps(time))
                         .noneMatch(fault -> NO_TABLE_SOURCE.contains(fault.kind())
                                 || (fault.kind() == Kind.CUT_GOSSIP
                                         && !Collections.disjoint(fault.episode().targets(), failed))));

@@ -78,7 +78,8 @@ final class Primaries {
     private void add(GenerationEvent generation, Span time) {
         boolean fenced = !changes.isEmpty() && changes.getLast().admission().from() == Span.NEVER;
         if (generation.getEligible() == 0 && !fenced) {
-            var term = new Span(changes.isEmpty() ? 0 : changes.getLast().admission().from(), time.to());
+            var term = new Span(
+                    changes.isEmpty() ? 0 : changes.getLast().admission().from(), time.to());
             Set<String> primaries = service.connections.stream()
                     .flatMap(Contact::first)
                     .filter(contact -> term.overlaps(contact.time()))
@@ -146,11 +147,10 @@ final class Primaries {
                         promotions,
                         service.memberChanges(change::mayFollow).stream())
                 .flatMap(spans -> spans)
-                .flatMap(
-                        reason ->
-                                paths
-                                        .lag(reason, service.longest(reason, Bounds::detection), run.nodes.verdictStalls())
-                                        .stream())
+                .flatMap(reason ->
+                        paths
+                                .lag(reason, service.longest(reason, Bounds::detection), run.nodes.verdictStalls())
+                                .stream())
                 .anyMatch(change.fence()::overlaps);
     }
 
@@ -169,7 +169,8 @@ final class Primaries {
     private Stream<Cause> withoutLease(Impairment fault) {
         boolean lapses = !fault.stale().isEmpty() || fault.kind() == Kind.CUT_GOSSIP;
         return lapses && !LINGERING.contains(fault.kind())
-                ? withoutLease(fault, new Span(fault.episode().begin(), fault.episode().active()))
+                ? withoutLease(
+                        fault, new Span(fault.episode().begin(), fault.episode().active()))
                 : Stream.empty();
     }
 

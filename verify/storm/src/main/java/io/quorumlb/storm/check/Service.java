@@ -168,8 +168,8 @@ final class Service {
                 .mapToInt(Listener::getMaxNewConnectionsPerSecond)
                 .anyMatch(limit -> limit > 0
                         && connections.stream()
-                                        .filter(it -> second.overlaps(
-                                                new Span(it.at(), it.established().orElse(it.end()))))
+                                        .filter(it -> second.overlaps(new Span(
+                                                it.at(), it.established().orElse(it.end()))))
                                         .count()
                                 >= limit);
     }

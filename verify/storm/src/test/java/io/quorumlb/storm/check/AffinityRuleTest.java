@@ -86,8 +86,7 @@ final class AffinityRuleTest {
     @Test
     void onlyTheNodeThatRecordsANewClientCanLoseIt() {
         Function<String, History> ownedBy = owner -> moved(new Scenario(
-                        120,
-                        pool -> pool.setAffinityTimeoutMillis(300_000).setForwarding(Forwarding.FORWARDING_DIRECT))
+                        120, pool -> pool.setAffinityTimeoutMillis(300_000).setForwarding(Forwarding.FORWARDING_DIRECT))
                 .ownedBy(owner)
                 .serving(0)
                 .served("be1", 1, 30)

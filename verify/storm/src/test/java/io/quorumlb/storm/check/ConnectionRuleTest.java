@@ -108,10 +108,8 @@ class ConnectionRuleTest {
 
     @Test
     void secondFailureBreaksTrackedConnectionsOnlyBeforeTheFirstNodeHasRecovered() {
-        UnaryOperator<Scenario> both =
-                scenario -> reset(scenario.withWitness("n1")
-                        .fault(Kind.RESTART_OVS, 20, 22, "n2")
-                        .fault(Kind.UNPLUG_NODE, 30, 40, "n3"));
+        UnaryOperator<Scenario> both = scenario -> reset(
+                scenario.withWitness("n1").fault(Kind.RESTART_OVS, 20, 22, "n2").fault(Kind.UNPLUG_NODE, 30, 40, "n3"));
         assertForbidden(both.apply(sourceNat()));
         UnaryOperator<History> filling = history -> Edits.clusters(
                 history,
@@ -132,8 +130,8 @@ class ConnectionRuleTest {
 
     @Test
     void intactNodeSuppliesTheSourceNatConnectionsFromBeforeTwoFailures() {
-        Supplier<Scenario> both = () ->
-                sourceNat().fault(Kind.KILL_CONTROLLER, 15, 35, "n2").fault(Kind.RESTART_OVS, 30, 31, "n3");
+        Supplier<Scenario> both =
+                () -> sourceNat().fault(Kind.KILL_CONTROLLER, 15, 35, "n2").fault(Kind.RESTART_OVS, 30, 31, "n3");
         assertAllowed("second node failure", both.get().reset("be1", 14.5, 31, 32));
         assertAllowed("second node failure", reset(both.get().withWitness("n1")));
         assertForbidden(reset(both.get()));

@@ -58,7 +58,8 @@ final class Edits {
                 from,
                 Span.NEVER / (double) Span.SECOND,
                 status -> status.getNodesBuilderList()
-                        .forEach(node -> node.getReportBuilder().setLeader(leader).setTerm(2)));
+                        .forEach(node ->
+                                node.getReportBuilder().setLeader(leader).setTerm(2)));
     }
 
     static History services(History history, double from, double to, Consumer<ServiceStatus.Builder> edit) {

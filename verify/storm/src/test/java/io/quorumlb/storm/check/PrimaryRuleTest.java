@@ -113,8 +113,7 @@ final class PrimaryRuleTest {
 
     @Test
     void theVipLeavesANodeThatHasLostItsLease() {
-        Function<String, Scenario> ownedBy =
-                owner -> pool().ownedBy(owner).fault(Kind.PARTITION_CONTROL, 30, 60, "n2");
+        Function<String, Scenario> ownedBy = owner -> pool().ownedBy(owner).fault(Kind.PARTITION_CONTROL, 30, 60, "n2");
         assertNoLease(ownedBy.apply("n2").failing(32, 35, Outcome.TIMEOUT));
         assertOutage(ownedBy.apply("n2").failing(32, 40, Outcome.TIMEOUT));
         assertOutage(ownedBy.apply("n1").failing(32, 35, Outcome.TIMEOUT));

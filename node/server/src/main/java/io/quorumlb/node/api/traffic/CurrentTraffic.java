@@ -100,8 +100,7 @@ public final class CurrentTraffic {
             var traffic = NodeTraffic.newBuilder().setNode(node.value()).setError(report.getError());
             if (report.getError().isEmpty()) {
                 NodeReports one = reports.only(node);
-                traffic.setTraffic(
-                        one.total(selection::contains).toWire(selection.figures(pools, one.figures())));
+                traffic.setTraffic(one.total(selection::contains).toWire(selection.figures(pools, one.figures())));
             }
             nodes.add(traffic.build());
         });

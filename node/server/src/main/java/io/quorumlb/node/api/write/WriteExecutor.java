@@ -166,8 +166,7 @@ public final class WriteExecutor {
                     "a dry run must not commit " + command.getClass().getSimpleName());
         }
         Origin origin = Commands.origin(WriteOptions.getDefaultInstance(), OriginCodec.content(command));
-        if (writes.propose(entry(WritePlan.of(command), origin))
-                instanceof Outcome.Rejected rejection) {
+        if (writes.propose(entry(WritePlan.of(command), origin)) instanceof Outcome.Rejected rejection) {
             throw ApiErrors.rejected(rejection);
         }
     }
@@ -299,7 +298,12 @@ public final class WriteExecutor {
      */
     private Optional<Outcome.Done> committed(Origin origin) throws InterruptedException {
         var lookup = new Origin(
-                origin.request(), origin.content(), 0, OptionalLong.of(Long.MAX_VALUE), OptionalLong.empty(), Optional.empty());
+                origin.request(),
+                origin.content(),
+                0,
+                OptionalLong.of(Long.MAX_VALUE),
+                OptionalLong.empty(),
+                Optional.empty());
         return writes.propose(new Command.Requested(lookup, EMPTY_BATCH)) instanceof Outcome.Done done
                 ? Optional.of(done)
                 : Optional.empty();
