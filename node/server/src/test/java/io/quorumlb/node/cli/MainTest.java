@@ -38,7 +38,8 @@ class MainTest {
     @Test
     void checksWithoutStarting() throws Exception {
         // The check requires that this user can write the node's directories.
-        String configuration = ConfigurationFileTest.GOOD.replaceAll("/(var/lib|run)/quorumlb", directory.toString());
+        String configuration = ConfigurationFileTest.GOOD.replaceAll("/(var/lib|run)/quorumlb", directory.toString())
+                + "socket: %s\n".formatted(directory.resolve("api.sock"));
         Path file = Files.writeString(directory.resolve("node.yaml"), configuration);
         assertEquals(0, run(started::add, "--check", file.toString()), () -> err.toString(StandardCharsets.UTF_8));
         assertEquals(file + " is valid: node n1 of cluster quorumlb-site\n", out.toString(StandardCharsets.UTF_8));
