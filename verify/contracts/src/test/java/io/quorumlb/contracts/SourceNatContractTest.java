@@ -36,6 +36,7 @@ import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.TestIntents;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout;
 import io.quorumlb.ovs.sourcenat.ClientSide;
 import io.quorumlb.ovs.sourcenat.NatConnection;
@@ -125,10 +126,12 @@ class SourceNatContractTest {
         }
     }
 
+    /** Leaves out the table that only applies meters, which the simulated switch skips. */
     private static SortedMap<FlowKey, Long> counters(Datapath datapath) throws DatapathException {
         SortedMap<FlowKey, Long> counted = new TreeMap<>();
         datapath.readBack().own().values().stream()
                 .filter(flow -> flow.packets() > 0)
+                .filter(flow -> flow.flow().key().table() != PipelineTable.CLIENT_LIMIT.id())
                 .forEach(flow -> counted.put(flow.flow().key(), flow.packets()));
         return counted;
     }
