@@ -151,9 +151,9 @@ class SwitchReaderTest {
             dumped.add(reader.dumpedFlows() - start);
             change(after, before);
 
-            // The request for the VIP's flow in table 0 also lists its more specific one for ICMP.
+            // On the uplink and each segment, the request for the VIP's flow also lists its more specific one for ICMP.
             int own = Pipeline.flowSet(after).size() - Pipeline.flowSet(before).size();
-            assertEquals(own + 1, reader.dumpedFlows() - start);
+            assertEquals(own + 1 + after.segments().size(), reader.dumpedFlows() - start);
         }
         assertEquals(dumped.getFirst(), dumped.getLast());
         assertEquals(1, fullDumps);
