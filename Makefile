@@ -4,6 +4,8 @@ SHELL := /bin/bash
 MAVEN := ./mvnw -B
 # Unlike -q, this shows the compiler's warnings, which fail the build.
 QUIET := -Dorg.slf4j.simpleLogger.defaultLogLevel=warn
+# These plugins warn about every replaced jar and every module that has only tests.
+QUIET_PACKAGING := -Dorg.slf4j.simpleLogger.log.org.apache.maven.plugins.dependency=error -Dorg.slf4j.simpleLogger.log.org.apache.maven.plugins.jar=error
 # The programs' directories. Maven only adds to them, so they are removed when a version may have changed.
 DISTRIBUTIONS := node/target/lbnode lbctl/target/lbctl integrations/kubernetes/target/lbkube
 # $(call suite,VARIABLES) COMMAND: prints the commit and the result, and lets RESUME=1 continue a run with the same VARIABLES.
@@ -62,7 +64,7 @@ docs: target/versions ## regenerate docs/reference from the code
 compile: target/versions
 	@verify/tools/prepare
 	@echo "compiling with Error Prone, beside the linters and the format check"
-	@printf '%s\0' '$(MAVEN) $(QUIET) -T2 -DskipTests package' \
+	@printf '%s\0' '$(MAVEN) $(QUIET) $(QUIET_PACKAGING) -T2 -DskipTests package' \
 	  'nice -n 19 verify/tools/lint && nice -n 19 $(MAVEN) $(QUIET) spotless:check' | xargs -0 -n 1 -P 2 bash -c
 
 test: target/versions ## run the quick tests of all modules, without root; MODULE=consensus or TESTS="A B" narrows them
