@@ -19,7 +19,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What clients see while {@code lbnode dev} starts. */
+/** Tests the responses that clients receive during the start of {@code lbnode dev}. */
 @Tag("slow")
 class DevStartTest {
     private static final int EXAMPLE_SERVICES = 5;
