@@ -20,9 +20,6 @@ import java.util.stream.Stream;
  * with those that have its client port or its source port.
  */
 final class CopyStore {
-    /** A closed copy only passes the last packets. Its source port may soon belong to a connection that is never copied. */
-    static final int CLOSED_COPY_SECONDS = 10;
-
     /** A listed copy rewrites the timeout only if it adds more than this. */
     private static final int EXTENSION_MIN_SECONDS = 5;
 
@@ -42,6 +39,25 @@ final class CopyStore {
         this.now = now;
         this.table = table;
         this.scope = scope;
+    }
+
+    /** Stores a peer's copies. Returns the requests of the connections that it lacks, because it still forwards older ones. */
+    static List<Tuple> store(NatContext context, List<NatCopy> copies) throws DatapathException {
+        copies.forEach(copy -> context.observeStamp(copy.stamp()));
+        NatScope scope = context.scope();
+        List<Tuple> newer = new ArrayList<>();
+        store(
+                context.table(),
+                scope,
+                context.stamp(),
+                // A peer that has not executed a reset yet must not bring its connections back.
+                copies.stream()
+                        .filter(copy ->
+                                copy.isClosed() || !scope.isReset(scope.rules().resets(), copy))
+                        .toList(),
+                newer::add);
+        context.countReceived(copies.size());
+        return newer;
     }
 
     /**

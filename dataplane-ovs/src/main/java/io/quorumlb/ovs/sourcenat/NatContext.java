@@ -1,18 +1,14 @@
 package io.quorumlb.ovs.sourcenat;
 
 import io.quorumlb.ovs.connection.NatStatus;
-import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.NatSwitch;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 /** The clocks, switch, peers and counters that the tasks of a {@link NatReplicator} share. */
 final class NatContext {
     private final NatSwitch bridge;
-    private final BlockingQueue<NeighbourScan.Move> moves = new LinkedBlockingQueue<>(NeighbourScan.PENDING_MAX);
     private final NatPeers peers;
     private final LongSupplier nanoTime;
     private final StampClock stamps;
@@ -55,11 +50,6 @@ final class NatContext {
 
     NatSwitch bridge() {
         return bridge;
-    }
-
-    /** Returns the announcements that wait for a listing. Any thread may add to them. */
-    BlockingQueue<NeighbourScan.Move> moves() {
-        return moves;
     }
 
     NatTable table() {
@@ -104,22 +94,8 @@ final class NatContext {
                 .toList();
     }
 
-    /** Returns the requests of the connections that the sender lacks, because it still forwards older ones. */
-    List<Tuple> store(List<NatCopy> copies) throws DatapathException {
-        copies.forEach(copy -> stamps.observe(copy.stamp()));
-        List<Tuple> newer = new ArrayList<>();
-        CopyStore.store(
-                table(),
-                scope(),
-                stamp(),
-                // A peer that has not executed a reset yet must not bring its connections back.
-                copies.stream()
-                        .filter(copy -> copy.isClosed()
-                                || !scope().isReset(scope().rules().resets(), copy))
-                        .toList(),
-                newer::add);
-        received += copies.size();
-        return newer;
+    void countReceived(int copies) {
+        received += copies;
     }
 
     void countSent(int copies) {

@@ -18,7 +18,9 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntPredicate;
@@ -65,6 +67,7 @@ public final class NatReplicator implements AutoCloseable {
     private final LongSupplier nanoTime;
     private final Runnable wakeUp;
     private final NatContext context;
+    private final BlockingQueue<NeighbourScan.Move> moves = new LinkedBlockingQueue<>(NeighbourScan.PENDING_MAX);
     private final ReentrantLock lock = new ReentrantLock(true);
     private @Nullable NatScope scope;
     private @Nullable NatSession session;
@@ -120,14 +123,14 @@ public final class NatReplicator implements AutoCloseable {
         NatSession open = session;
         if (!active && (open == null || !open.isEnding())) {
             closeSession();
-            context.moves().clear();
+            moves.clear();
             while (context.bridge().poll().isPresent()) {
                 // Without source NAT these packets belong to no connection.
             }
             return IDLE_DELAY;
         }
         if (open == null) {
-            open = new NatSession(context, openTable(rules.intent()));
+            open = new NatSession(context, openTable(rules.intent()), moves);
             session = open;
         }
         Optional<Duration> pause = open.step();
@@ -300,7 +303,7 @@ public final class NatReplicator implements AutoCloseable {
      */
     public void onNeighbourMoved(IpAddress address, MacAddress mac, Optional<MacAddress> previous) {
         // Beyond the queue's limit, only the client's next request corrects a connection.
-        var _ = context.moves().offer(new NeighbourScan.Move(address, mac, previous));
+        var _ = moves.offer(new NeighbourScan.Move(address, mac, previous));
     }
 
     /** Returns the state as of the last step. Never blocks. */

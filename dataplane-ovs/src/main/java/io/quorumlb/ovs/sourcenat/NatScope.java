@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies a node's source NAT rules to its connections. The indexes are built on first use. */
 final class NatScope {
+    /** A closed copy only passes the last packets. Its source port may soon belong to a connection that is never copied. */
+    static final int CLOSED_COPY_SECONDS = 10;
+
     private record Placed(ServedPool pool, ServedMember member) {}
 
     private final SourceNatRules rules;
@@ -83,7 +86,7 @@ final class NatScope {
 
     /** Returns the time for which a closed connection stays. Only this node gives its own source ports to others. */
     int closedSeconds(Tuple reply) {
-        return ownSources.contains(reply.destination()) ? NatTable.CLOSED_SECONDS : CopyStore.CLOSED_COPY_SECONDS;
+        return ownSources.contains(reply.destination()) ? NatTable.CLOSED_SECONDS : CLOSED_COPY_SECONDS;
     }
 
     /** Returns true for a VIP or a source address. */

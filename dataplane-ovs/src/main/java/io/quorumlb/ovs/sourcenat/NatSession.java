@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
@@ -45,7 +46,7 @@ final class NatSession implements AutoCloseable {
     /** The listings pause for as long as they have worked. */
     private long listAt;
 
-    NatSession(NatContext context, NatTable opened) {
+    NatSession(NatContext context, NatTable opened, BlockingQueue<NeighbourScan.Move> moves) {
         this.context = context;
         counts = new ConnectionCounts(context);
         table = new CountingTable(opened, counts);
@@ -60,7 +61,7 @@ final class NatSession implements AutoCloseable {
         operatorResets = new ResetScan(context, resets);
         queries = new ConnectionQueries(context, announcer);
         evictions = new EvictionScan(context, resets);
-        neighbours = new NeighbourScan(context);
+        neighbours = new NeighbourScan(context, moves);
         listAt = context.now();
         updatePeers();
     }
@@ -182,7 +183,8 @@ final class NatSession implements AutoCloseable {
         // A connection that the index lacks would lose against any copy.
         var _ = readPackets();
         request.copies().forEach(refresh::onCopy);
-        context.store(request.copies().stream().map(this::corrected).toList()).forEach(announcer::checkNow);
+        CopyStore.store(context, request.copies().stream().map(this::corrected).toList())
+                .forEach(announcer::checkNow);
         clients.receive(request.clients());
         Map<Boolean, List<NatConnection>> byYouth = Stream.concat(
                         table.byRequest(request.wanted()).stream(), table.byReply(request.wanted()).stream())

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -30,23 +31,27 @@ final class NeighbourScan extends Scan {
     /** A host's announcement, with the MAC address that it had before if that is known. */
     record Move(IpAddress address, MacAddress mac, Optional<MacAddress> previous) {}
 
+    /** The announcements that wait for a listing. Any thread may add to them. */
+    private final BlockingQueue<Move> pending;
+
     private Map<IpAddress, MacAddress> clients = Map.of();
     private Map<MacAddress, MacAddress> routers = Map.of();
     private long startedAt;
     private long nextAt;
 
-    NeighbourScan(NatContext context) {
+    NeighbourScan(NatContext context, BlockingQueue<Move> pending) {
         super(context);
+        this.pending = pending;
         nextAt = context.now();
     }
 
     @Override
     Optional<NatTable.Listing> start() throws DatapathException {
-        if (context.moves().isEmpty() || context.now() - nextAt < 0) {
+        if (pending.isEmpty() || context.now() - nextAt < 0) {
             return Optional.empty();
         }
         List<Move> moves = new ArrayList<>();
-        context.moves().drainTo(moves);
+        pending.drainTo(moves);
         moves.removeIf(move -> context.scope().isClusterAddress(move.address()));
         if (moves.isEmpty()) {
             return Optional.empty();

@@ -72,7 +72,7 @@ final class UnknownPackets {
         Round running = round;
         if (running != null) {
             running.found.forEach(copy -> List.of(copy.request(), copy.reply()).forEach(held::remove));
-            var _ = context.store(running.found);
+            var _ = CopyStore.store(context, running.found);
             running.found.clear();
             if (running.awaited.stream().allMatch(this::hasFailed)) {
                 round = null;
