@@ -5,6 +5,7 @@ import io.quorumlb.linux.system.BootTime;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.NatSwitch;
 import io.quorumlb.ovs.pipeline.SourceNatRules;
+import io.quorumlb.ovs.sourcenat.peer.NatPeers;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;

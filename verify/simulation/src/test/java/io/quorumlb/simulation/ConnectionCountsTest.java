@@ -12,7 +12,7 @@ import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.sourcenat.SourceNatCounts;
 import io.quorumlb.ovs.connection.OpenConnections.Count;
-import io.quorumlb.ovs.sourcenat.ConnectionQuery;
+import io.quorumlb.ovs.sourcenat.query.ConnectionQuery;
 import io.quorumlb.simulation.ClientConnection.Fate;
 import java.time.Duration;
 import java.util.List;

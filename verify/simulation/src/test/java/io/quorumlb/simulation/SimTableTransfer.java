@@ -6,9 +6,9 @@ import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.TableMerge;
-import io.quorumlb.ovs.sourcenat.NatCopy;
-import io.quorumlb.ovs.sourcenat.NatPeers;
 import io.quorumlb.ovs.sourcenat.NatReplicator;
+import io.quorumlb.ovs.sourcenat.peer.NatCopy;
+import io.quorumlb.ovs.sourcenat.peer.NatPeers;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -4,7 +4,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.report.state.TableStatus;
 import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.ovs.hash.Tuple;
-import io.quorumlb.ovs.sourcenat.NatCopy;
+import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.simulated.ovs.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;

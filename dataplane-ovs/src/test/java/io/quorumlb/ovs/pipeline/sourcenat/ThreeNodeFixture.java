@@ -20,7 +20,7 @@ import io.quorumlb.ovs.pipeline.counter.FlowCounterKey;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
-import io.quorumlb.ovs.sourcenat.NatCopy;
+import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.testbed.Conditions;
 import io.quorumlb.ovs.testbed.FlatFixture;
 import io.quorumlb.ovs.testbed.FlatHost;

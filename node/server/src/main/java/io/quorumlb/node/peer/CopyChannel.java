@@ -5,7 +5,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.quorumlb.net.PlainText;
 import io.quorumlb.node.wire.SourceNatCodec;
-import io.quorumlb.ovs.sourcenat.NatPeers;
+import io.quorumlb.ovs.sourcenat.peer.NatPeers;
 import io.quorumlb.proto.v1.Caller;
 import io.quorumlb.proto.v1.CopyConnectionsResponse;
 import io.quorumlb.proto.v1.PeerServiceGrpc;

@@ -6,7 +6,7 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.state.NodeSettings;
-import io.quorumlb.ovs.sourcenat.NatPeers;
+import io.quorumlb.ovs.sourcenat.peer.NatPeers;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collections;

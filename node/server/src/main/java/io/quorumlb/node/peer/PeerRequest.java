@@ -3,7 +3,7 @@ package io.quorumlb.node.peer;
 import io.grpc.stub.StreamObserver;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.wire.ConnectionQueryCodec;
-import io.quorumlb.ovs.sourcenat.ConnectionQuery;
+import io.quorumlb.ovs.sourcenat.query.ConnectionQuery;
 import io.quorumlb.proto.v1.Caller;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.ExamineRequest;

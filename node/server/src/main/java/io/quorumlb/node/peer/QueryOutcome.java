@@ -1,6 +1,6 @@
 package io.quorumlb.node.peer;
 
-import io.quorumlb.ovs.sourcenat.ConnectionQuery;
+import io.quorumlb.ovs.sourcenat.query.ConnectionQuery;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 

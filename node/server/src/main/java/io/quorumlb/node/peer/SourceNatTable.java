@@ -1,10 +1,10 @@
 package io.quorumlb.node.peer;
 
 import io.quorumlb.ovs.install.DatapathException;
-import io.quorumlb.ovs.sourcenat.ConnectionQuery;
-import io.quorumlb.ovs.sourcenat.NatCopy;
-import io.quorumlb.ovs.sourcenat.NatPeers;
 import io.quorumlb.ovs.sourcenat.NatReplicator;
+import io.quorumlb.ovs.sourcenat.peer.NatCopy;
+import io.quorumlb.ovs.sourcenat.peer.NatPeers;
+import io.quorumlb.ovs.sourcenat.query.ConnectionQuery;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

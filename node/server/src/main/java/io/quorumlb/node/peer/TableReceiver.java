@@ -12,7 +12,7 @@ import io.quorumlb.node.wire.SourceNatCodec;
 import io.quorumlb.ovs.install.ConnectionTable;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.TableMerge;
-import io.quorumlb.ovs.sourcenat.NatPeers;
+import io.quorumlb.ovs.sourcenat.peer.NatPeers;
 import io.quorumlb.proto.v1.ListConnectionsRequest;
 import io.quorumlb.proto.v1.ListConnectionsResponse;
 import io.quorumlb.proto.v1.PeerServiceGrpc;

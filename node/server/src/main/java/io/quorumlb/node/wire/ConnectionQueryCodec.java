@@ -2,8 +2,8 @@ package io.quorumlb.node.wire;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorumlb.consensus.wire.ConnectionResetCodec;
-import io.quorumlb.ovs.sourcenat.ConnectionQuery;
-import io.quorumlb.ovs.sourcenat.ListedConnection;
+import io.quorumlb.ovs.sourcenat.query.ConnectionQuery;
+import io.quorumlb.ovs.sourcenat.query.ListedConnection;
 import io.quorumlb.proto.v1.Caller;
 import io.quorumlb.proto.v1.ConnectionKey;
 import io.quorumlb.proto.v1.ConnectionState;

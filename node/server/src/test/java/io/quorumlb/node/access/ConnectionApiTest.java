@@ -11,7 +11,7 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.net.ConnectionReset;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.hash.Tuple;
-import io.quorumlb.ovs.sourcenat.ListedConnection;
+import io.quorumlb.ovs.sourcenat.query.ListedConnection;
 import io.quorumlb.proto.v1.AuditRecord;
 import io.quorumlb.proto.v1.ClientConnection;
 import io.quorumlb.proto.v1.ListAuditRecordsRequest;

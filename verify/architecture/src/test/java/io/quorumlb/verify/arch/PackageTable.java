@@ -41,6 +41,10 @@ final class PackageTable {
         "ovs.connection", "ovs.flow", "ovs.hash", "ovs.packet", "maglev", "net"
     };
 
+    /** The packages outside ovs.sourcenat that the source NAT controller may use. */
+    private static final String[] OUTSIDE_SOURCE_NAT =
+            with(new String[] {"linux", "ovs.install", "ovs.openflow", "ovs.pipeline"}, OUTSIDE_PIPELINE);
+
     /** The packages that every feature of the pipeline may use, relative to {@code ovs.pipeline}. */
     private static final String[] PIPELINE_PARTS = {"intent", "match", "layout", "priority"};
 
@@ -288,18 +292,16 @@ final class PackageTable {
                         "maglev",
                         "net")
                 .with(SLF4J);
-        shell(
-                        "ovs.sourcenat",
-                        "linux",
-                        "ovs.connection",
-                        "ovs.flow",
-                        "ovs.hash",
-                        "ovs.install",
-                        "ovs.openflow",
-                        "ovs.packet",
-                        "ovs.pipeline",
-                        "maglev",
-                        "net")
+        sourceNat("table");
+        sourceNat("peer");
+        sourceNat("context", "table", "peer");
+        sourceNat("affinity", "context", "table", "peer", "copy");
+        sourceNat("copy", "context", "table", "peer");
+        sourceNat("count", "context", "table", "copy");
+        sourceNat("query", "context", "table", "copy");
+        sourceNat("reset", "context", "table", "peer", "copy", "query");
+        sourceNat("upkeep", "context", "table", "peer", "affinity", "copy", "count");
+        shell("ovs.sourcenat", with(new String[] {"ovs.sourcenat"}, OUTSIDE_SOURCE_NAT))
                 .with(SLF4J);
         shell("simulated.log", "consensus.log", "consensus.machine", "consensus.model", "consensus.wire", "proto.v1");
         shell(
@@ -615,6 +617,13 @@ final class PackageTable {
         String[] packages =
                 Arrays.stream(uses).map(used -> "ovs.pipeline." + used).toArray(String[]::new);
         return pure("ovs.pipeline." + name, with(packages, OUTSIDE_PIPELINE));
+    }
+
+    /** Adds a subpackage of the source NAT controller that may use the named other subpackages. */
+    private static void sourceNat(String name, String... uses) {
+        String[] packages =
+                Arrays.stream(uses).map(used -> "ovs.sourcenat." + used).toArray(String[]::new);
+        shell("ovs.sourcenat." + name, with(packages, OUTSIDE_SOURCE_NAT)).with(SLF4J);
     }
 
     /** Adds a package of lbctl. The names are relative to lbctl. */

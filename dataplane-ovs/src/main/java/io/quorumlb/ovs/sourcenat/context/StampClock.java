@@ -1,0 +1,37 @@
+package io.quorumlb.ovs.sourcenat.context;
+
+import java.time.InstantSource;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * The source of {@linkplain ClientSide#stamp stamps}. It starts at the wall clock, runs with a monotonic one, and jumps
+ * forward to any later stamp that it sees. A connection therefore gets a later stamp than the one whose ports it reuses,
+ * even if the nodes' wall clocks differ.
+ */
+final class StampClock {
+    private static final long MILLIS_PER_STAMP = 125;
+    private static final long NANOS_PER_STAMP = TimeUnit.MILLISECONDS.toNanos(MILLIS_PER_STAMP);
+
+    private final LongSupplier nanoTime;
+    private int base;
+    private long baseNanos;
+
+    StampClock(LongSupplier nanoTime, InstantSource wallClock) {
+        this.nanoTime = nanoTime;
+        base = (int) (wallClock.millis() / MILLIS_PER_STAMP);
+        baseNanos = nanoTime.getAsLong();
+    }
+
+    int now() {
+        return base + (int) ((nanoTime.getAsLong() - baseNanos) / NANOS_PER_STAMP);
+    }
+
+    /** Notes the stamp of an existing connection. */
+    void observe(int stamp) {
+        if (stamp - now() > 0) {
+            base = stamp;
+            baseNanos = nanoTime.getAsLong();
+        }
+    }
+}

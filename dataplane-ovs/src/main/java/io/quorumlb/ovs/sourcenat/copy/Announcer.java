@@ -1,0 +1,174 @@
+package io.quorumlb.ovs.sourcenat.copy;
+
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.OPENED_HERE;
+
+import io.quorumlb.ovs.hash.Tuple;
+import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.sourcenat.context.NatContext;
+import io.quorumlb.ovs.sourcenat.peer.NatCopy;
+import io.quorumlb.ovs.sourcenat.table.ClientSide;
+import io.quorumlb.ovs.sourcenat.table.NatConnection;
+import io.quorumlb.ovs.sourcenat.table.NatTable;
+import io.quorumlb.ovs.sourcenat.table.NatTable.Change;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
+import java.util.stream.Collectors;
+
+/** Turns the reports of the flows into copies. A TCP connection gets its first one only if it lasts. */
+public final class Announcer {
+    /** The time after the handshake at which an open connection is copied. */
+    static final long DELAY = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** About 20 MB of heap, for 250,000 new connections per second. Beyond it, a listing finds the others. */
+    public static final int WAITING_MAX = 1 << 17;
+
+    private static final int CHECKS_PER_STEP = 1024;
+
+    /** Receives the copies for all peers. */
+    @FunctionalInterface
+    public interface Sink {
+        /**
+         * Queues a copy.
+         *
+         * @param first whether it is the connection's first one
+         * @param own whether this node has opened the connection
+         */
+        void add(NatCopy copy, boolean first, boolean own);
+    }
+
+    private record Young(long checkAt, int member) {}
+
+    private final NatContext context;
+    private final Sink sink;
+
+    /** The requests of young connections with the time of their check, the earliest first. */
+    private final LinkedHashMap<Tuple, Young> young = new LinkedHashMap<>();
+
+    private final LinkedHashSet<Tuple> due = new LinkedHashSet<>();
+    private boolean overflowed;
+
+    public Announcer(NatContext context, Sink sink) {
+        this.context = context;
+        this.sink = sink;
+    }
+
+    /** Reads the table's reports, and shows each to an observer. Returns false if some were lost. */
+    public boolean poll(Consumer<ClientSide> observer) throws DatapathException {
+        long checkAt = context.now() + DELAY;
+        boolean complete = context.table().poll(client -> {
+                    observer.accept(client);
+                    if (client.is(COPIED) || (client.is(CARRIED) && !client.isTcp())) {
+                        checkNow(client.request());
+                    } else if (client.is(CLOSED)) {
+                        young.remove(client.request());
+                    } else if (client.is(CARRIED) && hasRoom()) {
+                        // A client that reuses its port starts the time again, but a FIN does not.
+                        if ((client.mark() & CLOSED) == 0 || !young.containsKey(client.request())) {
+                            young.putLast(client.request(), new Young(checkAt, client.member()));
+                        }
+                    }
+                })
+                && !overflowed;
+        overflowed = false;
+        return complete;
+    }
+
+    public void checkNow(Tuple request) {
+        if (hasRoom()) {
+            due.add(request);
+        }
+    }
+
+    /** Checks a connection of unknown age once it has certainly lasted. */
+    public void checkLater(ClientSide client) {
+        if (hasRoom()) {
+            young.putIfAbsent(client.request(), new Young(context.now() + DELAY, client.member()));
+        }
+    }
+
+    private boolean hasRoom() {
+        boolean room = waiting() < WAITING_MAX;
+        overflowed |= !room;
+        return room;
+    }
+
+    public int waiting() {
+        return young.size() + due.size();
+    }
+
+    /** Passes on the request and the member of each open connection that is too young for a copy. */
+    public void forEachYoung(ObjIntConsumer<Tuple> consumer) {
+        young.forEach((request, entry) -> consumer.accept(request, entry.member()));
+    }
+
+    /** Checks the connections that are due. Returns true if there are more. */
+    public boolean step() throws DatapathException {
+        List<Tuple> requests = new ArrayList<>();
+        while (requests.size() < CHECKS_PER_STEP / 2 && !due.isEmpty()) {
+            requests.add(due.removeFirst());
+        }
+        long now = context.now();
+        var entries = young.entrySet().iterator();
+        while (requests.size() < CHECKS_PER_STEP && entries.hasNext()) {
+            var oldest = entries.next();
+            if (now - oldest.getValue().checkAt() < 0) {
+                break;
+            }
+            requests.add(oldest.getKey());
+            entries.remove();
+        }
+        List<ClientSide> lasting = new ArrayList<>();
+        for (Optional<ClientSide> found : context.table().clientSides(requests)) {
+            if (found.isPresent()
+                    && (found.get().is(COPIED)
+                            || (found.get().established() && !found.get().is(CLOSED)))) {
+                lasting.add(found.get());
+            }
+        }
+        if (!lasting.isEmpty()) {
+            var _ = announce(lasting.stream().distinct().toList());
+        }
+        return !due.isEmpty() || requests.size() == CHECKS_PER_STEP;
+    }
+
+    /** Sends the state of connections to all peers, and returns the connections as they are now. */
+    public List<NatConnection> announce(List<ClientSide> clients) throws DatapathException {
+        NatTable table = context.table();
+        List<Change> stamps = clients.stream()
+                .filter(client -> !client.is(COPIED))
+                .map(client ->
+                        new Change(client, client.stamped(context.stamp()).marked(OPENED_HERE, 0)))
+                .toList();
+        table.update(stamps);
+        Set<Tuple> first = stamps.stream().map(stamp -> stamp.after().request()).collect(Collectors.toSet());
+        // The report of a FIN before the stamp causes no copy, so the state must be read again.
+        List<NatConnection> connections = table
+                .byRequest(clients.stream().map(ClientSide::request).toList())
+                .stream()
+                .flatMap(Optional::stream)
+                .filter(connection ->
+                        connection.client().is(COPIED) && connection.client().member() != 0)
+                .toList();
+        List<Change> closed = new ArrayList<>();
+        for (NatConnection connection : connections) {
+            ClientSide client = connection.client();
+            // Conntrack has seen only one of the two FINs.
+            if (client.is(CLOSED) && client.secondsLeft() > NatTable.CLOSED_SECONDS) {
+                closed.add(new Change(client, client.expiringIn(context.scope().closedSeconds(connection.reply()))));
+            }
+            sink.add(context.scope().copy(connection, true), first.contains(client.request()), client.is(OPENED_HERE));
+        }
+        table.update(closed);
+        return connections;
+    }
+}

@@ -1,0 +1,166 @@
+package io.quorumlb.ovs.sourcenat.copy;
+
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
+
+import io.quorumlb.ovs.hash.Tuple;
+import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.sourcenat.context.NatContext;
+import io.quorumlb.ovs.sourcenat.context.NatScope;
+import io.quorumlb.ovs.sourcenat.peer.NatCopy;
+import io.quorumlb.ovs.sourcenat.table.ClientSide;
+import io.quorumlb.ovs.sourcenat.table.NatConnection;
+import io.quorumlb.ovs.sourcenat.table.NatTable;
+import io.quorumlb.ovs.sourcenat.table.NatTable.Change;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Writes the copies of other nodes into a table. A copy either describes a connection that the table has, or competes
+ * with those that have its client port or its source port.
+ */
+public final class CopyStore {
+    /** A listed copy rewrites the timeout only if it adds more than this. */
+    private static final int EXTENSION_MIN_SECONDS = 5;
+
+    /** One minute, which is longer than a copy waits in a queue. */
+    private static final int RECENT_STAMPS = 60 * 8;
+
+    private final NatTable table;
+    private final NatScope scope;
+    private final int now;
+    private final List<ClientSide> deletions = new ArrayList<>();
+    private final List<NatConnection> creations = new ArrayList<>();
+    private final List<Change> changes = new ArrayList<>();
+    private final Consumer<Tuple> onNewer;
+
+    private CopyStore(NatTable table, NatScope scope, int now, Consumer<Tuple> onNewer) {
+        this.onNewer = onNewer;
+        this.now = now;
+        this.table = table;
+        this.scope = scope;
+    }
+
+    /** Stores a peer's copies. Returns the requests of the connections that it lacks, because it still forwards older ones. */
+    public static List<Tuple> store(NatContext context, List<NatCopy> copies) throws DatapathException {
+        copies.forEach(copy -> context.observeStamp(copy.stamp()));
+        NatScope scope = context.scope();
+        List<Tuple> newer = new ArrayList<>();
+        store(
+                context.table(),
+                scope,
+                context.stamp(),
+                // A peer that has not executed a reset yet must not bring its connections back.
+                copies.stream()
+                        .filter(copy ->
+                                copy.isClosed() || !scope.isReset(scope.rules().resets(), copy))
+                        .toList(),
+                newer::add);
+        context.countReceived(copies.size());
+        return newer;
+    }
+
+    /**
+     * Stores copies in their order.
+     *
+     * @param now the time on the clock of the stamps
+     * @param onNewer gets the request of each connection whose ports a peer still uses for an older one
+     */
+    static void store(NatTable table, NatScope scope, int now, List<NatCopy> copies, Consumer<Tuple> onNewer)
+            throws DatapathException {
+        Set<Tuple> tuples = new HashSet<>();
+        int first = 0;
+        for (int index = 0; index < copies.size(); index++) {
+            NatCopy copy = copies.get(index);
+            if (tuples.contains(copy.request()) || tuples.contains(copy.reply())) {
+                new CopyStore(table, scope, now, onNewer).storeIndependent(copies.subList(first, index));
+                first = index;
+                tuples.clear();
+            }
+            tuples.addAll(List.of(copy.request(), copy.reply()));
+        }
+        new CopyStore(table, scope, now, onNewer).storeIndependent(copies.subList(first, copies.size()));
+    }
+
+    private void storeIndependent(List<NatCopy> copies) throws DatapathException {
+        List<Optional<NatConnection>> byRequest =
+                table.byRequest(copies.stream().map(NatCopy::request).toList());
+        List<NatCopy> others = new ArrayList<>();
+        List<Optional<NatConnection>> rivals = new ArrayList<>();
+        for (int index = 0; index < copies.size(); index++) {
+            NatCopy copy = copies.get(index);
+            Optional<NatConnection> local = byRequest.get(index);
+            if (local.isEmpty() || !merge(copy, local.get())) {
+                others.add(copy);
+                rivals.add(local);
+            }
+        }
+        List<Optional<NatConnection>> byReply =
+                table.byReply(others.stream().map(NatCopy::reply).toList());
+        for (int index = 0; index < others.size(); index++) {
+            compete(
+                    others.get(index),
+                    Stream.concat(rivals.get(index).stream(), byReply.get(index).stream())
+                            .toList());
+        }
+        table.update(changes);
+        table.delete(deletions);
+        table.create(creations);
+    }
+
+    /** Applies a copy to the connection that it describes; returns false if that is another one. */
+    private boolean merge(NatCopy copy, NatConnection connection) {
+        ClientSide local = connection.client();
+        if (!connection.reply().equals(copy.reply()) || !local.is(COPIED) || local.stamp() != copy.stamp()) {
+            return false;
+        }
+        ClientSide remote = scope.connection(copy).client();
+        ClientSide merged = local.marked(remote.mark() & CLOSED, 0);
+        if (merged.is(CLOSED)) {
+            // Each half of the end may have passed another node.
+            if (!local.is(CLOSED)) {
+                changes.add(new Change(local, merged.expiringIn(scope.closedSeconds(copy.reply()))));
+            }
+        } else if (copy.fresh()) {
+            changes.add(new Change(
+                    local, merged.sentBy(remote.sender(), remote.port()).expiringIn(copy.seconds())));
+        } else if (merged.mark() != local.mark() || copy.seconds() > local.secondsLeft() + EXTENSION_MIN_SECONDS) {
+            changes.add(new Change(local, merged.expiringIn(Math.max(copy.seconds(), local.secondsLeft()))));
+        }
+        return true;
+    }
+
+    /** A listed closed connection only reserves its source port, as after a restart of the switch. */
+    private void compete(NatCopy copy, List<NatConnection> rivals) {
+        boolean wins = copy.isClosed()
+                ? !copy.fresh() && rivals.isEmpty()
+                : rivals.stream().allMatch(rival -> yields(rival.client(), copy));
+        if (wins) {
+            rivals.forEach(rival -> deletions.add(rival.client()));
+            creations.add(scope.connection(copy));
+        } else if (copy.fresh() && !copy.clientFin() && !copy.memberFin()) {
+            rivals.stream()
+                    .map(NatConnection::client)
+                    .filter(rival -> rival.is(COPIED) && !yields(rival, copy))
+                    .forEach(rival -> onNewer.accept(rival.request()));
+        }
+    }
+
+    /** An open connection without a stamp is newer than any copy, but a handshake may have completed elsewhere. */
+    private boolean yields(ClientSide rival, NatCopy copy) {
+        if (!rival.is(COPIED)) {
+            return rival.is(CLOSED) || !rival.is(CARRIED);
+        }
+        // A fresh copy wins even if its sender's clock is behind, unless it may have waited while the rival was opened.
+        // That is likely for a FIN, whatever the clocks say, because the ports are reused after it.
+        boolean overtaken = !rival.is(CLOSED)
+                && (copy.clientFin() || copy.memberFin() || Math.abs((long) (now - rival.stamp())) < RECENT_STAMPS);
+        return copy.stamp() - rival.stamp() > 0 || (copy.fresh() && (!overtaken || copy.stamp() == rival.stamp()));
+    }
+}

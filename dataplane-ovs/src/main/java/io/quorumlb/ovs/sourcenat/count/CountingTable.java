@@ -1,0 +1,99 @@
+package io.quorumlb.ovs.sourcenat.count;
+
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
+
+import io.quorumlb.ovs.hash.Tuple;
+import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.openflow.IncomingFrame;
+import io.quorumlb.ovs.sourcenat.table.ClientSide;
+import io.quorumlb.ovs.sourcenat.table.NatConnection;
+import io.quorumlb.ovs.sourcenat.table.NatTable;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** A table that shows {@link ConnectionCounts} every copied connection that is read, written or reported as closed. */
+public record CountingTable(NatTable table, ConnectionCounts counts) implements NatTable {
+    @Override
+    public boolean poll(Consumer<ClientSide> changed) throws DatapathException {
+        return table.poll(client -> {
+            if (client.is(COPIED | CLOSED)) {
+                counts.onGone(client.request());
+            }
+            changed.accept(client);
+        });
+    }
+
+    @Override
+    public List<Optional<NatConnection>> byRequest(List<Tuple> requests) throws DatapathException {
+        List<Optional<NatConnection>> found = table.byRequest(requests);
+        for (int index = 0; index < requests.size(); index++) {
+            Tuple request = requests.get(index);
+            found.get(index).ifPresentOrElse(counts::onSeen, () -> counts.onGone(request));
+        }
+        return found;
+    }
+
+    @Override
+    public void create(List<NatConnection> connections) throws DatapathException {
+        table.create(connections);
+        connections.forEach(counts::onSeen);
+    }
+
+    @Override
+    public void update(List<Change> changes) throws DatapathException {
+        table.update(changes);
+        changes.stream()
+                .map(Change::after)
+                .filter(client -> client.is(CLOSED))
+                .forEach(client -> counts.onGone(client.request()));
+    }
+
+    @Override
+    public void delete(List<ClientSide> clients) throws DatapathException {
+        table.delete(clients);
+        clients.forEach(client -> counts.onGone(client.request()));
+    }
+
+    @Override
+    public void onReport(IncomingFrame report) {
+        table.onReport(report);
+    }
+
+    @Override
+    public boolean isComplete() throws DatapathException {
+        return table.isComplete();
+    }
+
+    @Override
+    public List<Optional<ClientSide>> clientSides(List<Tuple> requests) throws DatapathException {
+        return table.clientSides(requests);
+    }
+
+    @Override
+    public List<Optional<NatConnection>> complete(List<ClientSide> clients) throws DatapathException {
+        return table.complete(clients);
+    }
+
+    @Override
+    public List<Optional<NatConnection>> byReply(List<Tuple> replies) throws DatapathException {
+        return table.byReply(replies);
+    }
+
+    @Override
+    public List<NatConnection> recentlyClosed(Predicate<NatConnection> wanted) {
+        return table.recentlyClosed(wanted);
+    }
+
+    @Override
+    public Listing list(int value, int mask) throws DatapathException {
+        return table.list(value, mask);
+    }
+
+    @Override
+    public void close() {
+        table.close();
+    }
+}

@@ -1,0 +1,44 @@
+package io.quorumlb.ovs.sourcenat.peer;
+
+import io.quorumlb.ovs.hash.Tuple;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The calls to the controllers of the other nodes, which pass them to {@link NatReplicator#receive}. */
+@FunctionalInterface
+public interface NatPeers {
+    /** The number of copies, of wanted tuples and of clients that a request has at most. */
+    int REQUEST_SIZE_MAX = 1000;
+
+    /**
+     * A request.
+     *
+     * @param copies the connections to store
+     * @param wanted the packets, of either direction, whose connections the caller lacks
+     * @param clients the client entries to store
+     */
+    record Request(List<NatCopy> copies, List<Tuple> wanted, List<ClientCopy> clients) {
+        public Request {
+            copies = List.copyOf(copies);
+            wanted = List.copyOf(wanted);
+            clients = List.copyOf(clients);
+        }
+
+        /** Creates a request without client entries. */
+        public Request(List<NatCopy> copies, List<Tuple> wanted) {
+            this(copies, wanted, List.of());
+        }
+    }
+
+    /** The outcome of a call. */
+    sealed interface Result {}
+
+    /** The peer has stored the copies, and has found these of the wanted connections. */
+    record Done(List<NatCopy> found) implements Result {}
+
+    /** The call has failed, and may have had an effect. */
+    record Failed(String reason) implements Result {}
+
+    /** Starts a call without blocking. The consumer gets exactly one result, on any thread, within a few seconds. */
+    void send(String peer, Request request, Consumer<Result> result);
+}

@@ -1,0 +1,155 @@
+package io.quorumlb.ovs.sourcenat.reset;
+
+import io.quorumlb.ovs.hash.Tuple;
+import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.pipeline.SourceNatRules;
+import io.quorumlb.ovs.sourcenat.context.NatContext;
+import io.quorumlb.ovs.sourcenat.copy.CopyStore;
+import io.quorumlb.ovs.sourcenat.peer.NatCopy;
+import io.quorumlb.ovs.sourcenat.peer.NatPeers;
+import io.quorumlb.ovs.sourcenat.table.NatConnection;
+import io.quorumlb.ovs.sourcenat.table.ReportedPacket;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides about TCP packets without an entry. Their connection may be too young to have been copied, or its copy may be
+ * lost, so the peers are asked first. The sender is reset only if no switch that may be forwarding has the connection.
+ */
+public final class UnknownPackets {
+    /** A peer of the userspace datapath learns of a handshake only from the relayed packet. */
+    private static final long FIRST_QUERY = TimeUnit.MILLISECONDS.toNanos(150);
+
+    private static final long QUERY_INTERVAL = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** Covers the time in which the cluster finds out that a silent node has failed. */
+    private static final long HOLD_MAX = TimeUnit.SECONDS.toNanos(10);
+
+    private static final int HELD_MAX = 8192;
+
+    private record Held(ReportedPacket packet, long since) {}
+
+    /** One query to all peers. */
+    private static final class Round {
+        private final List<Tuple> wanted;
+        private final SortedSet<String> awaited = new TreeSet<>();
+        private final SortedSet<String> silent = new TreeSet<>();
+        private final List<NatCopy> found = new ArrayList<>();
+
+        Round(List<Tuple> wanted) {
+            this.wanted = wanted;
+        }
+    }
+
+    private final NatContext context;
+    private final Resets resets;
+    private final LinkedHashMap<Tuple, Held> held = new LinkedHashMap<>();
+    private @Nullable Round round;
+    private long nextAt;
+
+    public UnknownPackets(NatContext context, Resets resets) {
+        this.context = context;
+        this.resets = resets;
+        nextAt = context.now();
+    }
+
+    public boolean isIdle() {
+        return held.isEmpty();
+    }
+
+    public void onPacket(ReportedPacket packet) {
+        Tuple tuple = packet.tuple();
+        Held earlier = held.get(tuple);
+        if (resets.hasEnded(tuple)) {
+            resets.reset(packet, tuple);
+        } else if (context.scope().isActive() && (earlier != null || held.size() < HELD_MAX)) {
+            held.put(tuple, new Held(packet, earlier == null ? context.now() : earlier.since()));
+        }
+    }
+
+    public void step() throws DatapathException {
+        Round running = round;
+        if (running != null) {
+            running.found.forEach(copy -> List.of(copy.request(), copy.reply()).forEach(held::remove));
+            var _ = CopyStore.store(context, running.found);
+            running.found.clear();
+            if (running.awaited.stream().allMatch(this::hasFailed)) {
+                round = null;
+                conclude(running);
+            }
+        }
+        if (round == null && !held.isEmpty() && context.now() - nextAt >= 0) {
+            query();
+        }
+    }
+
+    private boolean hasFailed(String peer) {
+        return context.scope().rules().peers().getOrDefault(peer, SourceNatRules.Peer.FAILED)
+                == SourceNatRules.Peer.FAILED;
+    }
+
+    private void query() throws DatapathException {
+        long now = context.now();
+        held.values().removeIf(entry -> now - entry.since() > HOLD_MAX);
+        List<Tuple> wanted = stillUnknown(held.entrySet().stream()
+                .filter(entry -> now - entry.getValue().since() >= FIRST_QUERY)
+                .limit(NatPeers.REQUEST_SIZE_MAX)
+                .map(Map.Entry::getKey)
+                .toList());
+        if (wanted.isEmpty()) {
+            return;
+        }
+        var started = new Round(wanted);
+        round = started;
+        for (String peer : context.scope().rules().peers().keySet()) {
+            if (!hasFailed(peer)) {
+                started.awaited.add(peer);
+                context.call(peer, new NatPeers.Request(List.of(), wanted), result -> {
+                    started.awaited.remove(peer);
+                    switch (result) {
+                        case NatPeers.Done(var found) -> started.found.addAll(found);
+                        case NatPeers.Failed _ -> started.silent.add(peer);
+                    }
+                });
+            }
+        }
+    }
+
+    private void conclude(Round finished) throws DatapathException {
+        if (!finished.silent.stream().allMatch(this::hasFailed)) {
+            nextAt = context.now() + QUERY_INTERVAL;
+            // The other packets get their turn first.
+            finished.wanted.forEach(
+                    tuple -> Optional.ofNullable(held.get(tuple)).ifPresent(entry -> held.putLast(tuple, entry)));
+            return;
+        }
+        for (Tuple tuple : stillUnknown(finished.wanted)) {
+            Held entry = held.remove(tuple);
+            if (entry != null) {
+                resets.reset(entry.packet(), tuple);
+            }
+        }
+    }
+
+    /** Forgets the packets whose connection has arrived meanwhile, and returns the others. */
+    private List<Tuple> stillUnknown(List<Tuple> tuples) throws DatapathException {
+        List<Optional<NatConnection>> requests = context.table().byRequest(tuples);
+        List<Optional<NatConnection>> replies = context.table().byReply(tuples);
+        List<Tuple> unknown = new ArrayList<>();
+        for (int index = 0; index < tuples.size(); index++) {
+            if (requests.get(index).isEmpty() && replies.get(index).isEmpty()) {
+                unknown.add(tuples.get(index));
+            } else {
+                held.remove(tuples.get(index));
+            }
+        }
+        return unknown;
+    }
+}

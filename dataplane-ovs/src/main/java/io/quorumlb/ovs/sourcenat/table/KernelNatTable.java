@@ -1,0 +1,311 @@
+package io.quorumlb.ovs.sourcenat.table;
+
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.KNOWN;
+
+import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.conntrack.ConntrackClient;
+import io.quorumlb.linux.conntrack.ConntrackClient.Response;
+import io.quorumlb.linux.conntrack.ConntrackDump;
+import io.quorumlb.linux.conntrack.ConntrackEntry;
+import io.quorumlb.linux.conntrack.ConntrackEntry.TcpState;
+import io.quorumlb.linux.conntrack.ConntrackEvents;
+import io.quorumlb.linux.conntrack.ConntrackRequest;
+import io.quorumlb.linux.conntrack.ConntrackRequest.Bits;
+import io.quorumlb.linux.conntrack.ConntrackRequest.Create;
+import io.quorumlb.linux.conntrack.ConntrackRequest.Delete;
+import io.quorumlb.linux.conntrack.ConntrackRequest.Get;
+import io.quorumlb.linux.conntrack.ConntrackRequest.Update;
+import io.quorumlb.linux.conntrack.ConntrackSockets;
+import io.quorumlb.linux.conntrack.ConntrackTuple;
+import io.quorumlb.ovs.flow.ConntrackZones;
+import io.quorumlb.ovs.hash.Tuple;
+import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.openflow.IncomingFrame;
+import io.quorumlb.ovs.sourcenat.table.NatTable.Change;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The connections of the kernel datapath, reached by netlink. It keeps nothing per connection. */
+public final class KernelNatTable implements NatTable {
+    /** The number of ports that are tried between the two entries. Each listener that reaches the member can take one. */
+    private static final int INNER_PORTS_MAX = 64;
+
+    private static final int PORTS = 1 << 16;
+
+    private final ConntrackSockets sockets;
+    private final Supplier<Duration> halfClosedTimeout;
+    private final int clientSide;
+    private final int memberSide;
+    private final ConntrackEvents events;
+    private final ConntrackClient client;
+
+    /** Subscribes to the events of the client side. */
+    public KernelNatTable(ConntrackSockets sockets, ConntrackZones zones, Supplier<Duration> halfClosedTimeout)
+            throws DatapathException {
+        this.halfClosedTimeout = halfClosedTimeout;
+        this.sockets = sockets;
+        clientSide = zones.clientSide();
+        memberSide = zones.memberSide();
+        try {
+            client = new ConntrackClient(sockets);
+        } catch (LinuxException failed) {
+            throw failure(failed);
+        }
+        try {
+            events = new ConntrackEvents(sockets, clientSide);
+        } catch (LinuxException failed) {
+            client.close();
+            throw failure(failed);
+        }
+    }
+
+    @Override
+    public void onReport(IncomingFrame report) {
+        // The flows of the kernel datapath send none.
+    }
+
+    @Override
+    public boolean poll(Consumer<ClientSide> changed) throws DatapathException {
+        try {
+            return events.read(entry ->
+                    ClientSide.of(entry).filter(KernelNatTable::isReport).ifPresent(changed));
+        } catch (LinuxException failed) {
+            throw failure(failed);
+        }
+    }
+
+    /**
+     * Linux raises the event for a label that the controller has written at the entry's next packet, however late. Only
+     * such an event contains the label. A copy for it could replace the next connection from the same client port.
+     */
+    private static boolean isReport(ClientSide event) {
+        return !event.is(COPIED) || (event.labelHigh() == 0 && event.labelLow() == 0);
+    }
+
+    @Override
+    public List<Optional<ClientSide>> clientSides(List<Tuple> requests) throws DatapathException {
+        List<Optional<ClientSide>> found = new ArrayList<>(requests.size());
+        List<ConntrackEntry> entries = new ArrayList<>();
+        for (Optional<ConntrackEntry> entry : get(clientSide, requests)) {
+            entry.ifPresent(entries::add);
+            found.add(entry.flatMap(ClientSide::of));
+        }
+        reopenHalfClosed(entries);
+        return found;
+    }
+
+    @Override
+    public List<Optional<NatConnection>> complete(List<ClientSide> clients) throws DatapathException {
+        Iterator<Optional<ConntrackEntry>> entries = get(
+                        memberSide, clients.stream().map(ClientSide::translated).toList())
+                .iterator();
+        return clients.stream()
+                .map(side -> entries.next()
+                        .filter(ConntrackEntry::isTranslated)
+                        .map(entry -> new NatConnection(side, Tuples.of(entry.reply()))))
+                .toList();
+    }
+
+    @Override
+    public List<Optional<NatConnection>> byReply(List<Tuple> replies) throws DatapathException {
+        List<Optional<ConntrackEntry>> entries = get(memberSide, replies);
+        Iterator<Optional<ClientSide>> clients = clientSides(entries.stream()
+                        .flatMap(Optional::stream)
+                        .map(entry -> Tuples.of(entry.original().reversed()))
+                        .toList())
+                .iterator();
+        return entries.stream()
+                .map(found -> found.flatMap(entry ->
+                        clients.next().map(side -> new NatConnection(side, Tuples.of(entry.reply())))))
+                .toList();
+    }
+
+    @Override
+    public void create(List<NatConnection> connections) throws DatapathException {
+        List<Response> responses = execute(connections.stream()
+                .flatMap(connection -> creation(connection).stream())
+                .toList());
+        for (int index = 0; index < connections.size(); index++) {
+            if (responses.get(2 * index).errno() != 0
+                    || responses.get(2 * index + 1).errno() != 0) {
+                createOverLeftovers(connections.get(index));
+            }
+        }
+    }
+
+    /** The member side comes first: a request that found only the client side would allocate another port. */
+    private List<Create> creation(NatConnection connection) {
+        ClientSide side = connection.client();
+        ConntrackTuple inner = Tuples.toConntrack(side.translated());
+        TcpState state = side.is(CLOSED) ? TcpState.CLOSED : TcpState.ESTABLISHED;
+        return List.of(
+                new Create(new ConntrackEntry(
+                        memberSide,
+                        inner,
+                        Tuples.toConntrack(connection.reply()),
+                        KNOWN,
+                        0,
+                        0,
+                        state,
+                        side.secondsLeft())),
+                new Create(new ConntrackEntry(
+                        clientSide,
+                        Tuples.toConntrack(side.request()),
+                        inner.reversed(),
+                        side.mark(),
+                        side.labelHigh(),
+                        side.labelLow(),
+                        state,
+                        side.secondsLeft())));
+    }
+
+    /** An entry without its other side is in the way, or the client reaches the member's port through another listener. */
+    private void createOverLeftovers(NatConnection connection) throws DatapathException {
+        ClientSide side = connection.client();
+        List<Delete> removal = List.of(deletion(clientSide, side.request()), deletion(memberSide, connection.reply()));
+        var _ = execute(removal);
+        for (int offset = 0; offset < INNER_PORTS_MAX; offset++) {
+            int port = (side.request().sourcePort() - 1 + offset) % (PORTS - 1) + 1;
+            Tuple inner = side.translated().from(side.request().source(), port);
+            if (get(clientSide, List.of(inner.reversed())).getFirst().isEmpty()) {
+                var _ = execute(List.of(deletion(memberSide, inner)));
+                List<Response> responses = execute(creation(connection.with(side.translatedTo(inner))));
+                if (responses.getFirst().errno() != 0) {
+                    // The table is full. The client side alone would give the connection another source port.
+                    var _ = execute(removal);
+                }
+                return;
+            }
+        }
+    }
+
+    @Override
+    public void update(List<Change> changes) throws DatapathException {
+        List<Update> updates = new ArrayList<>();
+        for (Change change : changes) {
+            ClientSide before = change.before();
+            ClientSide after = change.after();
+            OptionalInt seconds = before.secondsLeft() == after.secondsLeft()
+                    ? OptionalInt.empty()
+                    : OptionalInt.of(after.secondsLeft());
+            // Linux takes a retransmitted FIN for the second one, so a half-closed entry gets its state again too.
+            Optional<TcpState> state = seconds.isPresent() && (after.mark() & CLOSED) != 0
+                    ? Optional.of(after.is(CLOSED) ? TcpState.CLOSED : TcpState.ESTABLISHED)
+                    : Optional.empty();
+            updates.add(new Update(
+                    clientSide,
+                    Tuples.toConntrack(after.request()),
+                    new Bits(after.mark(), (before.mark() ^ after.mark()) | (after.mark() & CLOSED)),
+                    new Bits(after.labelHigh(), before.labelHigh() == after.labelHigh() ? 0 : -1),
+                    new Bits(after.labelLow(), before.labelLow() == after.labelLow() ? 0 : -1),
+                    seconds,
+                    state));
+            if (seconds.isPresent()) {
+                updates.add(new Update(
+                        memberSide,
+                        Tuples.toConntrack(after.translated()),
+                        Bits.NONE,
+                        Bits.NONE,
+                        Bits.NONE,
+                        seconds,
+                        state));
+            }
+        }
+        var _ = execute(updates);
+    }
+
+    @Override
+    public void delete(List<ClientSide> clients) throws DatapathException {
+        var _ = execute(clients.stream()
+                .flatMap(side ->
+                        Stream.of(deletion(clientSide, side.request()), deletion(memberSide, side.translated())))
+                .toList());
+    }
+
+    @Override
+    public Listing list(int value, int mask) throws DatapathException {
+        try {
+            return new KernelListing(
+                    this, new ConntrackDump(sockets, clientSide, new Bits(value | KNOWN, mask | KNOWN)));
+        } catch (LinuxException failed) {
+            throw failure(failed);
+        }
+    }
+
+    /** Restores the entries that a retransmitted FIN has closed. The next packet gives them their real timeout. */
+    private void reopenHalfClosed(List<ConntrackEntry> entries) throws DatapathException {
+        update(entries.stream()
+                .filter(entry -> entry.tcp() == TcpState.CLOSED)
+                .flatMap(entry -> ClientSide.of(entry).stream())
+                .filter(side -> !side.is(CLOSED))
+                .map(side -> new Change(
+                        side, side.expiringIn((int) halfClosedTimeout.get().toSeconds())))
+                .toList());
+    }
+
+    private record KernelListing(KernelNatTable table, ConntrackDump dump) implements Listing {
+        @Override
+        public boolean isDone() {
+            return dump.isDone();
+        }
+
+        @Override
+        public List<ClientSide> next() throws DatapathException {
+            try {
+                List<ConntrackEntry> entries = dump.next();
+                table.reopenHalfClosed(entries);
+                return entries.stream()
+                        .map(ClientSide::of)
+                        .flatMap(Optional::stream)
+                        .toList();
+            } catch (LinuxException failed) {
+                throw failure(failed);
+            }
+        }
+
+        @Override
+        public void close() {
+            dump.close();
+        }
+    }
+
+    private static Delete deletion(int zone, Tuple tuple) {
+        return new Delete(zone, Tuples.toConntrack(tuple));
+    }
+
+    private List<Optional<ConntrackEntry>> get(int zone, List<Tuple> tuples) throws DatapathException {
+        List<Get> requests = new ArrayList<>(tuples.size());
+        tuples.forEach(tuple -> requests.add(new Get(zone, Tuples.toConntrack(tuple))));
+        return execute(requests).stream().map(Response::entry).toList();
+    }
+
+    private List<Response> execute(List<? extends ConntrackRequest> requests) throws DatapathException {
+        try {
+            return client.execute(requests);
+        } catch (LinuxException failed) {
+            throw failure(failed);
+        }
+    }
+
+    private static DatapathException failure(LinuxException cause) {
+        return new DatapathException(
+                DatapathException.Outcome.UNKNOWN,
+                "cannot use the kernel's conntrack table: " + cause.getMessage(),
+                cause);
+    }
+
+    @Override
+    public void close() {
+        events.close();
+        client.close();
+    }
+}

@@ -1,0 +1,84 @@
+package io.quorumlb.ovs.sourcenat.table;
+
+import io.quorumlb.ovs.hash.Tuple;
+import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.openflow.IncomingFrame;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** The source NAT connections of one switch. Not thread-safe. After a failure the table must be closed. */
+public interface NatTable extends AutoCloseable {
+    /** The time for which a closed connection keeps its source port, which covers the member's TIME_WAIT. */
+    int CLOSED_SECONDS = 120;
+
+    /** A change of the mark, the label or the timeout. A closed connection with a new timeout lets a SYN replace it. */
+    record Change(ClientSide before, ClientSide after) {}
+
+    /** A position in the table. It stays valid while the table changes, and may miss the connections that do. */
+    interface Listing extends AutoCloseable {
+        boolean isDone();
+
+        /** Returns the next few hundred connections at most. */
+        List<ClientSide> next() throws DatapathException;
+
+        @Override
+        void close();
+    }
+
+    /** Passes on a packet-in of kind {@link Cookie.Kind#REPORT}. */
+    void onReport(IncomingFrame report);
+
+    /**
+     * Passes on the connections whose mark or label a packet has changed since the last call. Only their tuples and
+     * marks are valid. Returns false if some are missing.
+     */
+    boolean poll(Consumer<ClientSide> changed) throws DatapathException;
+
+    /** Returns false if the lookups may miss connections, because reports were lost since the last listing. */
+    default boolean isComplete() throws DatapathException {
+        return true;
+    }
+
+    /** Returns the client sides that have these requests. */
+    List<Optional<ClientSide>> clientSides(List<Tuple> requests) throws DatapathException;
+
+    /** Returns the connections of these client sides. One that has found no source port has none. */
+    List<Optional<NatConnection>> complete(List<ClientSide> clients) throws DatapathException;
+
+    /** Returns the connections that have these replies. */
+    List<Optional<NatConnection>> byReply(List<Tuple> replies) throws DatapathException;
+
+    /** Returns the connections that have these requests. */
+    default List<Optional<NatConnection>> byRequest(List<Tuple> requests) throws DatapathException {
+        List<Optional<ClientSide>> clients = clientSides(requests);
+        Iterator<Optional<NatConnection>> found =
+                complete(clients.stream().flatMap(Optional::stream).toList()).iterator();
+        return clients.stream().map(client -> client.flatMap(_ -> found.next())).toList();
+    }
+
+    /** Returns recently closed connections that the switch still has, but the lookups no longer find. */
+    default List<NatConnection> recentlyClosed(Predicate<NatConnection> wanted) {
+        return List.of();
+    }
+
+    /**
+     * Creates connections, and deletes any entry that has their request or reply. The table chooses the source port of
+     * {@link ClientSide#translated}. A full table ignores them.
+     */
+    void create(List<NatConnection> connections) throws DatapathException;
+
+    /** Changes connections, unless they are gone. */
+    void update(List<Change> changes) throws DatapathException;
+
+    /** Deletes both entries of connections. */
+    void delete(List<ClientSide> clients) throws DatapathException;
+
+    /** Lists the connections whose marks have the given value in the bits of the mask. */
+    Listing list(int value, int mask) throws DatapathException;
+
+    @Override
+    void close();
+}
