@@ -12,6 +12,7 @@ import io.quorumlb.ovs.sourcenat.table.NatTable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
@@ -47,25 +48,48 @@ public final class PeerQueue implements AutoCloseable {
      */
     private record Queued(NatCopy copy, boolean first, long nanos, int stamp) {}
 
+    /** The phases follow each other in this order, and each can return to the first. The peer is behind in all but the last. */
+    private enum Phase {
+        /** Copies are dropped. Empty requests find out whether the peer responds. */
+        PROBING,
+        /** The peer has responded, and gets new copies. Its listing waits for its turn, or for the end of its transfer. */
+        RESPONDING,
+        /** The peer gets the missed ends and all connections, between the new copies. */
+        LISTING,
+        /** The peer has every copy that is neither queued nor in flight. */
+        STREAMING
+    }
+
     private final String name;
     private final NatContext context;
-    private final ArrayDeque<Queued> queue = new ArrayDeque<>();
     private final MissedEnds ends = new MissedEnds();
-    private List<Queued> sent = List.of();
-    private boolean calling;
 
-    /** The previous controller may have had unsent copies. */
-    private boolean behind = true;
+    /** A queue starts behind, because the previous controller may have had unsent copies. */
+    private Phase phase = Phase.PROBING;
 
-    private boolean responding;
-    private NatTable.@Nullable Listing push;
+    /** Invariant: empty while {@link Phase#PROBING}. A failed call can take it beyond {@link #SIZE_MAX} by one request. */
+    private final ArrayDeque<Queued> queue = new ArrayDeque<>();
+
+    /** The copies of the call in flight, which are older than the queued ones; null without a call. It outlasts a phase. */
+    private @Nullable List<Queued> inFlight;
+
+    /** Invariant: present exactly while {@link Phase#LISTING}. */
+    private NatTable.@Nullable Listing listing;
+
     private long retryAt;
+
+    /** The consecutive failed calls. Invariant: positive exactly if {@link #failure} is present. */
     private int failures;
+
     private Optional<NatPeers.Failed> failure = Optional.empty();
 
-    /** The peer has all of this node's connections with an earlier stamp; empty if that has never been known. */
+    /**
+     * The peer has all of this node's connections with an earlier stamp; empty if that has never been known. Invariant:
+     * present while {@link Phase#STREAMING}.
+     */
     private OptionalInt completeUntil = OptionalInt.empty();
 
+    /** The connections of this node that the peer has not confirmed. Invariant: not negative. */
     private long missing;
 
     public PeerQueue(String name, NatContext context) {
@@ -74,21 +98,61 @@ public final class PeerQueue implements AutoCloseable {
         retryAt = context.now();
     }
 
+    private boolean isBehind() {
+        return phase != Phase.STREAMING;
+    }
+
+    private void enter(Phase next) {
+        assert next == Phase.PROBING
+                        || next
+                                == switch (phase) {
+                                    case PROBING -> Phase.RESPONDING;
+                                    case RESPONDING -> Phase.LISTING;
+                                    case LISTING, STREAMING -> Phase.STREAMING;
+                                }
+                : phase + " to " + next;
+        if (listing != null && next != Phase.LISTING) {
+            listing.close();
+            listing = null;
+        }
+        phase = next;
+    }
+
+    private boolean invariantsHold() {
+        assert phase != Phase.PROBING || queue.isEmpty() : this;
+        assert queue.size() <= SIZE_MAX + NatPeers.REQUEST_SIZE_MAX : this;
+        assert (listing != null) == (phase == Phase.LISTING) : this;
+        assert (failures > 0) == failure.isPresent() : this;
+        assert isBehind() || completeUntil.isPresent() : this;
+        assert missing >= 0 : this;
+        return true;
+    }
+
+    /** Returns the copies in flight and then the queued ones. */
+    private Stream<Queued> unconfirmed() {
+        return inFlight == null ? queue.stream() : Stream.concat(inFlight.stream(), queue.stream());
+    }
+
+    private @Nullable Queued oldestUnconfirmed() {
+        return inFlight == null || inFlight.isEmpty() ? queue.peek() : inFlight.getFirst();
+    }
+
     public void add(NatCopy copy, boolean first, boolean own) {
         if (first) {
             missing++;
-        } else if (own && copy.isClosed() && behind && lacks(copy.stamp())) {
+        } else if (own && copy.isClosed() && isBehind() && lacks(copy.stamp())) {
             missing = Math.max(0, missing - 1);
         }
         if (queue.size() >= SIZE_MAX) {
             fallBehind();
         }
-        // The listing will contain it.
-        if (!behind || responding) {
-            queue.add(new Queued(copy, first, context.now(), context.stamp()));
-        } else {
+        if (phase == Phase.PROBING) {
+            // The listing will contain it.
             onDropped(copy);
+        } else {
+            queue.add(new Queued(copy, first, context.now(), context.stamp()));
         }
+        assert invariantsHold();
     }
 
     /** The peer cannot have a connection that was opened well after its last confirmation. */
@@ -104,15 +168,13 @@ public final class PeerQueue implements AutoCloseable {
     }
 
     /** Drops the queue. */
-    void fallBehind() {
-        if (!behind) {
+    private void fallBehind() {
+        if (!isBehind()) {
             context.countResynchronisation();
         }
-        behind = true;
-        responding = false;
-        Stream.concat(sent.stream(), queue.stream()).map(Queued::copy).forEach(this::onDropped);
+        unconfirmed().map(Queued::copy).forEach(this::onDropped);
         queue.clear();
-        close();
+        enter(Phase.PROBING);
     }
 
     /** Returns true if the peer may lack a connection of this node with this stamp. */
@@ -122,20 +184,20 @@ public final class PeerQueue implements AutoCloseable {
 
     /** Corrects the number of missing connections from a listing. */
     public void recount(long count) {
-        if (behind) {
+        if (isBehind()) {
             missing = count;
         }
     }
 
     public NatStatus.Peer status() {
-        Queued oldest = sent.isEmpty() ? queue.peek() : sent.getFirst();
-        boolean late = behind || (oldest != null && context.now() - oldest.nanos() > LAG_MAX);
-        return new NatStatus.Peer(late ? missing : 0, behind, failure.map(NatPeers.Failed::reason));
+        Queued oldest = oldestUnconfirmed();
+        boolean late = isBehind() || (oldest != null && context.now() - oldest.nanos() > LAG_MAX);
+        return new NatStatus.Peer(late ? missing : 0, isBehind(), failure.map(NatPeers.Failed::reason));
     }
 
     /** Sends what is due. Returns true if it has advanced a listing. */
     public boolean step(SourceNatRules.Peer state, boolean mayList) throws DatapathException {
-        ends.expire(behind, context.now());
+        ends.expire(isBehind(), context.now());
         if (state == SourceNatRules.Peer.FAILED) {
             fallBehind();
             return false;
@@ -143,35 +205,31 @@ public final class PeerQueue implements AutoCloseable {
         if (!queue.isEmpty() && context.now() - queue.getFirst().nanos() > AGE_MAX) {
             fallBehind();
         }
-        boolean listed = mayList && behind && responding && state == SourceNatRules.Peer.LIVE && advancePush();
-        // An empty request finds out whether a peer that is behind responds again.
-        if (!calling && (!queue.isEmpty() || (behind && !responding)) && context.now() - retryAt >= 0) {
+        boolean mayAdvance = mayList && state == SourceNatRules.Peer.LIVE;
+        if (mayAdvance && phase == Phase.RESPONDING) {
+            ends.rewind();
+            listing = context.table().list(COPIED, COPIED);
+            enter(Phase.LISTING);
+        }
+        boolean listed = mayAdvance && listing != null && advance(listing);
+        if (inFlight == null && (!queue.isEmpty() || phase == Phase.PROBING) && context.now() - retryAt >= 0) {
             send();
         }
+        assert invariantsHold();
         return listed;
     }
 
-    private boolean advancePush() throws DatapathException {
-        if (push == null) {
-            ends.rewind();
-        }
-        NatTable.Listing listing = push == null ? context.table().list(COPIED, COPIED) : push;
-        push = listing;
-        if (listing.isDone()
-                && queue.stream().allMatch(queued -> queued.copy().fresh())
-                && sent.stream().allMatch(queued -> queued.copy().fresh())) {
-            behind = false;
-            close();
-            missing = Stream.concat(sent.stream(), queue.stream())
-                    .filter(Queued::first)
-                    .count();
+    private boolean advance(NatTable.Listing running) throws DatapathException {
+        if (running.isDone() && unconfirmed().allMatch(queued -> queued.copy().fresh())) {
+            enter(Phase.STREAMING);
+            missing = unconfirmed().filter(Queued::first).count();
             noteProgress();
             return false;
         }
-        if (listing.isDone() || queue.size() >= NatPeers.REQUEST_SIZE_MAX / 2) {
+        if (running.isDone() || queue.size() >= NatPeers.REQUEST_SIZE_MAX / 2) {
             return false;
         }
-        (ends.hasNext() ? ends.next() : context.describe(listing.next())).forEach(copy -> add(copy, false, false));
+        (ends.hasNext() ? ends.next() : context.describe(running.next())).forEach(copy -> add(copy, false, false));
         return true;
     }
 
@@ -180,44 +238,49 @@ public final class PeerQueue implements AutoCloseable {
         while (batch.size() < NatPeers.REQUEST_SIZE_MAX && !queue.isEmpty()) {
             batch.add(queue.remove());
         }
-        sent = batch;
-        calling = true;
+        inFlight = batch;
         context.call(name, new NatPeers.Request(batch.stream().map(Queued::copy).toList(), List.of()), this::onResult);
     }
 
     private void onResult(NatPeers.Result result) {
-        List<Queued> batch = sent;
-        sent = List.of();
-        calling = false;
+        List<Queued> batch = Objects.requireNonNull(inFlight, "a call has exactly one result");
+        inFlight = null;
         if (result instanceof NatPeers.Failed failed) {
             failure = Optional.of(failed);
             failures++;
             retryAt = context.now() + (failures > QUICK_RETRIES ? SLOW_RETRY : RETRY);
-            if (responding) {
+            if (phase != Phase.PROBING) {
                 batch.reversed().forEach(queue::addFirst);
             }
-            return;
+        } else {
+            failure = Optional.empty();
+            failures = 0;
+            if (phase == Phase.PROBING) {
+                enter(Phase.RESPONDING);
+            }
+            context.countSent(batch.size());
+            missing = Math.max(0, missing - batch.stream().filter(Queued::first).count());
+            noteProgress();
         }
-        failure = Optional.empty();
-        failures = 0;
-        responding = true;
-        context.countSent(batch.size());
-        missing = Math.max(0, missing - batch.stream().filter(Queued::first).count());
-        noteProgress();
+        assert invariantsHold();
     }
 
     private void noteProgress() {
-        if (!behind) {
-            Queued oldest = sent.isEmpty() ? queue.peek() : sent.getFirst();
+        if (!isBehind()) {
+            Queued oldest = oldestUnconfirmed();
             completeUntil = OptionalInt.of(oldest == null ? context.stamp() : oldest.stamp());
         }
     }
 
     @Override
     public void close() {
-        if (push != null) {
-            push.close();
-            push = null;
-        }
+        queue.clear();
+        enter(Phase.PROBING);
+    }
+
+    @Override
+    public String toString() {
+        return "queue for %s: %s, %d queued, %s in flight, %d missing, %d failures"
+                .formatted(name, phase, queue.size(), inFlight == null ? "none" : inFlight.size(), missing, failures);
     }
 }
