@@ -1,8 +1,5 @@
 package io.quorumlb.ovs.sourcenat;
 
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
-
 import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.ovs.connection.OpenConnections;
 import io.quorumlb.ovs.install.DatapathException;
@@ -215,8 +212,8 @@ final class NatSession implements AutoCloseable {
                 .flatMap(Optional::stream)
                 .filter(connection -> connection.client().member() != 0)
                 .distinct()
-                .collect(Collectors.partitioningBy(connection ->
-                        !connection.client().is(COPIED) && !connection.client().is(CLOSED)));
+                .collect(Collectors.partitioningBy(
+                        connection -> connection.client().state().awaitsStamp()));
         List<NatConnection> young = announcer.announce(byYouth.getOrDefault(true, List.of()).stream()
                 .map(NatConnection::client)
                 .toList());

@@ -1,7 +1,6 @@
 package io.quorumlb.ovs.sourcenat.affinity;
 
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.REPORTING;
 
@@ -58,7 +57,7 @@ public final class ActivityScan extends Scan {
         List<Change> changes = new ArrayList<>();
         for (ClientSide connection : batch) {
             // A closed connection has reported its last packet.
-            if (!connection.is(CLOSED)
+            if (!connection.state().isClosed()
                     && recorder.poolOf(connection).filter(pools::contains).isPresent()) {
                 recorder.onReport(connection);
                 changes.add(new Change(connection, connection.marked(0, CARRIED)));

@@ -1,7 +1,6 @@
 package io.quorumlb.ovs.sourcenat.affinity;
 
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.ovs.connection.Replication;
@@ -91,7 +90,7 @@ public final class ClientRecorder {
 
     /** Handles a report of the flows. */
     public void onReport(ClientSide connection) {
-        report(connection, connection.is(COPIED) ? Evidence.PACKET : Evidence.CONNECTION);
+        report(connection, connection.state().isCopied() ? Evidence.PACKET : Evidence.CONNECTION);
     }
 
     /** Handles a connection whose report may have been lost. */

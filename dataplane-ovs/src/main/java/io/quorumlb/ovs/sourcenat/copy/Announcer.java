@@ -1,8 +1,6 @@
 package io.quorumlb.ovs.sourcenat.copy;
 
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.OPENED_HERE;
 
 import io.quorumlb.ovs.hash.Tuple;
@@ -10,6 +8,8 @@ import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.sourcenat.context.NatContext;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.sourcenat.table.ClientSide;
+import io.quorumlb.ovs.sourcenat.table.ConnectionState;
+import io.quorumlb.ovs.sourcenat.table.Fins;
 import io.quorumlb.ovs.sourcenat.table.NatConnection;
 import io.quorumlb.ovs.sourcenat.table.NatTable;
 import io.quorumlb.ovs.sourcenat.table.NatTable.Change;
@@ -67,13 +67,13 @@ public final class Announcer {
         long checkAt = context.now() + DELAY;
         boolean complete = context.table().poll(client -> {
                     observer.accept(client);
-                    if (client.is(COPIED) || (client.is(CARRIED) && !client.isTcp())) {
+                    if (client.state().isCopied() || (client.is(CARRIED) && !client.isTcp())) {
                         checkNow(client.request());
-                    } else if (client.is(CLOSED)) {
+                    } else if (client.state().isClosed()) {
                         young.remove(client.request());
                     } else if (client.is(CARRIED) && hasRoom()) {
                         // A client that reuses its port starts the time again, but a FIN does not.
-                        if ((client.mark() & CLOSED) == 0 || !young.containsKey(client.request())) {
+                        if (client.fins() == Fins.NONE || !young.containsKey(client.request())) {
                             young.putLast(client.request(), new Young(checkAt, client.member()));
                         }
                     }
@@ -129,11 +129,8 @@ public final class Announcer {
         }
         List<ClientSide> lasting = new ArrayList<>();
         for (Optional<ClientSide> found : context.table().clientSides(requests)) {
-            if (found.isPresent()
-                    && (found.get().is(COPIED)
-                            || (found.get().established() && !found.get().is(CLOSED)))) {
-                lasting.add(found.get());
-            }
+            found.filter(client -> client.state().isCopied() || client.state() == ConnectionState.YOUNG)
+                    .ifPresent(lasting::add);
         }
         if (!lasting.isEmpty()) {
             var _ = announce(lasting.stream().distinct().toList());
@@ -145,7 +142,7 @@ public final class Announcer {
     public List<NatConnection> announce(List<ClientSide> clients) throws DatapathException {
         NatTable table = context.table();
         List<Change> stamps = clients.stream()
-                .filter(client -> !client.is(COPIED))
+                .filter(client -> client.state().awaitsStamp())
                 .map(client ->
                         new Change(client, client.stamped(context.stamp()).marked(OPENED_HERE, 0)))
                 .toList();
@@ -156,14 +153,14 @@ public final class Announcer {
                 .byRequest(clients.stream().map(ClientSide::request).toList())
                 .stream()
                 .flatMap(Optional::stream)
-                .filter(connection ->
-                        connection.client().is(COPIED) && connection.client().member() != 0)
+                .filter(connection -> connection.client().state().isCopied()
+                        && connection.client().member() != 0)
                 .toList();
         List<Change> closed = new ArrayList<>();
         for (NatConnection connection : connections) {
             ClientSide client = connection.client();
             // Conntrack has seen only one of the two FINs.
-            if (client.is(CLOSED) && client.secondsLeft() > NatTable.CLOSED_SECONDS) {
+            if (client.state().isClosed() && client.secondsLeft() > NatTable.CLOSED_SECONDS) {
                 closed.add(new Change(client, client.expiringIn(context.scope().closedSeconds(connection.reply()))));
             }
             sink.add(context.scope().copy(connection, true), first.contains(client.request()), client.is(OPENED_HERE));

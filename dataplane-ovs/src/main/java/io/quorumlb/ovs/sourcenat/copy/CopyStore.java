@@ -1,8 +1,6 @@
 package io.quorumlb.ovs.sourcenat.copy;
 
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
@@ -117,14 +115,14 @@ public final class CopyStore {
     /** Applies a copy to the connection that it describes; returns false if that is another one. */
     private boolean merge(NatCopy copy, NatConnection connection) {
         ClientSide local = connection.client();
-        if (!connection.reply().equals(copy.reply()) || !local.is(COPIED) || local.stamp() != copy.stamp()) {
+        if (!connection.reply().equals(copy.reply()) || !local.state().isCopied() || local.stamp() != copy.stamp()) {
             return false;
         }
         ClientSide remote = scope.connection(copy).client();
-        ClientSide merged = local.marked(remote.mark() & CLOSED, 0);
-        if (merged.is(CLOSED)) {
+        ClientSide merged = local.with(remote.fins());
+        if (merged.state().isClosed()) {
             // Each half of the end may have passed another node.
-            if (!local.is(CLOSED)) {
+            if (!local.state().isClosed()) {
                 changes.add(new Change(local, merged.expiringIn(scope.closedSeconds(copy.reply()))));
             }
         } else if (copy.fresh()) {
@@ -147,19 +145,19 @@ public final class CopyStore {
         } else if (copy.fresh() && !copy.clientFin() && !copy.memberFin()) {
             rivals.stream()
                     .map(NatConnection::client)
-                    .filter(rival -> rival.is(COPIED) && !yields(rival, copy))
+                    .filter(rival -> rival.state().isCopied() && !yields(rival, copy))
                     .forEach(rival -> onNewer.accept(rival.request()));
         }
     }
 
     /** An open connection without a stamp is newer than any copy, but a handshake may have completed elsewhere. */
     private boolean yields(ClientSide rival, NatCopy copy) {
-        if (!rival.is(COPIED)) {
-            return rival.is(CLOSED) || !rival.is(CARRIED);
+        if (!rival.state().isCopied()) {
+            return rival.state().isClosed() || !rival.is(CARRIED);
         }
         // A fresh copy wins even if its sender's clock is behind, unless it may have waited while the rival was opened.
         // That is likely for a FIN, whatever the clocks say, because the ports are reused after it.
-        boolean overtaken = !rival.is(CLOSED)
+        boolean overtaken = !rival.state().isClosed()
                 && (copy.clientFin() || copy.memberFin() || Math.abs((long) (now - rival.stamp())) < RECENT_STAMPS);
         return copy.stamp() - rival.stamp() > 0 || (copy.fresh() && (!overtaken || copy.stamp() == rival.stamp()));
     }

@@ -1,8 +1,5 @@
 package io.quorumlb.ovs.sourcenat.count;
 
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
-
 import io.quorumlb.ovs.connection.OpenConnections;
 import io.quorumlb.ovs.connection.OpenConnections.Count;
 import io.quorumlb.ovs.hash.Tuple;
@@ -46,7 +43,7 @@ public final class ConnectionCounts {
     void onSeen(NatConnection connection) {
         ClientSide client = connection.client();
         int listener = context.scope().listenerId(client.request());
-        if (client.is(COPIED) && !client.is(CLOSED) && client.member() != 0 && listener != 0) {
+        if (client.state().isLasting() && client.member() != 0 && listener != 0) {
             ledger.put(
                     client.request(),
                     new Group(client.member(), listener, connection.reply().destination()));
@@ -72,7 +69,7 @@ public final class ConnectionCounts {
     public void onListed(List<ClientSide> batch) throws DatapathException {
         List<Tuple> unknown = new ArrayList<>();
         for (ClientSide client : batch) {
-            int listener = client.is(CLOSED) ? 0 : context.scope().listenerId(client.request());
+            int listener = client.state().isClosed() ? 0 : context.scope().listenerId(client.request());
             if (listener != 0) {
                 ledger.groupOf(client.request())
                         .filter(group -> group.member() == client.member() && group.listener() == listener)

@@ -1,12 +1,10 @@
 package io.quorumlb.ovs.sourcenat.count;
 
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
-
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.openflow.IncomingFrame;
 import io.quorumlb.ovs.sourcenat.table.ClientSide;
+import io.quorumlb.ovs.sourcenat.table.ConnectionState;
 import io.quorumlb.ovs.sourcenat.table.NatConnection;
 import io.quorumlb.ovs.sourcenat.table.NatTable;
 import java.util.List;
@@ -19,7 +17,7 @@ public record CountingTable(NatTable table, ConnectionCounts counts) implements 
     @Override
     public boolean poll(Consumer<ClientSide> changed) throws DatapathException {
         return table.poll(client -> {
-            if (client.is(COPIED | CLOSED)) {
+            if (client.state() == ConnectionState.CLOSED) {
                 counts.onGone(client.request());
             }
             changed.accept(client);
@@ -47,7 +45,7 @@ public record CountingTable(NatTable table, ConnectionCounts counts) implements 
         table.update(changes);
         changes.stream()
                 .map(Change::after)
-                .filter(client -> client.is(CLOSED))
+                .filter(client -> client.state().isClosed())
                 .forEach(client -> counts.onGone(client.request()));
     }
 

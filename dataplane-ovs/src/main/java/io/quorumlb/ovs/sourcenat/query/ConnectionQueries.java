@@ -3,7 +3,6 @@ package io.quorumlb.ovs.sourcenat.query;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLIENT_FIN;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.MEMBER_FIN;
 
 import io.quorumlb.net.ConnectionFilter;
@@ -106,10 +105,10 @@ public final class ConnectionQueries implements AutoCloseable {
                 if (filter.restrictsSource()
                         || filter.isExact()
                         || page.mayContain(client.request())
-                        || (current.query().stamping() && !client.is(COPIED))) {
+                        || (current.query().stamping() && !client.state().isCopied())) {
                     wanted.add(client);
                 } else {
-                    page.count(client.is(COPIED));
+                    page.count(client.state().isCopied());
                 }
             }
         }
@@ -136,13 +135,14 @@ public final class ConnectionQueries implements AutoCloseable {
                         .clientSides(young.stream().map(ClientSide::request).toList())
                         .stream()
                         .flatMap(Optional::stream)
-                        .filter(client -> !client.is(COPIED) && state(client).isOpen())
+                        .filter(client ->
+                                !client.state().isCopied() && state(client).isOpen())
                         .toList());
     }
 
     /** A single exchange with port 53 or 123 is never reported, and does not count as a flow. */
     private static boolean isOpen(ClientSide client) {
-        return state(client).isOpen() && (client.isTcp() || client.is(COPIED) || client.is(CARRIED));
+        return state(client).isOpen() && (client.isTcp() || client.state().isCopied() || client.is(CARRIED));
     }
 
     private ListedConnection describe(NatConnection connection) {
@@ -152,7 +152,7 @@ public final class ConnectionQueries implements AutoCloseable {
                 context.scope().listenerId(client.request()),
                 client.member(),
                 state(client),
-                client.is(COPIED));
+                client.state().isCopied());
     }
 
     private static State state(ClientSide client) {

@@ -1,7 +1,5 @@
 package io.quorumlb.ovs.sourcenat.reset;
 
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
-
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.pipeline.match.ConntrackMark;
@@ -91,7 +89,7 @@ public final class EvictionScan extends Scan {
         List<ClientSide> ended = new ArrayList<>();
         List<ClientSide> kept = new ArrayList<>();
         for (ClientSide client : batch) {
-            if (!client.is(CLOSED)) {
+            if (!client.state().isClosed()) {
                 boolean suspect = running.all() || running.members().contains(client.member());
                 (suspect && !scope.keeps(client) ? ended : kept).add(client);
             }

@@ -1,6 +1,5 @@
 package io.quorumlb.ovs.sourcenat.reset;
 
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 
 import io.quorumlb.net.ConnectionReset;
@@ -100,7 +99,7 @@ public final class ResetScan extends Scan {
     }
 
     private static boolean isOpenCopy(ClientSide client) {
-        return client.is(COPIED) && !client.is(CLOSED) && client.member() != 0;
+        return client.state().isLasting() && client.member() != 0;
     }
 
     private boolean isCovered(ClientSide client) {

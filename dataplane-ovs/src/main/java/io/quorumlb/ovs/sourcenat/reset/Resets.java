@@ -1,7 +1,5 @@
 package io.quorumlb.ovs.sourcenat.reset;
 
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.OPENED_HERE;
 
 import io.quorumlb.net.Protocol;
@@ -19,7 +17,10 @@ import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.sourcenat.context.NatContext;
 import io.quorumlb.ovs.sourcenat.context.NatScope;
 import io.quorumlb.ovs.sourcenat.copy.Announcer;
+import io.quorumlb.ovs.sourcenat.reset.Ending.End;
+import io.quorumlb.ovs.sourcenat.reset.Ending.Phase;
 import io.quorumlb.ovs.sourcenat.table.ClientSide;
+import io.quorumlb.ovs.sourcenat.table.Fins;
 import io.quorumlb.ovs.sourcenat.table.Hop;
 import io.quorumlb.ovs.sourcenat.table.NatConnection;
 import io.quorumlb.ovs.sourcenat.table.ReportedPacket;
@@ -52,29 +53,10 @@ public final class Resets {
     private static final int ENDINGS_MAX = 1 << 15;
     private static final int FORMER_MEMBERS_MAX = 1 << 14;
 
-    /** The next step in resetting a connection. */
-    private enum Next {
-        /** Deletes the entries, which have so far sent the client's ACK to the controller, and probes both ends. */
-        DELETE,
-        /** Probes the silent ends again, without SYN. */
-        REPEAT,
-        FORGET
-    }
-
-    private static final class Ending {
-        private final NatConnection connection;
-        private Next next = Next.DELETE;
-        private long dueAt;
-        private boolean clientReset;
-        private boolean memberReset;
-
-        Ending(NatConnection connection) {
-            this.connection = connection;
-        }
-    }
-
     private final NatContext context;
     private final Announcer.Sink peers;
+
+    /** Invariant: the earliest is first, because all wait equally long. */
     private final ArrayDeque<Ending> endings = new ArrayDeque<>();
 
     /** The endings whose entries are deleted, by request and by reply. */
@@ -189,12 +171,10 @@ public final class Resets {
 
     private void onReleased(NatConnection connection) {
         ClientSide client = connection.client();
-        if (client.is(COPIED) && client.member() != 0) {
+        if (client.state().isCopied() && client.member() != 0) {
             // This spares the peers their further probes.
             peers.add(
-                    context.scope().copy(connection.with(client.marked(CLOSED, 0)), true),
-                    false,
-                    client.is(OPENED_HERE));
+                    context.scope().copy(connection.with(client.with(Fins.BOTH)), true), false, client.is(OPENED_HERE));
         }
         if (endings.size() < ENDINGS_MAX) {
             var ending = new Ending(connection);
@@ -238,40 +218,39 @@ public final class Resets {
         Ending ending = deleted.get(tuple);
         boolean fromMember = ending == null
                 ? context.scope().sources().contains(tuple.destination())
-                : tuple.equals(ending.connection.reply());
+                : tuple.equals(ending.connection().reply());
         if (tcp.has(TcpHeader.ACK) && !tcp.has(TcpHeader.RST)) {
             output.add(packet.back().reset(tuple.reversed(), tcp.acknowledgement()));
-            if (!fromMember && (ending == null || !ending.clientReset)) {
+            if (!fromMember && (ending == null || ending.isSilent(End.CLIENT))) {
                 context.countReset();
             }
         }
         if (ending == null || tcp.has(TcpHeader.SYN)) {
             return;
         }
-        ClientSide client = ending.connection.client();
-        if (fromMember && !ending.clientReset) {
+        ClientSide client = ending.connection().client();
+        if (fromMember && ending.isSilent(End.CLIENT)) {
             output.add(context.scope().toClient(client).reset(client.request().reversed(), tcp.sequence()));
-        } else if (!fromMember && !ending.memberReset) {
+        } else if (!fromMember && ending.isSilent(End.MEMBER)) {
             toMember(client)
                     .ifPresent(hop ->
-                            output.add(hop.reset(ending.connection.reply().reversed(), tcp.sequence())));
+                            output.add(hop.reset(ending.connection().reply().reversed(), tcp.sequence())));
         }
-        ending.memberReset |= fromMember;
-        ending.clientReset |= !fromMember;
+        ending.onReset(fromMember ? End.MEMBER : End.CLIENT);
     }
 
     /** Sends the probes that are due, and the resets so far. */
     public void step() throws DatapathException {
         List<Ending> undeleted = new ArrayList<>();
         long now = context.now();
-        while (!endings.isEmpty() && now - endings.getFirst().dueAt >= 0) {
+        while (!endings.isEmpty() && endings.getFirst().isDue(now)) {
             Ending ending = endings.remove();
-            switch (ending.next) {
-                case DELETE -> undeleted.add(ending);
-                case REPEAT -> repeat(ending);
-                case FORGET -> {
-                    deleted.remove(ending.connection.client().request(), ending);
-                    deleted.remove(ending.connection.reply(), ending);
+            switch (ending.phase()) {
+                case RELEASING -> undeleted.add(ending);
+                case DELETED -> repeat(ending);
+                case REPEATED -> {
+                    deleted.remove(ending.connection().client().request(), ending);
+                    deleted.remove(ending.connection().reply(), ending);
                 }
             }
         }
@@ -287,16 +266,16 @@ public final class Resets {
     private void deleteSilent(List<Ending> due) throws DatapathException {
         Iterator<Optional<NatConnection>> found = context.table()
                 .byRequest(due.stream()
-                        .map(ending -> ending.connection.client().request())
+                        .map(ending -> ending.connection().client().request())
                         .toList())
                 .iterator();
         List<ClientSide> deletions = new ArrayList<>();
         for (Ending ending : due) {
             found.next()
-                    .filter(ending.connection::hasTuplesOf)
+                    .filter(ending.connection()::hasTuplesOf)
                     .map(NatConnection::client)
                     .ifPresent(client -> {
-                        if (!client.is(CLOSED)) {
+                        if (!client.state().isClosed()) {
                             deletions.add(client);
                             probeBoth(ending);
                             schedule(ending);
@@ -313,24 +292,25 @@ public final class Resets {
     }
 
     private void repeat(Ending ending) {
-        if (!ending.clientReset) {
+        if (ending.isSilent(End.CLIENT)) {
             probeClient(ending, TcpHeader.ACK);
         }
-        if (!ending.memberReset) {
+        if (ending.isSilent(End.MEMBER)) {
             probeMember(ending, TcpHeader.ACK);
         }
-        ending.next = Next.FORGET;
+        ending.advance(Phase.REPEATED);
         schedule(ending);
     }
 
     private void probeClient(Ending ending, int flags) {
-        ClientSide client = ending.connection.client();
+        ClientSide client = ending.connection().client();
         output.add(context.scope().toClient(client).probe(client.request().reversed(), flags));
     }
 
     private void probeMember(Ending ending, int flags) {
-        toMember(ending.connection.client())
-                .ifPresent(hop -> output.add(hop.probe(ending.connection.reply().reversed(), flags)));
+        toMember(ending.connection().client())
+                .ifPresent(
+                        hop -> output.add(hop.probe(ending.connection().reply().reversed(), flags)));
     }
 
     private Optional<Hop> toMember(ClientSide client) {
@@ -340,13 +320,13 @@ public final class Resets {
     }
 
     private void index(Ending ending) {
-        ending.next = Next.REPEAT;
-        deleted.put(ending.connection.client().request(), ending);
-        deleted.put(ending.connection.reply(), ending);
+        ending.advance(Phase.DELETED);
+        deleted.put(ending.connection().client().request(), ending);
+        deleted.put(ending.connection().reply(), ending);
     }
 
     private void schedule(Ending ending) {
-        ending.dueAt = context.now() + PROBE_INTERVAL;
+        ending.waitUntil(context.now() + PROBE_INTERVAL);
         endings.add(ending);
     }
 }

@@ -86,7 +86,15 @@ public record ClientSide(
         return mark & (int) ConntrackMark.MEMBER;
     }
 
-    /** Returns true if the mark has all the bits. */
+    public ConnectionState state() {
+        return ConnectionState.of((mark & COPIED) != 0, established, fins());
+    }
+
+    public Fins fins() {
+        return Fins.of(mark);
+    }
+
+    /** Returns true if the mark has all the bits. {@link #state} interprets those of the stamp and the FINs. */
     public boolean is(int bits) {
         return (mark & bits) == bits;
     }
@@ -108,7 +116,14 @@ public record ClientSide(
                 request, translated, (mark & ~clear) | set, stamp, sender, port, established, secondsLeft);
     }
 
+    /** Returns the connection with further FINs. */
+    public ClientSide with(Fins more) {
+        return marked(more.bits(), 0);
+    }
+
+    /** Returns the connection with its stamp, which it gets only once. */
     public ClientSide stamped(int time) {
+        assert state().awaitsStamp() : this;
         return new ClientSide(request, translated, mark | COPIED, time, sender, port, established, secondsLeft);
     }
 

@@ -11,24 +11,51 @@ import org.jspecify.annotations.Nullable;
 
 /** The connections that the controller knows to be in a switch of the userspace datapath. */
 final class ConnectionIndex {
-    /** A connection, with what only the controller remembers. */
+    /** The history of a connection's conntrack entries, which decides how the controller may write them. */
+    enum Entries {
+        /** They were created for this connection. */
+        OWN,
+
+        /** They have served an earlier connection, whose end may have left them with a short timeout. */
+        INHERITED
+    }
+
+    /** A connection, with the state of its entries, which only the controller remembers. */
     static final class Known {
         private NatConnection connection;
         private long expiresAt;
 
-        /** The FIN bits of the packets that have passed this switch, which its conntrack has seen too. */
-        int ownFins;
+        /** Invariant: it never changes. Only new entries end an inheritance. */
+        private final Entries entries;
 
-        /** The entries have served an earlier connection, whose end may have left them with a short timeout. */
-        boolean reused;
+        /** The FINs that have passed this switch's conntrack. Invariant: they only grow. */
+        private Fins tracked;
 
-        private Known(NatConnection connection) {
+        private Known(NatConnection connection, Entries entries, Fins tracked) {
             this.connection = connection;
+            this.entries = entries;
+            this.tracked = tracked;
+        }
+
+        Entries entries() {
+            return entries;
+        }
+
+        /** Returns true if conntrack has seen the end, and so has given the entries the timeout of a closed connection. */
+        boolean isClosedInConntrack() {
+            return tracked == Fins.BOTH;
+        }
+
+        void track(Fins passed) {
+            tracked = tracked.plus(passed);
         }
     }
 
     private final LongSupplier seconds;
+
+    /** Invariant: each of the three maps holds a connection only under its own tuple. */
     private final Map<Tuple, Known> byRequest = new LinkedHashMap<>();
+
     private final Map<Tuple, Known> byTranslated = new HashMap<>();
     private final Map<Tuple, Known> byReply = new HashMap<>();
 
@@ -60,22 +87,22 @@ final class ConnectionIndex {
     }
 
     /** Adds a connection, and forgets those that have one of its tuples. */
-    Known put(NatConnection connection) {
+    void put(NatConnection connection, Entries entries, Fins tracked) {
         ClientSide client = connection.client();
         remove(byRequest.get(client.request()));
         remove(byTranslated.get(client.translated()));
         remove(byReply.get(connection.reply()));
-        var known = new Known(connection);
+        var known = new Known(connection, entries, tracked);
         known.expiresAt = seconds.getAsLong() + client.secondsLeft();
         byRequest.put(client.request(), known);
         byTranslated.put(client.translated(), known);
         byReply.put(connection.reply(), known);
-        return known;
     }
 
     /** Changes all but a connection's tuples. */
     void set(Known known, ClientSide client) {
         ClientSide old = known.connection.client();
+        assert old.request().equals(client.request()) : old + " -> " + client;
         // The maps hold the old tuples, so equal new ones would double the memory.
         known.connection = known.connection.with(new ClientSide(
                 old.request(),

@@ -1,6 +1,5 @@
 package io.quorumlb.ovs.sourcenat.table;
 
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.KNOWN;
 
 import io.quorumlb.net.MacAddress;
@@ -29,7 +28,7 @@ record EntryPackets(ConntrackZones zones) {
         OutgoingFrame request = write(connection, client.mark(), -1);
         OutgoingFrame reply =
                 packet(connection.reply(), TcpHeader.ACK, pass(zones.memberSide()), pass(zones.clientSide()));
-        return client.is(CLOSED) ? List.of(request, reply, close(client)) : List.of(request, reply, request);
+        return client.state().isClosed() ? List.of(request, reply, close(client)) : List.of(request, reply, request);
     }
 
     /** Writes the label and some bits of the mark, and restarts the timeout. */

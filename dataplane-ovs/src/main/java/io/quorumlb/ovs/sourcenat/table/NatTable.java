@@ -15,7 +15,17 @@ public interface NatTable extends AutoCloseable {
     int CLOSED_SECONDS = 120;
 
     /** A change of the mark, the label or the timeout. A closed connection with a new timeout lets a SYN replace it. */
-    record Change(ClientSide before, ClientSide after) {}
+    record Change(ClientSide before, ClientSide after) {
+        /** Asserts that the change keeps the connection's identity, and is a legal transition. */
+        public Change {
+            assert before.request().equals(after.request())
+                            && before.member() == after.member()
+                            && (!before.state().isCopied() || before.stamp() == after.stamp())
+                            && before.state().mayBecome(after.state())
+                            && after.fins().contains(before.fins())
+                    : before + " -> " + after;
+        }
+    }
 
     /** A position in the table. It stays valid while the table changes, and may miss the connections that do. */
     interface Listing extends AutoCloseable {

@@ -39,6 +39,14 @@ public record ReportedPacket(IncomingFrame frame, TransportFrame headers, Tuple 
         return (frame.register(Field.CT_STATE) & ConntrackState.REPLY) != 0;
     }
 
+    /** Returns the FINs that this packet itself carries. */
+    Fins fins() {
+        if (tcp.has(TcpHeader.RST)) {
+            return Fins.BOTH;
+        }
+        return !tcp.has(TcpHeader.FIN) ? Fins.NONE : isReply() ? Fins.MEMBER : Fins.CLIENT;
+    }
+
     /** Returns the original direction of the entry that the packet has passed last. */
     Tuple original() {
         return new Tuple(

@@ -1,11 +1,9 @@
 package io.quorumlb.ovs.sourcenat.table;
 
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLIENT_FIN;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.KNOWN;
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.MEMBER_FIN;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.REPORTING;
 
 import io.quorumlb.linux.conntrack.ConntrackEntry;
@@ -19,6 +17,7 @@ import io.quorumlb.ovs.openflow.IncomingFrame;
 import io.quorumlb.ovs.openflow.PacketInResponse;
 import io.quorumlb.ovs.packet.TcpHeader;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatFlows;
+import io.quorumlb.ovs.sourcenat.table.ConnectionIndex.Entries;
 import io.quorumlb.ovs.sourcenat.table.ConnectionIndex.Known;
 import io.quorumlb.ovs.sourcenat.table.NatTable.Change;
 import java.util.ArrayDeque;
@@ -120,7 +119,7 @@ public final class UserspaceNatTable implements NatTable {
                 zones.clientSide(),
                 entry -> ClientSide.of(entry)
                         // The mark lacks a FIN that has passed another node.
-                        .map(client -> isClosed(entry) ? client.marked(CLOSED, 0) : client)
+                        .map(client -> isClosed(entry) ? client.with(Fins.BOTH) : client)
                         .filter(UserspaceNatTable::wasReported)
                         .ifPresent(client -> clients.put(client.translated(), client.marked(REPORTING, 0))));
         if (!clients.isEmpty()) {
@@ -129,7 +128,10 @@ public final class UserspaceNatTable implements NatTable {
                 if (client != null && entry.isTranslated()) {
                     // The switch keeps an idle entry for longer, but its copies must not.
                     int left = Math.min(client.secondsLeft() + 1, lifetime(client));
-                    var _ = index.put(new NatConnection(client.expiringIn(left), Tuples.of(entry.reply())));
+                    index.put(
+                            new NatConnection(client.expiringIn(left), Tuples.of(entry.reply())),
+                            Entries.OWN,
+                            Fins.NONE);
                 }
             });
         }
@@ -143,8 +145,8 @@ public final class UserspaceNatTable implements NatTable {
 
     /** The switch lists a connection as established from its SYN-ACK on, which a SYN flood gets too. */
     private static boolean wasReported(ClientSide client) {
-        return client.is(COPIED)
-                || (client.established() && !client.is(CLOSED) && (client.is(CARRIED) || !client.is(REPORTING)));
+        return client.state().isCopied()
+                || (client.state() == ConnectionState.YOUNG && (client.is(CARRIED) || !client.is(REPORTING)));
     }
 
     private int lifetime(ClientSide client) {
@@ -192,13 +194,11 @@ public final class UserspaceNatTable implements NatTable {
             return;
         }
         ClientSide seen = packet.clientSide(before.translated(), lifetime(before));
-        known.ownFins |= packet.tcp().has(TcpHeader.RST)
-                ? CLOSED
-                : packet.tcp().has(TcpHeader.FIN) ? (packet.isReply() ? MEMBER_FIN : CLIENT_FIN) : 0;
+        known.track(packet.fins());
         ClientSide after = before.marked(seen.mark() & (CARRIED | CLOSED), 0)
                 .sentBy(seen.sender(), seen.port())
-                .expiringIn(known.ownFins == CLOSED ? CLOSED_POLICY_SECONDS : seen.secondsLeft());
-        if (after.is(CLOSED) && !after.is(COPIED)) {
+                .expiringIn(known.isClosedInConntrack() ? CLOSED_POLICY_SECONDS : seen.secondsLeft());
+        if (after.state() == ConnectionState.CLOSED_YOUNG) {
             closed.add(new Closed(index.read(known).with(after), seconds.getAsLong() + CLOSED_POLICY_SECONDS));
             if (closed.size() > CLOSED_MAX) {
                 closed.remove();
@@ -208,7 +208,7 @@ public final class UserspaceNatTable implements NatTable {
             return;
         }
         index.set(known, after);
-        if (after.is(COPIED)) {
+        if (after.state().isCopied()) {
             changed.add(after);
         }
     }
@@ -227,14 +227,16 @@ public final class UserspaceNatTable implements NatTable {
         }
         ClientSide seen = (memberSide ? other : packet).clientSide(translated, 0);
         ClientSide client = seen.marked(REPORTING, 0).expiringIn(lifetime(seen));
-        if (!client.is(CLOSED)) {
+        if (!client.state().isClosed()) {
             boolean reused = index.byRequest(client.request())
-                    .filter(known -> known.reused || (index.read(known).client().mark() & CLOSED) != 0)
+                    .filter(known -> known.entries() == Entries.INHERITED
+                            || index.read(known).client().fins() != Fins.NONE)
                     .isPresent();
-            Known known = index.put(new NatConnection(
-                    client, (memberSide ? packet : other).tuple().reversed()));
-            known.ownFins = client.mark() & CLOSED;
-            known.reused = reused;
+            index.put(
+                    new NatConnection(
+                            client, (memberSide ? packet : other).tuple().reversed()),
+                    reused ? Entries.INHERITED : Entries.OWN,
+                    client.fins());
             changed.add(client);
         }
     }
@@ -329,9 +331,11 @@ public final class UserspaceNatTable implements NatTable {
             // Until the report arrives, the index needs a tuple that no other connection has.
             inner = connection.reply().reversed();
         }
-        int left = client.is(CLOSED) ? CLOSED_POLICY_SECONDS : client.secondsLeft();
-        index.put(connection.with(client.translatedTo(inner).expiringIn(left))).ownFins =
-                client.is(CLOSED) ? CLOSED : 0;
+        int left = client.state().isClosed() ? CLOSED_POLICY_SECONDS : client.secondsLeft();
+        index.put(
+                connection.with(client.translatedTo(inner).expiringIn(left)),
+                Entries.OWN,
+                client.state().isClosed() ? Fins.BOTH : Fins.NONE);
     }
 
     @Override
@@ -347,16 +351,17 @@ public final class UserspaceNatTable implements NatTable {
     private void update(Known known, Change change, List<PacketInResponse> requests) {
         ClientSide after = change.after();
         NatConnection connection = index.read(known).with(after);
-        if (after.is(CLOSED)) {
-            if (!known.reused && !after.sender().equals(change.before().sender())) {
+        if (after.state().isClosed()) {
+            if (known.entries() == Entries.OWN
+                    && !after.sender().equals(change.before().sender())) {
                 requests.add(packets.write(connection, after.mark(), KNOWN));
             }
-            if (known.ownFins != CLOSED) {
-                known.ownFins = CLOSED;
+            if (!known.isClosedInConntrack()) {
+                known.track(Fins.BOTH);
                 requests.add(packets.close(after));
             }
             index.set(known, after.expiringIn(CLOSED_POLICY_SECONDS));
-        } else if (known.reused) {
+        } else if (known.entries() == Entries.INHERITED) {
             create(connection, requests);
         } else {
             int mask = ((change.before().mark() ^ after.mark()) & ~CLOSED) | KNOWN;

@@ -1,14 +1,12 @@
 package io.quorumlb.ovs.sourcenat.upkeep;
 
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
-
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.sourcenat.context.NatContext;
 import io.quorumlb.ovs.sourcenat.context.Scan;
 import io.quorumlb.ovs.sourcenat.table.ClientSide;
+import io.quorumlb.ovs.sourcenat.table.ConnectionState;
 import io.quorumlb.ovs.sourcenat.table.NatTable;
 import io.quorumlb.ovs.sourcenat.table.NatTable.Change;
 import java.util.ArrayList;
@@ -81,7 +79,7 @@ public final class NeighbourScan extends Scan {
                     ? clients.get(address)
                     : clients.getOrDefault(address, router);
             // The member may still be retransmitting its last response and its FIN to the former address.
-            if (mac != null && !mac.equals(client.sender()) && (client.is(COPIED) || !client.is(CLOSED))) {
+            if (mac != null && !mac.equals(client.sender()) && client.state() != ConnectionState.CLOSED_YOUNG) {
                 changes.add(new Change(client, client.sentBy(mac, client.port())));
             }
         }

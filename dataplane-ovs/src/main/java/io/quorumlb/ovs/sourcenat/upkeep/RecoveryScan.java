@@ -1,8 +1,6 @@
 package io.quorumlb.ovs.sourcenat.upkeep;
 
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.OPENED_HERE;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.REPORTING;
 
@@ -12,6 +10,8 @@ import io.quorumlb.ovs.sourcenat.context.NatContext;
 import io.quorumlb.ovs.sourcenat.context.Scan;
 import io.quorumlb.ovs.sourcenat.copy.Announcer;
 import io.quorumlb.ovs.sourcenat.table.ClientSide;
+import io.quorumlb.ovs.sourcenat.table.ConnectionState;
+import io.quorumlb.ovs.sourcenat.table.Fins;
 import io.quorumlb.ovs.sourcenat.table.NatTable;
 import java.util.List;
 import java.util.Optional;
@@ -61,12 +61,11 @@ public final class RecoveryScan extends Scan {
     protected void visit(List<ClientSide> batch) {
         for (ClientSide client : batch) {
             clients.onListed(client);
-            if (client.is(COPIED)) {
-                if ((client.mark() & CLOSED) != 0 || (client.is(CARRIED) && !client.is(OPENED_HERE))) {
+            if (client.state().isCopied()) {
+                if (client.fins() != Fins.NONE || (client.is(CARRIED) && !client.is(OPENED_HERE))) {
                     announcer.checkNow(client.request());
                 }
-            } else if (client.established()
-                    && !client.is(CLOSED)
+            } else if (client.state() == ConnectionState.YOUNG
                     && (client.isTcp() || client.is(CARRIED) || !client.is(REPORTING))) {
                 announcer.checkLater(client);
             }

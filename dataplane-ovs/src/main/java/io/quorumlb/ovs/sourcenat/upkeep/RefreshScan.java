@@ -1,7 +1,6 @@
 package io.quorumlb.ovs.sourcenat.upkeep;
 
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.OPENED_HERE;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.REPORTING;
@@ -122,7 +121,7 @@ public final class RefreshScan extends Scan {
         for (ClientSide client : batch) {
             // The previous controller may have had a later clock.
             context.observeStamp(client.stamp());
-            if (client.is(CLOSED)) {
+            if (client.state().isClosed()) {
                 continue;
             }
             count(client);
