@@ -86,7 +86,12 @@ public enum Feature {
     /** A new webhook replaces one that was restored without its secrets. */
     WEBHOOK_REPLACEMENT(3),
     /** A backup for a client that does not choose its secrets has them packed into one header. */
-    PACKED_SECRETS(3);
+    PACKED_SECRETS(3),
+
+    // Release 1.1.
+
+    /** A listener may limit the connection rate of each client. */
+    CLIENT_RATE_LIMIT(4);
 
     private static final int HIGHEST_LEVEL =
             Arrays.stream(values()).mapToInt(Feature::level).max().orElseThrow();

@@ -72,7 +72,7 @@ final class World {
         this.log = new SimLog(this, dice.fork("log"));
         this.checks = new InvariantChecker(this);
         for (NodeId id : SimTopology.nodes(settings.nodes())) {
-            int level = settings.upgrading() ? levelBeforeUpgrade() : FeatureLevel.known();
+            int level = settings.upgrading() ? FeatureLevel.PREVIOUS_RELEASE : FeatureLevel.known();
             nodes.put(id, new SimNode(this, id, level, dice.fork("node " + id)));
         }
         new StatusChecks(this).watch();
@@ -83,14 +83,6 @@ final class World {
         if (settings.kind() == WorldSettings.Kind.ANYTHING) {
             SimBird.planSessionLosses(this, dice.fork("BGP sessions"));
         }
-    }
-
-    /**
-     * Returns the level of the previous release. While this version has no higher one, the nodes start one level lower,
-     * so that the faults still meet a cluster at an old committed level, and its rise.
-     */
-    private static int levelBeforeUpgrade() {
-        return Math.min(FeatureLevel.PREVIOUS_RELEASE, FeatureLevel.known() - 1);
     }
 
     List<SimNode> nodes() {

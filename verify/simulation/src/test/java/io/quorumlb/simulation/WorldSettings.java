@@ -39,7 +39,7 @@ import java.util.OptionalInt;
  * @param kind the scenario
  * @param whenEmpty the listener's policy for an empty pool
  * @param minEligible the number of eligible members that ends the empty state
- * @param upgrading true if the nodes start at an older feature level and are upgraded during the faults
+ * @param upgrading true if the nodes start at the previous release's level and are upgraded during the faults
  * @param load the target of the writes in a run of kind {@link Kind#WRITE_LOAD}
  * @param network the links, the announcement of the VIP and the forwarding modes
  * @param voters the number of nodes that vote, from n1 on
@@ -279,7 +279,6 @@ record WorldSettings(
     /** Returns a world whose last node is a witness: with connections for every third seed, else with any faults. */
     static WorldSettings withWitness(long seed, int nodes) {
         WorldSettings usual = seed % 3 == 0 ? withConnections(seed, nodes) : withPowerLosses(seed, nodes);
-        // A witness needs a feature level that an upgrading world may lack.
         return new WorldSettings(
                 seed,
                 nodes,
@@ -295,7 +294,7 @@ record WorldSettings(
                 usual.kind,
                 usual.whenEmpty,
                 usual.minEligible,
-                false,
+                usual.upgrading,
                 usual.load,
                 usual.network.withWitness(),
                 nodes,
