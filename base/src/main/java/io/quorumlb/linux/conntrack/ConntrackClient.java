@@ -1,5 +1,7 @@
 package io.quorumlb.linux.conntrack;
 
+import static io.quorumlb.linux.netlink.ArrayOrder.HOST;
+
 import io.quorumlb.linux.Errno;
 import io.quorumlb.linux.Libc;
 import io.quorumlb.linux.LinuxException;
@@ -7,7 +9,7 @@ import io.quorumlb.linux.netlink.DatagramBatch;
 import io.quorumlb.linux.netlink.Netlink;
 import io.quorumlb.linux.netlink.NetlinkBatch;
 import java.lang.foreign.Arena;
-import java.nio.ByteBuffer;
+import java.lang.foreign.SegmentAllocator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,11 +18,18 @@ import java.util.Optional;
 public final class ConntrackClient implements AutoCloseable {
     private static final String OPERATION = "request about a conntrack entry";
 
-    /** Their responses fit the socket's default receive buffer. */
-    private static final int REQUESTS_PER_DATAGRAM = 32;
+    private static final int REQUESTS_PER_DATAGRAM = DatagramBatch.SIZE;
+
+    /** Holds the responses to one datagram, for each of which Linux allocates up to 8 KiB before it trims them. */
+    private static final int BUFFER_BYTES = REQUESTS_PER_DATAGRAM * (8 << 10);
+
+    private static final Response DONE = new Response(0, Optional.empty());
 
     private final OwnedSocket socket;
+    private final SegmentAllocator sendBuffer = SegmentAllocator.prefixAllocator(
+            Arena.ofAuto().allocate((long) REQUESTS_PER_DATAGRAM * RequestEncoder.REQUEST_BYTES_MAX, Long.BYTES));
     private final DatagramBatch responses = new DatagramBatch();
+    private final byte[] message = new byte[DatagramBatch.DATAGRAM_BYTES];
 
     /**
      * The response to one request.
@@ -32,7 +41,7 @@ public final class ConntrackClient implements AutoCloseable {
 
     /** Opens the socket. */
     public ConntrackClient(ConntrackSockets sockets) throws LinuxException {
-        socket = new OwnedSocket(sockets, _ -> {});
+        socket = new OwnedSocket(sockets, opened -> Netlink.setReceiveBuffer(opened, BUFFER_BYTES));
     }
 
     /**
@@ -44,35 +53,57 @@ public final class ConntrackClient implements AutoCloseable {
         List<Response> results = new ArrayList<>(requests.size());
         while (results.size() < requests.size()) {
             int end = Math.min(requests.size(), results.size() + REQUESTS_PER_DATAGRAM);
-            send(requests.subList(results.size(), end));
-            // The kernel has executed the requests when send returns.
-            int count = responses.receive(socket.descriptor());
-            for (int index = 0; index < count && results.size() < end; index++) {
-                results.add(response(requests.get(results.size()), responses.get(index)));
-            }
-            if (results.size() < end) {
-                throw new LinuxException(OPERATION, Errno.EPROTO);
-            }
+            send(requests, results.size(), end);
+            receive(requests, end, results);
         }
         return results;
     }
 
-    private void send(List<? extends ConntrackRequest> requests) throws LinuxException {
-        var batch = new NetlinkBatch();
-        requests.forEach(new RequestEncoder(batch)::add);
-        try (Arena arena = Arena.ofConfined()) {
-            Libc.send(socket.descriptor(), batch.toDatagram(arena));
+    private void send(List<? extends ConntrackRequest> requests, int first, int end) throws LinuxException {
+        var batch = new NetlinkBatch((end - first) * RequestEncoder.REQUEST_BYTES_TYPICAL);
+        var encoder = new RequestEncoder(batch);
+        for (int index = first; index < end; index++) {
+            encoder.add(requests.get(index));
+        }
+        Libc.send(socket.descriptor(), batch.toDatagram(sendBuffer));
+    }
+
+    /**
+     * Adds the results of the requests that were just sent. The kernel has executed them when the send returns, so a write
+     * without a response has succeeded. A response that found no room would make the receive fail with ENOBUFS.
+     */
+    private void receive(List<? extends ConntrackRequest> requests, int end, List<Response> results)
+            throws LinuxException {
+        int first = results.size();
+        int count = responses.receive(socket.descriptor());
+        for (int datagram = 0; datagram < count; datagram++) {
+            int length = responses.copy(datagram, message);
+            int index = first + HOST.getInt(message, Netlink.SEQUENCE_AT) - 1;
+            if (length < Netlink.HEADER_BYTES + Integer.BYTES || index < results.size() || index >= end) {
+                throw new LinuxException(OPERATION, Errno.EPROTO);
+            }
+            addSilent(requests, index, results);
+            results.add(response(requests.get(index), length));
+        }
+        addSilent(requests, end, results);
+    }
+
+    private static void addSilent(List<? extends ConntrackRequest> requests, int end, List<Response> results)
+            throws LinuxException {
+        while (results.size() < end) {
+            if (requests.get(results.size()) instanceof ConntrackRequest.Get) {
+                throw new LinuxException(OPERATION, Errno.EPROTO);
+            }
+            results.add(DONE);
         }
     }
 
-    private static Response response(ConntrackRequest request, ByteBuffer message) throws LinuxException {
-        if (message.limit() < Netlink.HEADER_BYTES + Integer.BYTES) {
-            throw new LinuxException(OPERATION, Errno.EPROTO);
+    private Response response(ConntrackRequest request, int length) throws LinuxException {
+        if (HOST.getUnsignedShort(message, Netlink.TYPE_AT) != Netlink.NLMSG_ERROR
+                && request instanceof ConntrackRequest.Get get) {
+            return new Response(0, EntryParser.parse(message, 0, length, get.zone()));
         }
-        if (message.getShort(Netlink.TYPE_AT) != Netlink.NLMSG_ERROR && request instanceof ConntrackRequest.Get get) {
-            return new Response(0, EntryParser.parse(message, 0, message.limit(), get.zone()));
-        }
-        int errno = -message.getInt(Netlink.HEADER_BYTES);
+        int errno = -HOST.getInt(message, Netlink.HEADER_BYTES);
         if (errno != 0 && errno != Errno.ENOENT && errno != Errno.EEXIST && errno != Errno.ENOMEM) {
             throw new LinuxException(OPERATION, errno);
         }

@@ -1,5 +1,6 @@
 package io.quorumlb.linux.conntrack;
 
+import static io.quorumlb.linux.netlink.ArrayOrder.HOST;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
 import io.quorumlb.linux.Errno;
@@ -10,10 +11,9 @@ import io.quorumlb.linux.netlink.Netlink;
 import io.quorumlb.linux.netlink.NetlinkBatch;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Lists the TCP and UDP entries of a zone, a few at a time. The kernel keeps only a position, so the reader may pause for
@@ -25,8 +25,7 @@ public final class ConntrackDump implements AutoCloseable {
     private final int zone;
     private final OwnedSocket socket;
     private final MemorySegment buffer = Arena.ofAuto().allocate(Netlink.RECEIVE_BYTES, Long.BYTES);
-    private final ByteBuffer datagram =
-            ByteBuffer.allocate(Netlink.RECEIVE_BYTES).order(ByteOrder.nativeOrder());
+    private final byte[] datagram = new byte[Netlink.RECEIVE_BYTES];
     private boolean done;
 
     /**
@@ -59,29 +58,31 @@ public final class ConntrackDump implements AutoCloseable {
         List<ConntrackEntry> entries = new ArrayList<>();
         if (!done) {
             int length = Libc.recv(socket.descriptor(), buffer);
-            MemorySegment.copy(buffer, JAVA_BYTE, 0, datagram.clear().array(), 0, length);
-            done = parse(datagram.limit(length), zone, entries);
+            MemorySegment.copy(buffer, JAVA_BYTE, 0, datagram, 0, length);
+            done = parse(datagram, length, zone, entries);
         }
         return entries;
     }
 
     /** Adds the entries of a datagram, and returns true if it is the last one. */
-    static boolean parse(ByteBuffer datagram, int zone, List<ConntrackEntry> entries) throws LinuxException {
-        for (int at = 0; at + Netlink.HEADER_BYTES <= datagram.limit(); ) {
-            int length = datagram.getInt(at);
-            if (length < Netlink.HEADER_BYTES || length > datagram.limit() - at) {
+    static boolean parse(byte[] datagram, int size, int zone, List<ConntrackEntry> entries) throws LinuxException {
+        Consumer<ConntrackEntry> add = entries::add;
+        for (int at = 0; at + Netlink.HEADER_BYTES <= size; ) {
+            int length = HOST.getInt(datagram, at);
+            if (length < Netlink.HEADER_BYTES || length > size - at) {
                 throw new LinuxException(OPERATION, Errno.EPROTO);
             }
-            int type = datagram.getShort(at + Netlink.TYPE_AT);
+            int type = HOST.getUnsignedShort(datagram, at + Netlink.TYPE_AT);
             if (type == Netlink.NLMSG_DONE || type == Netlink.NLMSG_ERROR) {
-                int error =
-                        length < Netlink.HEADER_BYTES + Integer.BYTES ? 0 : datagram.getInt(at + Netlink.HEADER_BYTES);
+                int error = length < Netlink.HEADER_BYTES + Integer.BYTES
+                        ? 0
+                        : HOST.getInt(datagram, at + Netlink.HEADER_BYTES);
                 if (error < 0) {
                     throw new LinuxException(OPERATION, -error);
                 }
                 return true;
             }
-            EntryParser.parse(datagram, at, at + length, zone).ifPresent(entries::add);
+            EntryParser.parse(datagram, at, at + length, zone).ifPresent(add);
             at += (int) Netlink.aligned(length);
         }
         return false;

@@ -4,7 +4,6 @@ import io.quorumlb.linux.Errno;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.netlink.DatagramBatch;
 import io.quorumlb.linux.netlink.Netlink;
-import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /** Receives the changes that packets make to the existing entries of one zone. Not thread-safe. */
@@ -18,18 +17,17 @@ public final class ConntrackEvents implements AutoCloseable {
     /** One read ends after this many events, so that a flood does not keep the reader. */
     private static final int READ_MAX = 1 << 14;
 
-    /** The offset of nlmsg_pid, which names the socket whose request has made the change, if any. */
-    private static final int SENDER_AT = 12;
-
     private final int zone;
     private final OwnedSocket socket;
     private final DatagramBatch events = new DatagramBatch();
+    private final byte[] event = new byte[DatagramBatch.DATAGRAM_BYTES];
 
     /** Subscribes. */
     public ConntrackEvents(ConntrackSockets sockets, int zone) throws LinuxException {
         this.zone = zone;
         socket = new OwnedSocket(sockets, opened -> {
             Netlink.setReceiveBuffer(opened, BUFFER_BYTES);
+            EventFilter.attach(opened, zone);
             Netlink.subscribe(opened, UPDATES);
         });
     }
@@ -49,10 +47,7 @@ public final class ConntrackEvents implements AutoCloseable {
                 continue;
             }
             for (int index = 0; index < count; index++) {
-                ByteBuffer event = events.get(index);
-                if (event.limit() >= Netlink.HEADER_BYTES && event.getInt(SENDER_AT) == 0) {
-                    EntryParser.parse(event, 0, event.limit(), zone).ifPresent(consumer);
-                }
+                EntryParser.parse(event, 0, events.copy(index, event), zone).ifPresent(consumer);
             }
         }
         return complete;

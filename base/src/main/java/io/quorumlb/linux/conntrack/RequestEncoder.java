@@ -2,16 +2,21 @@ package io.quorumlb.linux.conntrack;
 
 import io.quorumlb.linux.conntrack.ConntrackEntry.TcpState;
 import io.quorumlb.linux.conntrack.ConntrackRequest.Bits;
+import io.quorumlb.linux.netlink.ArrayOrder;
 import io.quorumlb.linux.netlink.Netlink;
 import io.quorumlb.linux.netlink.NetlinkBatch;
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 
-/** Appends ctnetlink requests to a batch. The kernel responds to each with exactly one datagram, except to a dump. */
+/** Appends ctnetlink requests to a batch. The kernel responds to a lookup with one datagram, and to a write only if it fails. */
 final class RequestEncoder {
+    /** The longest request creates an entry for IPv6 and TCP, with a label. */
+    static final int REQUEST_BYTES_MAX = 512;
+
+    /** An update for IPv4 has about this size. */
+    static final int REQUEST_BYTES_TYPICAL = 128;
+
     private final NetlinkBatch out;
 
     RequestEncoder(NetlinkBatch out) {
@@ -23,21 +28,20 @@ final class RequestEncoder {
             case ConntrackRequest.Get get -> select(Ctnetlink.MSG_GET, 0, get.zone(), get.tuple());
             case ConntrackRequest.Create create -> create(create.entry());
             case ConntrackRequest.Update update -> update(update);
-            case ConntrackRequest.Delete delete ->
-                select(Ctnetlink.MSG_DELETE, NetlinkBatch.NLM_F_ACK, delete.zone(), delete.tuple());
+            case ConntrackRequest.Delete delete -> select(Ctnetlink.MSG_DELETE, 0, delete.zone(), delete.tuple());
         }
     }
 
     /** Linux filters a dump by zone only from version 6.8. */
     void dump(int zone, Bits mark) {
         out.message(Ctnetlink.MSG_GET, NetlinkBatch.NLM_F_DUMP).bytes(Netlink.AF_UNSPEC, 0, 0, 0);
-        uint16(Ctnetlink.CTA_ZONE, zone);
+        out.networkShortAttribute(Ctnetlink.CTA_ZONE, zone);
         mark(mark);
     }
 
     private void select(int type, int flags, int zone, ConntrackTuple tuple) {
         out.message(type, flags).bytes(Netlink.family(tuple.source()), 0, 0, 0);
-        uint16(Ctnetlink.CTA_ZONE, zone);
+        out.networkShortAttribute(Ctnetlink.CTA_ZONE, zone);
         tuple(Ctnetlink.CTA_TUPLE_ORIG, tuple);
     }
 
@@ -46,7 +50,7 @@ final class RequestEncoder {
      * translated reply tuple forwards nothing.
      */
     private void create(ConntrackEntry entry) {
-        int flags = NetlinkBatch.NLM_F_CREATE | NetlinkBatch.NLM_F_EXCL | NetlinkBatch.NLM_F_ACK;
+        int flags = NetlinkBatch.NLM_F_CREATE | NetlinkBatch.NLM_F_EXCL;
         select(Ctnetlink.MSG_NEW, flags, entry.zone(), entry.original());
         tuple(Ctnetlink.CTA_TUPLE_REPLY, entry.original().reversed());
         nat(Ctnetlink.CTA_NAT_DST, entry.reply().source(), entry.reply().sourcePort());
@@ -67,8 +71,10 @@ final class RequestEncoder {
     }
 
     private void update(ConntrackRequest.Update update) {
-        select(Ctnetlink.MSG_NEW, NetlinkBatch.NLM_F_ACK, update.zone(), update.tuple());
-        update.seconds().ifPresent(seconds -> out.networkAttribute(Ctnetlink.CTA_TIMEOUT, seconds));
+        select(Ctnetlink.MSG_NEW, 0, update.zone(), update.tuple());
+        if (update.seconds().isPresent()) {
+            out.networkAttribute(Ctnetlink.CTA_TIMEOUT, update.seconds().getAsInt());
+        }
         mark(update.mark());
         if ((update.labelHigh().mask() | update.labelLow().mask()) != 0) {
             label(
@@ -80,7 +86,9 @@ final class RequestEncoder {
                     update.labelHigh().mask(),
                     update.labelLow().mask());
         }
-        update.tcp().ifPresent(state -> tcpState(state == TcpState.CLOSED));
+        if (update.tcp().isPresent()) {
+            tcpState(update.tcp().get() == TcpState.CLOSED);
+        }
     }
 
     private void mark(Bits mark) {
@@ -92,59 +100,54 @@ final class RequestEncoder {
 
     /** The entry has no sequence numbers, so it must be liberal. Linux reopens TIME_WAIT only after a FIN. */
     private void tcpState(boolean closed) {
-        byte flags = (byte) (Ctnetlink.TCP_FLAG_BE_LIBERAL | (closed ? Ctnetlink.TCP_FLAG_CLOSE_INIT : 0));
-        byte state = (byte) (closed ? Ctnetlink.TCP_TIME_WAIT : Ctnetlink.TCP_ESTABLISHED);
-        out.nested(
-                Ctnetlink.CTA_PROTOINFO,
-                () -> out.nested(
-                        Ctnetlink.CTA_PROTOINFO_TCP,
-                        () -> out.attribute(Ctnetlink.CTA_PROTOINFO_TCP_STATE, new byte[] {state})
-                                .attribute(Ctnetlink.CTA_PROTOINFO_TCP_FLAGS_ORIGINAL, new byte[] {flags, flags})
-                                .attribute(Ctnetlink.CTA_PROTOINFO_TCP_FLAGS_REPLY, new byte[] {flags, flags})));
+        int flags = Ctnetlink.TCP_FLAG_BE_LIBERAL | (closed ? Ctnetlink.TCP_FLAG_CLOSE_INIT : 0);
+        int flagsAndMask = flags << Byte.SIZE | flags;
+        int protocols = out.startNested(Ctnetlink.CTA_PROTOINFO);
+        int tcp = out.startNested(Ctnetlink.CTA_PROTOINFO_TCP);
+        out.octetAttribute(
+                Ctnetlink.CTA_PROTOINFO_TCP_STATE, closed ? Ctnetlink.TCP_TIME_WAIT : Ctnetlink.TCP_ESTABLISHED);
+        out.networkShortAttribute(Ctnetlink.CTA_PROTOINFO_TCP_FLAGS_ORIGINAL, flagsAndMask);
+        out.networkShortAttribute(Ctnetlink.CTA_PROTOINFO_TCP_FLAGS_REPLY, flagsAndMask);
+        out.endNested(tcp);
+        out.endNested(protocols);
     }
 
     private void tuple(int type, ConntrackTuple tuple) {
-        boolean ipv4 = tuple.source().family() == IpFamily.IPV4;
-        out.nested(type, () -> {
-            out.nested(
-                    Ctnetlink.CTA_TUPLE_IP,
-                    () -> out.attribute(
-                                    ipv4 ? Ctnetlink.CTA_IP_V4_SRC : Ctnetlink.CTA_IP_V6_SRC,
-                                    tuple.source().bytes())
-                            .attribute(
-                                    ipv4 ? Ctnetlink.CTA_IP_V4_DST : Ctnetlink.CTA_IP_V6_DST,
-                                    tuple.destination().bytes()));
-            out.nested(Ctnetlink.CTA_TUPLE_PROTO, () -> {
-                out.attribute(Ctnetlink.CTA_PROTO_NUM, new byte[] {(byte) tuple.protocol()});
-                uint16(Ctnetlink.CTA_PROTO_SRC_PORT, tuple.sourcePort());
-                uint16(Ctnetlink.CTA_PROTO_DST_PORT, tuple.destinationPort());
-            });
-        });
+        int start = out.startNested(type);
+        int addresses = out.startNested(Ctnetlink.CTA_TUPLE_IP);
+        address(Ctnetlink.CTA_IP_V4_SRC, Ctnetlink.CTA_IP_V6_SRC, tuple.source());
+        address(Ctnetlink.CTA_IP_V4_DST, Ctnetlink.CTA_IP_V6_DST, tuple.destination());
+        out.endNested(addresses);
+        int transport = out.startNested(Ctnetlink.CTA_TUPLE_PROTO);
+        out.octetAttribute(Ctnetlink.CTA_PROTO_NUM, tuple.protocol());
+        out.networkShortAttribute(Ctnetlink.CTA_PROTO_SRC_PORT, tuple.sourcePort());
+        out.networkShortAttribute(Ctnetlink.CTA_PROTO_DST_PORT, tuple.destinationPort());
+        out.endNested(transport);
+        out.endNested(start);
     }
 
     private void nat(int type, IpAddress address, int port) {
-        out.nested(type, () -> {
-            out.attribute(
-                    address.family() == IpFamily.IPV4 ? Ctnetlink.CTA_NAT_V4_MINIP : Ctnetlink.CTA_NAT_V6_MINIP,
-                    address.bytes());
-            out.nested(Ctnetlink.CTA_NAT_PROTO, () -> {
-                uint16(Ctnetlink.CTA_PROTONAT_PORT_MIN, port);
-                uint16(Ctnetlink.CTA_PROTONAT_PORT_MAX, port);
-            });
-        });
+        int start = out.startNested(type);
+        address(Ctnetlink.CTA_NAT_V4_MINIP, Ctnetlink.CTA_NAT_V6_MINIP, address);
+        int ports = out.startNested(Ctnetlink.CTA_NAT_PROTO);
+        out.networkShortAttribute(Ctnetlink.CTA_PROTONAT_PORT_MIN, port);
+        out.networkShortAttribute(Ctnetlink.CTA_PROTONAT_PORT_MAX, port);
+        out.endNested(ports);
+        out.endNested(start);
+    }
+
+    private void address(int ipv4Type, int ipv6Type, IpAddress address) {
+        if (address instanceof Ipv4Address ipv4) {
+            out.networkAttribute(ipv4Type, ipv4.bits());
+        } else {
+            out.attribute(ipv6Type, address.bytes());
+        }
     }
 
     private void label(int type, long high, long low) {
-        out.attribute(
-                type,
-                ByteBuffer.allocate(2 * Long.BYTES)
-                        .order(ByteOrder.nativeOrder())
-                        .putLong(low)
-                        .putLong(high)
-                        .array());
-    }
-
-    private void uint16(int type, int value) {
-        out.attribute(type, new byte[] {(byte) (value >>> Byte.SIZE), (byte) value});
+        byte[] label = new byte[2 * Long.BYTES];
+        ArrayOrder.HOST.putLong(label, 0, low);
+        ArrayOrder.HOST.putLong(label, Long.BYTES, high);
+        out.attribute(type, label);
     }
 }

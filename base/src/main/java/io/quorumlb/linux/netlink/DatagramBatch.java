@@ -2,7 +2,6 @@ package io.quorumlb.linux.netlink;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.quorumlb.linux.Libc;
@@ -10,7 +9,6 @@ import io.quorumlb.linux.LinuxException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 
 /** Receives many small datagrams with one system call (recvmmsg(2)). Not thread-safe. */
 public final class DatagramBatch {
@@ -18,20 +16,23 @@ public final class DatagramBatch {
     public static final int SIZE = 64;
 
     /** Longer datagrams are truncated. */
-    private static final int DATAGRAM_BYTES = 2048;
+    public static final int DATAGRAM_BYTES = 2048;
 
     // The layouts of struct mmsghdr and struct iovec on 64-bit Linux.
-    private static final long HEADER_BYTES = 64;
+    private static final int HEADER_BYTES = 64;
     private static final long VECTOR_AT = 16;
     private static final long VECTOR_COUNT_AT = 24;
-    private static final long LENGTH_AT = 56;
+    private static final int LENGTH_AT = 56;
     private static final long VECTOR_BYTES = 16;
 
     private final Arena arena = Arena.ofAuto();
-    private final MemorySegment headers = arena.allocate(SIZE * HEADER_BYTES, Long.BYTES);
+    private final MemorySegment headers = arena.allocate((long) SIZE * HEADER_BYTES, Long.BYTES);
     private final MemorySegment vectors = arena.allocate(SIZE * VECTOR_BYTES, Long.BYTES);
     private final MemorySegment buffers = arena.allocate((long) SIZE * DATAGRAM_BYTES, Long.BYTES);
-    private final ByteBuffer datagram = ByteBuffer.allocate(DATAGRAM_BYTES).order(ByteOrder.nativeOrder());
+    private final ByteBuffer received = buffers.asByteBuffer();
+
+    /** One copy of all headers costs less than two reads of native memory. */
+    private final byte[] receivedHeaders = new byte[SIZE * HEADER_BYTES];
 
     /** Allocates the buffers. */
     public DatagramBatch() {
@@ -46,13 +47,15 @@ public final class DatagramBatch {
 
     /** Receives the queued datagrams without waiting, and returns their number. */
     public int receive(int socket) throws LinuxException {
-        return Libc.recvmmsgNonBlocking(socket, headers, SIZE);
+        int count = Libc.recvmmsgNonBlocking(socket, headers, SIZE);
+        MemorySegment.copy(headers, JAVA_BYTE, 0, receivedHeaders, 0, count * HEADER_BYTES);
+        return count;
     }
 
-    /** Returns one datagram of the last {@link #receive}, in host byte order. The next call overwrites it. */
-    public ByteBuffer get(int index) {
-        int length = headers.get(JAVA_INT, index * HEADER_BYTES + LENGTH_AT);
-        MemorySegment.copy(buffers, JAVA_BYTE, (long) index * DATAGRAM_BYTES, datagram.array(), 0, length);
-        return datagram.clear().limit(length);
+    /** Copies one datagram of the last {@link #receive} to an array of {@link #DATAGRAM_BYTES}, and returns its length. */
+    public int copy(int index, byte[] target) {
+        int length = ArrayOrder.HOST.getInt(receivedHeaders, index * HEADER_BYTES + LENGTH_AT);
+        received.get(index * DATAGRAM_BYTES, target, 0, length);
+        return length;
     }
 }

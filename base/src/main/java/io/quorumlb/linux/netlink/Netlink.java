@@ -19,6 +19,7 @@ public final class Netlink {
     public static final int AF_INET6 = 10;
     public static final int HEADER_BYTES = 16;
     public static final int TYPE_AT = 4;
+    public static final int SEQUENCE_AT = 8;
     public static final int ATTRIBUTE_HEADER_BYTES = 4;
     public static final int MAC_BYTES = 6;
     public static final int NLM_F_DUMP_INTR = 0x10;
@@ -39,6 +40,7 @@ public final class Netlink {
     private static final int SOL_SOCKET = 1;
     private static final int SO_RCVBUF = 8;
     private static final int SO_RCVTIMEO = 20;
+    private static final int SO_ATTACH_FILTER = 26;
     private static final int SO_RCVBUFFORCE = 33;
     private static final int SOCKADDR_NL_BYTES = 12;
     private static final int TIMEVAL_BYTES = 16;
@@ -88,6 +90,11 @@ public final class Netlink {
                 Libc.setsockopt(socket, SOL_SOCKET, SO_RCVBUF, size);
             }
         }
+    }
+
+    /** Makes the kernel discard the datagrams that a program, given as a {@code struct sock_fprog}, rejects. */
+    public static void attachFilter(int socket, MemorySegment program) throws LinuxException {
+        Libc.setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, program);
     }
 
     /** Subscribes the socket to netlink multicast groups. */

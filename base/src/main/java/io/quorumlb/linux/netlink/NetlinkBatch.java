@@ -1,14 +1,19 @@
 package io.quorumlb.linux.netlink;
 
+import static io.quorumlb.linux.netlink.ArrayOrder.HOST;
+import static io.quorumlb.linux.netlink.ArrayOrder.NETWORK;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
 
 import io.quorumlb.linux.Libc;
 import io.quorumlb.linux.LinuxException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SegmentAllocator;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /** A builder for netlink requests that are sent as one datagram (netlink(7)). */
 public final class NetlinkBatch {
@@ -20,64 +25,100 @@ public final class NetlinkBatch {
     public static final int NLM_F_DUMP = 0x300;
     public static final int NLM_F_CREATE = 0x400;
 
-    private static final int BYTES_MAX = 1 << 14;
+    private static final int INITIAL_BYTES = 512;
+    private static final int FLAGS_AT = 6;
     private static final int NLA_F_NESTED = 0x8000;
 
     /** The sequence number of a change that its sender reads back. The kernel's notification carries it too. */
     public static final int VERIFIED_SEQUENCE = 0x116c_6c62;
 
-    private final ByteBuffer out = ByteBuffer.allocate(BYTES_MAX).order(ByteOrder.nativeOrder());
+    /** Invariant: all bytes from {@link #size} on are zero, so padding needs no write. */
+    private byte[] out;
+
+    private int size;
     private int messageAt;
     private int sequence;
     private int acknowledgements;
 
-    /** Starts the next message; {@link #NLM_F_REQUEST} is added to the flags. */
+    /** Creates an empty batch. */
+    public NetlinkBatch() {
+        this(INITIAL_BYTES);
+    }
+
+    /** Creates an empty batch that has room for so many bytes before it must grow. */
+    public NetlinkBatch(int expectedBytes) {
+        out = new byte[expectedBytes];
+    }
+
+    /** Starts the next message; {@link #NLM_F_REQUEST} is added to the flags. Sequence numbers start at 1. */
     public NetlinkBatch message(int type, int flags) {
         finish();
-        messageAt = out.position();
-        out.putInt(0).putShort((short) type).putShort((short) (flags | NLM_F_REQUEST));
-        out.putInt(++sequence).putInt(0);
+        messageAt = append(Netlink.HEADER_BYTES);
+        HOST.putShort(out, messageAt + Netlink.TYPE_AT, type);
+        HOST.putShort(out, messageAt + FLAGS_AT, flags | NLM_F_REQUEST);
+        HOST.putInt(out, messageAt + Netlink.SEQUENCE_AT, ++sequence);
         acknowledgements += (flags & NLM_F_ACK) == 0 ? 0 : 1;
         return this;
     }
 
     /** Makes the kernel return the object that the last message changes, and sets {@link #VERIFIED_SEQUENCE}. */
     public NetlinkBatch verifiedBySender() {
-        out.putShort(messageAt + 6, (short) (out.getShort(messageAt + 6) | NLM_F_ECHO));
-        out.putInt(messageAt + 8, VERIFIED_SEQUENCE);
+        HOST.putShort(out, messageAt + FLAGS_AT, HOST.getUnsignedShort(out, messageAt + FLAGS_AT) | NLM_F_ECHO);
+        HOST.putInt(out, messageAt + Netlink.SEQUENCE_AT, VERIFIED_SEQUENCE);
         return this;
     }
 
     public NetlinkBatch bytes(int... values) {
+        int at = append(values.length);
         for (int value : values) {
-            out.put((byte) value);
+            out[at++] = (byte) value;
         }
         return this;
     }
 
     public NetlinkBatch number(int value) {
-        out.putInt(value);
+        int at = append(Integer.BYTES);
+        HOST.putInt(out, at, value);
         return this;
     }
 
     public NetlinkBatch shortNumber(int value) {
-        out.putShort((short) value);
+        int at = append(Short.BYTES);
+        HOST.putShort(out, at, value);
         return this;
     }
 
     public NetlinkBatch attribute(int type, byte[] value) {
-        out.putShort((short) (Netlink.ATTRIBUTE_HEADER_BYTES + value.length)).putShort((short) type);
-        out.put(value);
-        return align();
+        int at = appendAttribute(type, value.length);
+        System.arraycopy(value, 0, out, at, value.length);
+        return this;
     }
 
     public NetlinkBatch attribute(int type, int value) {
-        return attribute(type, encode(ByteOrder.nativeOrder(), value));
+        int at = appendAttribute(type, Integer.BYTES);
+        HOST.putInt(out, at, value);
+        return this;
     }
 
     /** Adds a number in network byte order, as netfilter requires. */
     public NetlinkBatch networkAttribute(int type, int value) {
-        return attribute(type, encode(ByteOrder.BIG_ENDIAN, value));
+        int at = appendAttribute(type, Integer.BYTES);
+        NETWORK.putInt(out, at, value);
+        return this;
+    }
+
+    /** Adds a 16-bit number in network byte order. */
+    public NetlinkBatch networkShortAttribute(int type, int value) {
+        int at = appendAttribute(type, Short.BYTES);
+        NETWORK.putShort(out, at, value);
+        return this;
+    }
+
+    /** Adds an 8-bit number. */
+    public NetlinkBatch octetAttribute(int type, int value) {
+        int at = appendAttribute(type, Byte.BYTES);
+        out[at] = (byte) value;
+        return this;
     }
 
     public static byte[] encode(ByteOrder order, int value) {
@@ -90,31 +131,69 @@ public final class NetlinkBatch {
 
     /** Adds a nested attribute. */
     public NetlinkBatch nested(int type, Runnable content) {
-        int at = out.position();
-        out.putShort((short) 0).putShort((short) (type | NLA_F_NESTED));
+        int start = startNested(type);
         content.run();
-        out.putShort(at, (short) (out.position() - at));
+        endNested(start);
         return this;
     }
 
-    private NetlinkBatch align() {
-        while (out.position() % 4 != 0) {
-            out.put((byte) 0);
+    /**
+     * Starts a nested attribute, and returns the argument for {@link #endNested}. Frequent requests use this pair, because
+     * code from the C1 compiler calls into the JVM for each lambda that captures a variable.
+     */
+    public int startNested(int type) {
+        return appendAttribute(type | NLA_F_NESTED, 0) - Netlink.ATTRIBUTE_HEADER_BYTES;
+    }
+
+    public void endNested(int start) {
+        setAttributeLength(start, size - start);
+    }
+
+    /** Adds an attribute's header and padding, and returns the offset of its value. */
+    private int appendAttribute(int type, int valueBytes) {
+        int length = Netlink.ATTRIBUTE_HEADER_BYTES + valueBytes;
+        int at = append(length + (-(size + length) & 3));
+        setAttributeLength(at, length);
+        HOST.putShort(out, at + Short.BYTES, type);
+        return at + Netlink.ATTRIBUTE_HEADER_BYTES;
+    }
+
+    private void setAttributeLength(int attribute, int length) {
+        if (length >>> Short.SIZE != 0) {
+            throw tooLong(length);
         }
-        return this;
+        HOST.putShort(out, attribute, length);
+    }
+
+    private static IllegalArgumentException tooLong(int length) {
+        return new IllegalArgumentException("a netlink attribute has at most 65535 bytes, got " + length);
+    }
+
+    /** Adds zeros, and returns their offset. It may replace {@link #out}. */
+    private int append(int length) {
+        int at = size;
+        size += length;
+        if (size > out.length) {
+            grow();
+        }
+        return at;
+    }
+
+    private void grow() {
+        out = Arrays.copyOf(out, 2 * size);
     }
 
     private void finish() {
-        if (out.position() > messageAt) {
-            out.putInt(messageAt, out.position() - messageAt);
+        if (size > messageAt) {
+            HOST.putInt(out, messageAt, size - messageAt);
         }
     }
 
     /** Returns the finished datagram. */
-    public MemorySegment toDatagram(Arena arena) {
+    public MemorySegment toDatagram(SegmentAllocator allocator) {
         finish();
-        MemorySegment datagram = arena.allocate(out.position(), 4);
-        MemorySegment.copy(MemorySegment.ofArray(out.array()), 0, datagram, 0, out.position());
+        MemorySegment datagram = allocator.allocate(size, 4);
+        MemorySegment.copy(out, 0, datagram, JAVA_BYTE, 0, size);
         return datagram;
     }
 

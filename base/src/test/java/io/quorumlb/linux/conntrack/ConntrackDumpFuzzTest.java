@@ -13,8 +13,6 @@ import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.testing.FuzzCase;
 import io.quorumlb.testing.FuzzTarget;
 import java.lang.foreign.ValueLayout;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -50,7 +48,7 @@ class ConntrackDumpFuzzTest extends FuzzTarget {
 
     private static Optional<ConntrackEntry> parse(byte[] datagram) throws LinuxException {
         List<ConntrackEntry> entries = new ArrayList<>();
-        var _ = ConntrackDump.parse(ByteBuffer.wrap(datagram).order(ByteOrder.nativeOrder()), ZONE, entries);
+        var _ = ConntrackDump.parse(datagram, datagram.length, ZONE, entries);
         return entries.stream().findFirst();
     }
 
