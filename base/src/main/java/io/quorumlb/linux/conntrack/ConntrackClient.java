@@ -9,7 +9,7 @@ import io.quorumlb.linux.netlink.DatagramBatch;
 import io.quorumlb.linux.netlink.Netlink;
 import io.quorumlb.linux.netlink.NetlinkBatch;
 import java.lang.foreign.Arena;
-import java.lang.foreign.SegmentAllocator;
+import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,8 +26,8 @@ public final class ConntrackClient implements AutoCloseable {
     private static final Response DONE = new Response(0, Optional.empty());
 
     private final OwnedSocket socket;
-    private final SegmentAllocator sendBuffer = SegmentAllocator.prefixAllocator(
-            Arena.ofAuto().allocate((long) REQUESTS_PER_DATAGRAM * RequestEncoder.REQUEST_BYTES_MAX, Long.BYTES));
+    private final MemorySegment sendBuffer =
+            Arena.ofAuto().allocate((long) REQUESTS_PER_DATAGRAM * RequestEncoder.REQUEST_BYTES_MAX, Long.BYTES);
     private final DatagramBatch responses = new DatagramBatch();
     private final byte[] message = new byte[DatagramBatch.DATAGRAM_BYTES];
 
@@ -65,7 +65,7 @@ public final class ConntrackClient implements AutoCloseable {
         for (int index = first; index < end; index++) {
             encoder.add(requests.get(index));
         }
-        Libc.send(socket.descriptor(), batch.toDatagram(sendBuffer));
+        Libc.send(socket.descriptor(), batch.copyTo(sendBuffer));
     }
 
     /**

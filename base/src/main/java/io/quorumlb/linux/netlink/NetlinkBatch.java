@@ -9,7 +9,6 @@ import io.quorumlb.linux.Libc;
 import io.quorumlb.linux.LinuxException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.SegmentAllocator;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -190,11 +189,15 @@ public final class NetlinkBatch {
     }
 
     /** Returns the finished datagram. */
-    public MemorySegment toDatagram(SegmentAllocator allocator) {
+    public MemorySegment toDatagram(Arena arena) {
+        return copyTo(arena.allocate(size, 4));
+    }
+
+    /** Writes the finished datagram to the start of a buffer, and returns that part. */
+    public MemorySegment copyTo(MemorySegment buffer) {
         finish();
-        MemorySegment datagram = allocator.allocate(size, 4);
-        MemorySegment.copy(out, 0, datagram, JAVA_BYTE, 0, size);
-        return datagram;
+        MemorySegment.copy(out, 0, buffer, JAVA_BYTE, 0, size);
+        return buffer.asSlice(0, size);
     }
 
     /** Sends the batch on a routing socket and waits for its acknowledgements. */
