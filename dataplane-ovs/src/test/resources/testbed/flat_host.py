@@ -18,6 +18,15 @@ drain ID SECONDS                            reads until the server's FIN; prints
 hear ID SECONDS                             reads one byte from a connection
 close ID                                    resets a connection
 finish ID                                   sends a FIN and waits for the server's
+listen PORT                                 greets TCP clients, and leaves their connections to the commands with an ID
+accepted ADDRESS PORT                       prints the ID of the connection that "listen" has accepted from a peer
+write ID BYTES                              sends bytes in the background
+read ID BYTES SECONDS                       reads bytes
+release ID                                  closes a connection in order, without waiting
+vanish ID                                   deletes a socket without a packet
+deafen ID                                   discards the packets that a socket receives
+undeafen ID                                 ends that
+stray ID FLAGS SEQUENCE                     sends a segment with the addresses and ports of a connection
 udp ADDRESS PORT BYTES SECONDS [SOURCE_PORT]  sends a datagram; prints 0 and the server's greeting
 ping ADDRESS SECONDS                        sends an echo request
 resolve ADDRESS COUNT SECONDS               sends one ARP request or solicitation; prints the MAC addresses that respond
@@ -28,6 +37,7 @@ A greeting is: server name, server address, client address and client port, as t
 A command that fails prints "error" and the name of the exception.
 """
 import contextlib
+import ctypes
 import ipaddress
 import os
 import socket
@@ -42,10 +52,14 @@ IP_PKTINFO = 8
 IP_MTU = 14
 IP_FREEBIND = 15
 IPV6_MTU = 24
+SO_ATTACH_FILTER = 26
+SO_DETACH_FILTER = 27
+TCP_REPAIR = 19
 # How long "resolve" listens for further responses after the expected ones.
 SETTLE_SECONDS = 0.3 * float(os.environ.get("SLOWNESS", "1"))
 connections = []
 served = {}
+listened = {}
 
 
 def family(address):
@@ -214,6 +228,69 @@ def finish(number):
         pass
 
 
+def listen(port):
+    def greet(listener):
+        while True:
+            connection, peer = listener.accept()
+            connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+            listened[ipaddress.ip_address(peer[0]), peer[1]] = connection
+            with contextlib.suppress(OSError):
+                connection.sendall(greeting(connection.getsockname()[0], peer))
+
+    for version in socket.AF_INET, socket.AF_INET6:
+        background(greet, socket.create_server(("", int(port)), family=version, backlog=1024))
+
+
+def accepted(address, port):
+    connections.append(listened.pop((ipaddress.ip_address(address), int(port))))
+    return len(connections)
+
+
+def write(number, size):
+    def send(sock):
+        with contextlib.suppress(OSError):
+            sock.sendall(bytes(int(size)))
+
+    background(send, connections[int(number) - 1])
+
+
+def read(number, size, seconds):
+    sock, left = connections[int(number) - 1], int(size)
+    sock.settimeout(float(seconds))
+    while left:
+        left -= len(receive(sock, min(left, 65536)))
+
+
+def release(number):
+    connections[int(number) - 1].setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 0, 0))
+    close(number)
+
+
+def vanish(number):
+    connections[int(number) - 1].setsockopt(socket.IPPROTO_TCP, TCP_REPAIR, 1)
+    close(number)
+
+
+def deafen(number):
+    return_zero = ctypes.create_string_buffer(struct.pack("HBBI", 6, 0, 0, 0))
+    program = struct.pack("HP", 1, ctypes.addressof(return_zero))
+    connections[int(number) - 1].setsockopt(socket.SOL_SOCKET, SO_ATTACH_FILTER, program)
+
+
+def undeafen(number):
+    connections[int(number) - 1].setsockopt(socket.SOL_SOCKET, SO_DETACH_FILTER, 0)
+
+
+def stray(number, flags, sequence):
+    sock = connections[int(number) - 1]
+    own, peer = sock.getsockname(), sock.getpeername()
+    header = struct.pack("!HHiiBBH", own[1], peer[1], int(sequence), 0, 0x50, int(flags), 1024)
+    pseudo = socket.inet_pton(sock.family, own[0]) + socket.inet_pton(sock.family, peer[0]) + struct.pack("!HH", 6, 20)
+    with socket.socket(sock.family, socket.SOCK_RAW, socket.IPPROTO_TCP) as raw:
+        raw.bind((own[0], 0))
+        raw.sendto(header + checksum(pseudo + header) + bytes(2), (peer[0], 0))
+
+
 def udp(address, port, size, seconds, source_port=0):
     with connected(socket.SOCK_DGRAM, address, port, seconds, source_port) as sock:
         sock.send(bytes(int(size)))
@@ -290,7 +367,9 @@ def mtu(address):
 
 COMMANDS = {"serve": serve, "open": open_connection, "echo": echo, "close": close, "udp": udp, "ping": ping,
             "finish": finish, "speak": speak, "abort": abort, "hangup": hangup, "hear": hear, "resolve": resolve,
-            "linger": linger, "respond": respond, "shut": shut, "drain": drain, "send": send, "mtu": mtu, "from": open_from, "visit": visit}
+            "linger": linger, "respond": respond, "shut": shut, "drain": drain, "send": send, "mtu": mtu, "from": open_from, "visit": visit,
+            "listen": listen, "accepted": accepted, "write": write, "read": read, "release": release, "vanish": vanish,
+            "deafen": deafen, "undeafen": undeafen, "stray": stray}
 for line in sys.stdin:
     command, *words = line.split()
     try:

@@ -45,6 +45,11 @@ final class ReceivedPacket {
 
     /** Parses a frame; empty if it holds no such packet. */
     static Optional<ReceivedPacket> parse(byte[] frame) {
+        return parseTranslated(frame).filter(found -> !Arrays.equals(found.source(), found.destination()));
+    }
+
+    /** Also accepts equal addresses, which a packet has between two translations if a member calls its own VIP. */
+    static Optional<ReceivedPacket> parseTranslated(byte[] frame) {
         if (frame.length < ETHERNET_BYTES || isMulticast(frame, 0) || isMulticast(frame, 6)) {
             return Optional.empty();
         }
@@ -53,9 +58,7 @@ final class ReceivedPacket {
             case ETHERTYPE_IPV6 -> ipv6(frame);
             default -> Optional.empty();
         };
-        return packet.filter(found -> isUnicastHost(found.source())
-                && isUnicastHost(found.destination())
-                && !Arrays.equals(found.source(), found.destination()));
+        return packet.filter(found -> isUnicastHost(found.source()) && isUnicastHost(found.destination()));
     }
 
     private static boolean isMulticast(byte[] frame, int macAt) {

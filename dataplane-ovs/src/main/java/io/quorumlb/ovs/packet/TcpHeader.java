@@ -14,7 +14,7 @@ public record TcpHeader(int sequence, int acknowledgement, int flags) {
 
     /** Returns the header of a received TCP packet; empty for any other frame. */
     public static Optional<TcpHeader> parse(byte[] frame) {
-        return ReceivedPacket.parse(frame)
+        return ReceivedPacket.parseTranslated(frame)
                 .filter(packet -> packet.protocol() == TCP)
                 .flatMap(packet -> packet.transport(BYTES))
                 .map(header -> {

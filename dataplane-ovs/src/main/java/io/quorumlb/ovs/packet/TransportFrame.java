@@ -47,7 +47,7 @@ public record TransportFrame(
 
     /** Returns the addresses and ports of a received TCP or UDP packet; empty for any other frame. */
     public static Optional<TransportFrame> parse(byte[] frame) {
-        return ReceivedPacket.parse(frame)
+        return ReceivedPacket.parseTranslated(frame)
                 .filter(packet -> (packet.protocol() == TCP || packet.protocol() == UDP)
                         && packet.transportLength() >= UDP_BYTES
                         && packet.transportAt() + UDP_BYTES <= frame.length)

@@ -11,6 +11,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,9 +35,14 @@ public final class SourceNatThread implements AutoCloseable {
     private final NatReplicator replicator;
 
     private SourceNatThread(
-            NatSwitch bridge, ConntrackSockets sockets, NatPeers peers, Supplier<Optional<SourceNatRules>> rules) {
+            NatSwitch bridge,
+            ConntrackSockets sockets,
+            NatPeers peers,
+            Supplier<Optional<SourceNatRules>> rules,
+            LongSupplier nanoTime,
+            InstantSource wallClock) {
         this.rules = rules;
-        replicator = new NatReplicator(bridge, sockets, peers, BootTime::nanos, InstantSource.system(), this::wakeUp);
+        replicator = new NatReplicator(bridge, sockets, peers, nanoTime, wallClock, this::wakeUp);
     }
 
     /**
@@ -46,7 +52,18 @@ public final class SourceNatThread implements AutoCloseable {
      */
     public static SourceNatThread start(
             NatSwitch bridge, ConntrackSockets sockets, NatPeers peers, Supplier<Optional<SourceNatRules>> rules) {
-        var started = new SourceNatThread(bridge, sockets, peers, rules);
+        return start(bridge, sockets, peers, rules, BootTime::nanos, InstantSource.system());
+    }
+
+    /** Starts the thread with other clocks than the host's. */
+    public static SourceNatThread start(
+            NatSwitch bridge,
+            ConntrackSockets sockets,
+            NatPeers peers,
+            Supplier<Optional<SourceNatRules>> rules,
+            LongSupplier nanoTime,
+            InstantSource wallClock) {
+        var started = new SourceNatThread(bridge, sockets, peers, rules, nanoTime, wallClock);
         started.thread.start();
         return started;
     }

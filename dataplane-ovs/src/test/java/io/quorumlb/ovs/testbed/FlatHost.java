@@ -26,7 +26,7 @@ public final class FlatHost implements AutoCloseable {
     public static final String REFUSED = "ConnectionRefusedError";
 
     /** The time to wait for a response that must arrive, even on an overloaded host. */
-    private static final double LONG_SECONDS = (double) Await.HANG.toSeconds();
+    static final double LONG_SECONDS = (double) Await.HANG.toSeconds();
 
     /** The time to wait for a response that must not arrive. */
     private static final double SHORT_SECONDS = 0.4 * FlatNetwork.SLOWNESS;
@@ -67,6 +67,17 @@ public final class FlatHost implements AutoCloseable {
     /** Serves TCP and UDP on a port of all addresses: sends a greeting, then echoes. */
     public void serve(int port) {
         succeed("serve", port);
+    }
+
+    /** Accepts TCP connections on a port of all addresses, and only greets them. */
+    public void listen(int port) {
+        succeed("listen", port);
+    }
+
+    /** Returns the server's socket of a connection to a port of {@link #listen}. */
+    public FlatSocket accepted(Greeting connection) {
+        return new FlatSocket(
+                this, Integer.parseInt(succeed("accepted", connection.client(), connection.clientPort())));
     }
 
     /** Opens a TCP connection from one of this host's addresses, and keeps it open. */
@@ -198,7 +209,7 @@ public final class FlatHost implements AutoCloseable {
         return line.startsWith(ERROR) ? line.substring(ERROR.length()) : line;
     }
 
-    private String succeed(Object... command) {
+    String succeed(Object... command) {
         String line = exchange(command);
         if (line.startsWith(ERROR)) {
             throw new AssertionError("%s: %s: %s".formatted(name, List.of(command), line));

@@ -13,12 +13,14 @@ import io.quorumlb.ovs.sourcenat.SourceNatThread;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.sourcenat.peer.NatPeers;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,6 +35,7 @@ public final class FlatNatController {
     private volatile Optional<SourceNatThread> thread = Optional.empty();
     private volatile Optional<SwitchIntent> installed = Optional.empty();
     private final List<ConnectionReset> resets = new CopyOnWriteArrayList<>();
+    private final AtomicLong skipped = new AtomicLong();
     private volatile boolean failed;
     private volatile boolean mute;
 
@@ -42,7 +45,13 @@ public final class FlatNatController {
     }
 
     void start(OvsDatapath datapath) {
-        thread = Optional.of(SourceNatThread.start(datapath.sourceNat(), sockets(), this::send, this::rules));
+        thread = Optional.of(SourceNatThread.start(
+                datapath.sourceNat(),
+                sockets(),
+                this::send,
+                this::rules,
+                () -> System.nanoTime() + skipped.get(),
+                () -> Instant.now().plusNanos(skipped.get())));
     }
 
     void stop() {
@@ -63,6 +72,11 @@ public final class FlatNatController {
     /** Makes the controller's calls fail, in both directions, while its node counts as live. */
     public void setMute(boolean silent) {
         mute = silent;
+    }
+
+    /** Advances the controller's clocks. Those of conntrack and of the sockets stay. */
+    public void skip(Duration time) {
+        skipped.addAndGet(time.toNanos());
     }
 
     /** Applies an operator's reset, as the Raft log would. */

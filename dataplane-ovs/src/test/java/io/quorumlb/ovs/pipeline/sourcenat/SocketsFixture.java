@@ -1,0 +1,147 @@
+package io.quorumlb.ovs.pipeline.sourcenat;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.ovs.connection.OpenConnections.Count;
+import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.testbed.Conditions;
+import io.quorumlb.ovs.testbed.FlatFixture;
+import io.quorumlb.ovs.testbed.FlatHost;
+import io.quorumlb.ovs.testbed.FlatHost.Greeting;
+import io.quorumlb.ovs.testbed.FlatNode;
+import io.quorumlb.ovs.testbed.FlatSocket;
+import io.quorumlb.ovs.testbed.TrackingFixture;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+
+/**
+ * A pool of one member, whose sockets the test operates like the client's. Any host can be either. Replies go to the node
+ * whose source address they have.
+ */
+abstract class SocketsFixture extends ThreeNodeFixture {
+    /** Longer than the time between two routine probes of a connection. */
+    static final Duration PROBE_PERIOD = Duration.ofMinutes(12);
+
+    private static final int TCP_LISTENER = 1;
+    private static int nextMemberPort = 9000;
+
+    final int memberPort = nextMemberPort++;
+    private final List<Pair> opened = new ArrayList<>();
+
+    @SuppressWarnings("NullAway.Init") // set by serveFrom
+    FlatHost member;
+
+    @SuppressWarnings("NullAway.Init") // set by serveFrom
+    ServedPool served;
+
+    /** Both ends of a connection, with the port that the client sees. */
+    record Pair(FlatSocket client, FlatSocket member, int port) {
+        void assertWorks(int bytes) {
+            assertEquals(FlatHost.OK, client.transferTo(member, bytes), "to the member of " + port);
+            assertEquals(FlatHost.OK, member.transferTo(client, bytes), "to the client of " + port);
+        }
+    }
+
+    /** Returns the hosts that can be members. */
+    static List<FlatHost> servers() {
+        return Stream.concat(net.members().stream(), net.nodes().stream().map(FlatNode::host))
+                .toList();
+    }
+
+    /** Installs the pool on all nodes, and gives the VIP to node 1. */
+    void serveFrom(FlatHost host) throws DatapathException {
+        member = host;
+        host.listen(memberPort);
+        int number = servers().indexOf(host) % 3 + 1;
+        ServedMember plain = pool(number).members().getFirst();
+        boolean isNode = !net.members().contains(host);
+        IpAddress address = isNode ? FlatFixture.node(family, number) : plain.address();
+        Optional<MacAddress> mac = isNode ? Optional.of(FlatFixture.nodeMac(number)) : plain.mac();
+        served = pool(1).with(List.of(new ServedMember(MEMBER_1, address, memberPort, FlatFixture.SEGMENT, mac)));
+        for (FlatNode node : net.nodes()) {
+            install(node);
+            neighbours().forEach(other -> other.steer(FlatFixture.gateway(family, node.number()), node.number()));
+        }
+        moveVip(1);
+    }
+
+    /** Also starts the node's controller, if it is stopped. */
+    void install(FlatNode node) throws DatapathException {
+        node.redirect(new TreeSet<>(List.of(FlatFixture.gateway(family, 1))));
+        node.install(TrackingFixture.intent(node.number(), listeners(POOL), List.of(served)));
+    }
+
+    void moveVip(int node) {
+        neighbours().forEach(host -> host.steer(vip(), node));
+    }
+
+    private static Stream<FlatHost> neighbours() {
+        return Stream.concat(
+                Stream.of(net.client(), net.router(), net.member(1), net.member(2)),
+                net.nodes().stream().map(FlatNode::host));
+    }
+
+    Pair open(FlatHost client) {
+        int port = nextPort++;
+        Greeting greeting = client.connect(vip(), 80, port);
+        var pair = new Pair(new FlatSocket(client, greeting.id()), member.accepted(greeting), port);
+        opened.add(pair);
+        return pair;
+    }
+
+    Pair openCopied(FlatHost client) {
+        Pair pair = open(client);
+        awaitEverywhere(pair.port(), copy -> !copy.isClosed());
+        return pair;
+    }
+
+    /** Returns the number of connections that each node counts; -1 for a node without counts. */
+    static List<Long> counts() {
+        return net.nodes().stream()
+                .map(node -> node.nat()
+                        .replicator()
+                        .openConnections()
+                        .map(open -> open.of(MEMBER_1, TCP_LISTENER))
+                        .map(Count::known)
+                        .orElse(-1L))
+                .toList();
+    }
+
+    static void awaitCounted(long connections) {
+        Conditions.await(
+                () -> counts().stream().allMatch(count -> count == connections),
+                () -> "the nodes count %s instead of %d".formatted(counts(), connections));
+    }
+
+    static void skip(Duration time) {
+        net.nodes().forEach(node -> node.nat().skip(time));
+    }
+
+    /** Returns the member's sockets, without those in TIME_WAIT. */
+    List<String> memberSockets() {
+        return member.namespace()
+                .run("ss", "-Htn", "sport = :" + memberPort)
+                .lines()
+                .toList();
+    }
+
+    /** The next test uses the same IDs, so it must start without connections. */
+    @AfterEach
+    void forgetConnections() {
+        for (Pair pair : opened) {
+            Stream.of(pair.client(), pair.member())
+                    .forEach(socket -> socket.host().result("vanish", socket.id()));
+        }
+        net.nodes().forEach(FlatNode::stopController);
+        net.nodes().forEach(node -> node.ovs().appctl("dpctl/flush-conntrack"));
+    }
+}
