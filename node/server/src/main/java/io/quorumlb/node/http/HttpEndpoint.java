@@ -20,8 +20,8 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.quorumlb.net.Ipv4Address;
-import io.quorumlb.node.connection.ClientTls;
 import io.quorumlb.node.connection.EventLoops;
+import io.quorumlb.node.tls.CipherSuites;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -177,7 +177,7 @@ public final class HttpEndpoint implements AutoCloseable {
                 false,
                 null,
                 // Probes enable RSA key exchange for the whole process. It has no forward secrecy.
-                (_, defaults, supported) -> ClientTls.cheapestFirst(defaults).stream()
+                (_, defaults, supported) -> CipherSuites.cheapestFirst(defaults).stream()
                         .filter(supported::contains)
                         .filter(suite -> !suite.contains("_RSA_WITH_") || suite.contains("DHE_"))
                         .toArray(String[]::new),

@@ -13,15 +13,18 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.netty.util.AsciiString;
 import io.quorumlb.consensus.model.PeerTls;
 import io.quorumlb.consensus.model.RejectedPeer;
+import io.quorumlb.node.tls.CipherSuites;
 import java.util.List;
 import java.util.function.Consumer;
 import javax.net.ssl.KeyManager;
@@ -50,6 +53,7 @@ final class TlsOrPlainText implements InternalProtocolNegotiator.ProtocolNegotia
             secured = InternalProtocolNegotiators.serverTls(GrpcSslContexts.configure(
                             SslContextBuilder.forServer(key).trustManager(trust).clientAuth(ClientAuth.REQUIRE),
                             SslProvider.JDK)
+                    .ciphers(CipherSuites.cheapestFirst(Http2SecurityUtil.CIPHERS), SupportedCipherSuiteFilter.INSTANCE)
                     .build());
         } catch (SSLException e) {
             throw new IllegalStateException("every JDK supports TLS", e);

@@ -64,6 +64,15 @@ public final class TlsCaller {
         }
     }
 
+    /** Returns the cipher suite that a node selects among those offered by a caller with a good certificate. */
+    public static String negotiated(InetSocketAddress port, TestCa ca, String alias, String... suites)
+            throws Exception {
+        try (SSLSocket socket = socket(port, ca, Optional.of(alias))) {
+            socket.setEnabledCipherSuites(suites);
+            return socket.getSession().getCipherSuite();
+        }
+    }
+
     private static void exhaust(Socket socket) throws IOException {
         socket.getOutputStream().write(PREFACE);
         var _ = socket.getInputStream().readAllBytes();

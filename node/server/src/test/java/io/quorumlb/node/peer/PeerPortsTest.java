@@ -155,6 +155,14 @@ class PeerPortsTest {
     }
 
     @Test
+    void peerPortPrefersChaCha20AndAcceptsAes() throws Exception {
+        String aes = "TLS_AES_128_GCM_SHA256";
+        String chaCha = "TLS_CHACHA20_POLY1305_SHA256";
+        assertEquals(chaCha, TlsCaller.negotiated(address("peer"), ca, "n2", aes, chaCha));
+        assertEquals(aes, TlsCaller.negotiated(address("peer"), ca, "n2", aes));
+    }
+
+    @Test
     void certificateRenewalNeedsNoRestart() throws Exception {
         var before = TlsCaller.shown(address("raft"), ca, "n2");
         assertEquals(before, TlsCaller.shown(address("peer"), ca, "n2"));

@@ -377,7 +377,7 @@ final class PackageTable {
                         "proto.v1")
                 .with(PROTOBUF, GRPC, NETTY, SLF4J);
         // jdk.net provides the peer credentials of a unix socket.
-        shell("node.connection", "consensus.model", "linux").with(PROTOBUF, GRPC, NETTY, SLF4J, "jdk.net");
+        shell("node.connection", "node.tls", "consensus.model", "linux").with(PROTOBUF, GRPC, NETTY, SLF4J, "jdk.net");
         shell(
                         "node.access",
                         "text",
@@ -449,7 +449,7 @@ final class PackageTable {
                         "consensus.model",
                         "proto.v1")
                 .with(PROTOBUF, GRPC, SLF4J);
-        shell("node.http", "node.connection", "maglev", "net").with("io.netty", SLF4J);
+        shell("node.http", "node.connection", "node.tls", "maglev", "net").with("io.netty", SLF4J);
         shell("node.webui", "node.http");
         shell("node.json", "node.connection", "node.http").with(PROTOBUF, "com.google.rpc", GRPC, JACKSON, SLF4J);
         shell("node.announce", "node.core", "maglev", "net");
