@@ -14,6 +14,7 @@ public final class Errno {
     public static final int EBUSY = 16;
     public static final int EEXIST = 17;
     public static final int ENODEV = 19;
+    public static final int EINVAL = 22;
     public static final int EPROTO = 71;
     public static final int EOPNOTSUPP = 95;
     public static final int EADDRINUSE = 98;
@@ -34,7 +35,7 @@ public final class Errno {
             case EBUSY -> "EBUSY, busy";
             case EEXIST -> "EEXIST, already exists";
             case ENODEV -> "ENODEV, no such interface";
-            case 22 -> "EINVAL, invalid argument";
+            case EINVAL -> "EINVAL, invalid argument";
             case 23 -> "ENFILE, too many open files in the system";
             case 24 -> "EMFILE, too many open files in this process";
             case EPROTO -> "EPROTO, malformed response";

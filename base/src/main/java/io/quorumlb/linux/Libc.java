@@ -48,8 +48,13 @@ public final class Libc {
     private static final MethodHandle CLOSE = function("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
     private static final MethodHandle SETPRIORITY =
             function("setpriority", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
-    private static final MethodHandle CLOCK_GETTIME =
-            function("clock_gettime", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS));
+
+    /** Returns at once, so it may write to an array on the heap. */
+    private static final MethodHandle CLOCK_GETTIME = LINKER.downcallHandle(
+            LINKER.defaultLookup().findOrThrow("clock_gettime"),
+            FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS),
+            Linker.Option.critical(true));
+
     private static final MethodHandle IF_NAMETOINDEX =
             function("if_nametoindex", FunctionDescriptor.of(JAVA_INT, ADDRESS));
 
@@ -189,13 +194,20 @@ public final class Libc {
         var _ = call("setpriority", state -> (int) SETPRIORITY.invokeExact(state, PRIO_PROCESS, 0, nice));
     }
 
-    /** Returns the time of a clock, in nanoseconds. */
+    /** Returns the time of a clock, in nanoseconds. Callers read it for every connection, so it allocates no native memory. */
     public static long clockGettime(int clock) throws LinuxException {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment timespec = arena.allocate(JAVA_LONG, 2);
-            var _ = call("clock_gettime", state -> (int) CLOCK_GETTIME.invokeExact(state, clock, timespec));
-            return TimeUnit.SECONDS.toNanos(timespec.getAtIndex(JAVA_LONG, 0)) + timespec.getAtIndex(JAVA_LONG, 1);
+        long[] timespec = new long[2];
+        int result;
+        try {
+            result = (int) CLOCK_GETTIME.invokeExact(clock, MemorySegment.ofArray(timespec));
+        } catch (Throwable impossible) {
+            throw unexpected("clock_gettime", impossible);
         }
+        if (result < 0) {
+            // With a valid buffer, the only error is an unknown clock.
+            throw new LinuxException("clock_gettime", Errno.EINVAL);
+        }
+        return TimeUnit.SECONDS.toNanos(timespec[0]) + timespec[1];
     }
 
     public static int ifNametoindex(String name) throws LinuxException {

@@ -1,5 +1,7 @@
 package io.quorumlb.net;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * An IPv4 address.
  *
@@ -61,6 +63,17 @@ public record Ipv4Address(int bits) implements IpAddress {
             case Ipv4Address(int otherBits) -> Integer.compareUnsigned(bits, otherBits);
             case Ipv6Address _ -> -1;
         };
+    }
+
+    /** A record's own methods are chains of method handles, which the C1 compiler does not inline. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Ipv4Address address && bits == address.bits;
+    }
+
+    @Override
+    public int hashCode() {
+        return bits;
     }
 
     /** Returns dotted decimal. */

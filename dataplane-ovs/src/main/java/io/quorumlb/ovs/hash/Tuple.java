@@ -1,6 +1,7 @@
 package io.quorumlb.ovs.hash;
 
 import io.quorumlb.net.IpAddress;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The five-tuple of a packet: the input of the packet hashes.
@@ -56,6 +57,23 @@ public record Tuple(IpAddress source, IpAddress destination, int protocol, int s
         if (port < 0 || port > PORT_MAX) {
             throw new IllegalArgumentException("%s must be 0..%d, got %d".formatted(name, PORT_MAX, port));
         }
+    }
+
+    /** Every connection is a key of several maps, and the C1 compiler does not inline a record's own methods. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Tuple tuple
+                && sourcePort == tuple.sourcePort
+                && destinationPort == tuple.destinationPort
+                && protocol == tuple.protocol
+                && source.equals(tuple.source)
+                && destination.equals(tuple.destination);
+    }
+
+    @Override
+    public int hashCode() {
+        return (((source.hashCode() * 31 + destination.hashCode()) * 31 + protocol) * 31 + sourcePort) * 31
+                + destinationPort;
     }
 
     /** Returns a readable form, for example {@code tcp 10.40.0.10:4711 > 10.99.0.10:80}. */

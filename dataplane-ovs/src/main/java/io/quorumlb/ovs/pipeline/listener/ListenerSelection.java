@@ -6,7 +6,6 @@ import io.quorumlb.net.Traffic;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,9 +23,15 @@ public final class ListenerSelection {
 
     /** Returns the listener of a packet among some that include all those of its VIP. */
     public static Optional<ServedListener> of(List<ServedListener> listeners, Tuple tuple) {
-        return listeners.stream()
-                .filter(listener -> matches(listener, tuple))
-                .min(Comparator.comparingInt(listener -> width(listener.traffic())));
+        // A loop, because this runs several times for each copied connection.
+        ServedListener narrowest = null;
+        for (ServedListener listener : listeners) {
+            if (matches(listener, tuple)
+                    && (narrowest == null || width(listener.traffic()) < width(narrowest.traffic()))) {
+                narrowest = listener;
+            }
+        }
+        return Optional.ofNullable(narrowest);
     }
 
     private static boolean matches(ServedListener listener, Tuple tuple) {
