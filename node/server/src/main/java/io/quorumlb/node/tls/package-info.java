@@ -1,4 +1,4 @@
-/** Loads and reloads the certificates and keys of a node, for clients and for peers. */
+/** Loads and reloads the certificates and keys of a node, for clients and for peers, and orders their cipher suites. */
 @NullMarked
 package io.quorumlb.node.tls;
 
