@@ -6,6 +6,7 @@ final class Ctnetlink {
     static final int MSG_NEW = 1 << 8;
     static final int MSG_GET = 1 << 8 | 1;
     static final int MSG_DELETE = 1 << 8 | 2;
+    static final int MSG_GET_STATS = 1 << 8 | 5;
 
     static final int CTA_TUPLE_ORIG = 1;
     static final int CTA_TUPLE_REPLY = 2;
@@ -40,6 +41,9 @@ final class Ctnetlink {
     static final int CTA_PROTOINFO_TCP_STATE = 1;
     static final int CTA_PROTOINFO_TCP_FLAGS_ORIGINAL = 4;
     static final int CTA_PROTOINFO_TCP_FLAGS_REPLY = 5;
+
+    static final int CTA_STATS_GLOBAL_ENTRIES = 1;
+    static final int CTA_STATS_GLOBAL_MAX_ENTRIES = 2;
 
     static final int IPS_SEEN_REPLY = 0x2;
     static final int IPS_ASSURED = 0x4;

@@ -32,9 +32,13 @@ final class RequestEncoder {
         }
     }
 
+    void dumpAll() {
+        out.message(Ctnetlink.MSG_GET, NetlinkBatch.NLM_F_DUMP).bytes(Netlink.AF_UNSPEC, 0, 0, 0);
+    }
+
     /** Linux filters a dump by zone only from version 6.8. */
     void dump(int zone, Bits mark) {
-        out.message(Ctnetlink.MSG_GET, NetlinkBatch.NLM_F_DUMP).bytes(Netlink.AF_UNSPEC, 0, 0, 0);
+        dumpAll();
         out.networkShortAttribute(Ctnetlink.CTA_ZONE, zone);
         mark(mark);
     }
@@ -53,13 +57,19 @@ final class RequestEncoder {
         int flags = NetlinkBatch.NLM_F_CREATE | NetlinkBatch.NLM_F_EXCL;
         select(Ctnetlink.MSG_NEW, flags, entry.zone(), entry.original());
         tuple(Ctnetlink.CTA_TUPLE_REPLY, entry.original().reversed());
-        nat(Ctnetlink.CTA_NAT_DST, entry.reply().source(), entry.reply().sourcePort());
-        nat(Ctnetlink.CTA_NAT_SRC, entry.reply().destination(), entry.reply().destinationPort());
         boolean tcp = entry.original().protocol() == Protocol.TCP.number();
+        boolean udp = entry.original().protocol() == Protocol.UDP.number();
+        if (tcp || udp) {
+            nat(Ctnetlink.CTA_NAT_DST, entry.reply().source(), entry.reply().sourcePort());
+            nat(
+                    Ctnetlink.CTA_NAT_SRC,
+                    entry.reply().destination(),
+                    entry.reply().destinationPort());
+        }
         // A full table evicts no assured entry. Linux assures a UDP flow once it has seen a stream of packets.
         out.networkAttribute(
                 Ctnetlink.CTA_STATUS,
-                Ctnetlink.IPS_CONFIRMED | Ctnetlink.IPS_SEEN_REPLY | (tcp ? Ctnetlink.IPS_ASSURED : 0));
+                Ctnetlink.IPS_CONFIRMED | Ctnetlink.IPS_SEEN_REPLY | (udp ? 0 : Ctnetlink.IPS_ASSURED));
         out.networkAttribute(Ctnetlink.CTA_TIMEOUT, entry.secondsLeft());
         out.networkAttribute(Ctnetlink.CTA_MARK, entry.mark());
         if ((entry.labelHigh() | entry.labelLow()) != 0) {

@@ -16,4 +16,9 @@ public final class KernelConntrack {
     public static long entriesMax() throws IOException {
         return Sysctls.read(ConntrackSysctl.ROOT, "net.netfilter.nf_conntrack_max");
     }
+
+    /** Returns the number of buckets of the hash table, which all network namespaces share. */
+    public static long buckets() throws IOException {
+        return Sysctls.read(ConntrackSysctl.ROOT, "net.netfilter.nf_conntrack_buckets");
+    }
 }

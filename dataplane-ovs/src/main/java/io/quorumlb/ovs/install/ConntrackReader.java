@@ -26,8 +26,6 @@ import org.jspecify.annotations.Nullable;
  * seconds.
  */
 final class ConntrackReader implements AutoCloseable {
-    private static final int KERNEL_BATCH_SIZE = 4096;
-
     /** A control connection, and the type that the bridge had when it was opened. */
     private record Session(UnixControl control, DatapathType datapath) {}
 
@@ -66,7 +64,12 @@ final class ConntrackReader implements AutoCloseable {
             throws DatapathException, E {
         try (var dump = new ConntrackDump(kernel, zone, Bits.NONE)) {
             while (!dump.isDone()) {
-                consumer.accept(nextBatch(dump));
+                // The consumer writes and deletes, so it gets each batch while that is current.
+                List<StoredEntry> batch = new ArrayList<>();
+                dump.next().forEach(found -> toStored(found).ifPresent(batch::add));
+                if (!batch.isEmpty()) {
+                    consumer.accept(batch);
+                }
             }
         } catch (LinuxException failed) {
             throw failure("list conntrack zone " + zone, failed);
@@ -93,15 +96,6 @@ final class ConntrackReader implements AutoCloseable {
         } finally {
             lock.unlock();
         }
-    }
-
-    /** Returns the next entries of the connection table in a dump; about {@link #KERNEL_BATCH_SIZE} before its end. */
-    private static List<StoredEntry> nextBatch(ConntrackDump dump) throws LinuxException {
-        List<StoredEntry> batch = new ArrayList<>();
-        while (!dump.isDone() && batch.size() < KERNEL_BATCH_SIZE) {
-            dump.next().forEach(found -> toStored(found).ifPresent(batch::add));
-        }
-        return batch;
     }
 
     /** Returns empty for an entry with a translation or without a listener, which is not part of the table. */

@@ -31,7 +31,7 @@ public interface NatTable extends AutoCloseable {
     interface Listing extends AutoCloseable {
         boolean isDone();
 
-        /** Returns the next few hundred connections at most. */
+        /** Returns the next few hundred connections at most, as they are now. A later step must read them again to write. */
         List<ClientSide> next() throws DatapathException;
 
         @Override

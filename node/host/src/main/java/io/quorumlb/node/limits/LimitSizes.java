@@ -10,7 +10,7 @@ final class LimitSizes {
     /** Limits the buckets, which are allocated at once and which each dump scans, even if the table is empty. */
     private static final long CONNTRACK_ENTRIES_MAX = 1 << 24;
 
-    /** A larger table shares its buckets. */
+    /** A larger table shares its buckets. They are sized once, because a resize stops all packets while it rehashes. */
     private static final long UNSHARED_BUCKETS_MAX = 1 << 20;
 
     private static final long ENTRIES_PER_BUCKET_MAX = 4;
