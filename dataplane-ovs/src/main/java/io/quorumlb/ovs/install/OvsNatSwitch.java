@@ -25,6 +25,9 @@ final class OvsNatSwitch implements NatSwitch {
     /** The switch sends nothing until it has formatted the whole zone. */
     private static final Duration LISTING_TIMEOUT = Duration.ofSeconds(30);
 
+    /** Count the overflows of the switch's two queues: from the forwarding threads, and to the controller. */
+    private static final List<String> LOSS_COUNTERS = List.of("packet_in_overflow", "rconn_overflow");
+
     /** Reads the number of packets that a meter has dropped. */
     @FunctionalInterface
     interface Meters {
@@ -87,8 +90,12 @@ final class OvsNatSwitch implements NatSwitch {
     public long losses() throws DatapathException {
         long metered = ShieldedCall.run(() -> meters.drops(SourceNatFlows.REPORT_METER.id()));
         try (var control = UnixControl.open(bridge.controlSocket(), bridge.timeout())) {
-            String unsent = control.call("coverage/read-counter", "rconn_overflow");
-            return overflows.get() + metered + Long.parseLong(unsent.strip());
+            long lost = overflows.get() + metered;
+            for (String counter : LOSS_COUNTERS) {
+                lost += Long.parseLong(
+                        control.call("coverage/read-counter", counter).strip());
+            }
+            return lost;
         } catch (UnixControlException | NumberFormatException failed) {
             throw failure("count the lost packet-ins", failed);
         }

@@ -94,6 +94,7 @@ public final class BridgeEditor implements AutoCloseable {
         return new SwitchLayout.Bridge(
                 OvsdbValues.text(row, "datapath_type"),
                 OvsdbValues.text(row, "fail_mode"),
+                OvsdbValues.map(row, "other_config"),
                 OvsdbValues.map(row, "external_ids"),
                 found);
     }

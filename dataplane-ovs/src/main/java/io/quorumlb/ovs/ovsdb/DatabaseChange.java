@@ -2,6 +2,7 @@ package io.quorumlb.ovs.ovsdb;
 
 import io.quorumlb.net.MacAddress;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -30,6 +31,17 @@ public sealed interface DatabaseChange {
         /** Returns true for a version before 3.5, from which Open vSwitch tracks them by default. */
         public static boolean isNeededBy(String version) {
             return version.matches("(2\\.[0-9]+|3\\.[0-4])([^0-9].*)?");
+        }
+    }
+
+    /** Gives an existing bridge the longest packet-in queue. It keeps its flows and its OpenFlow connections. */
+    record LengthenPacketInQueue() implements DatabaseChange {
+        /** The maximum. A burst of source NAT connections overflows the default of 100 packet-ins. */
+        static final SortedMap<String, String> SETTING =
+                Collections.unmodifiableSortedMap(new TreeMap<>(Map.of("controller-queue-size", "512")));
+
+        public static boolean isNeededBy(SwitchLayout.Bridge bridge) {
+            return !bridge.settings().entrySet().containsAll(SETTING.entrySet());
         }
     }
 

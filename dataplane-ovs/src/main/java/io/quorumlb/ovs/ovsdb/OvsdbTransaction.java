@@ -28,9 +28,6 @@ final class OvsdbTransaction {
     private static final String DELETE = "delete";
     private static final int FLOW_TABLES = 254;
 
-    /** The maximum. A burst of source NAT connections overflows the default of 100 packet-ins. */
-    private static final String PACKET_IN_QUEUE = "512";
-
     private final ArrayNode operations = JSON.createArrayNode();
     private int names;
 
@@ -69,6 +66,11 @@ final class OvsdbTransaction {
         switch (change) {
             case DatabaseChange.AddBridge added -> addBridge(bridge, added);
             case DatabaseChange.TrackIpv6Sources() -> trackIpv6Sources(bridge);
+            case DatabaseChange.LengthenPacketInQueue() -> {
+                SortedMap<String, String> setting = DatabaseChange.LengthenPacketInQueue.SETTING;
+                mutate(on("mutate", BRIDGE, bridge), OTHER_CONFIG, DELETE, set(setting.keySet()));
+                mutate(on("mutate", BRIDGE, bridge), OTHER_CONFIG, INSERT, map(setting));
+            }
             case DatabaseChange.RemoveBridge() -> // OVSDB garbage-collects unreferenced rows
                 mutate(onAll("mutate", SWITCH), "bridges", DELETE, reference("uuid", ids.getOrDefault("", "")));
             case DatabaseChange.AddPort added -> {
@@ -107,9 +109,9 @@ final class OvsdbTransaction {
                 .put("fail_mode", "secure")
                 .put("protocols", "OpenFlow15");
         row.set("ports", port);
-        row.set(
-                OTHER_CONFIG,
-                map(new TreeMap<>(Map.of("disable-in-band", "true", "controller-queue-size", PACKET_IN_QUEUE))));
+        SortedMap<String, String> settings = new TreeMap<>(DatabaseChange.LengthenPacketInQueue.SETTING);
+        settings.put("disable-in-band", "true");
+        row.set(OTHER_CONFIG, map(settings));
         row.set(EXTERNAL_IDS, map(added.externalIds()));
         mutate(onAll("mutate", SWITCH), "bridges", INSERT, insert(BRIDGE, row));
     }

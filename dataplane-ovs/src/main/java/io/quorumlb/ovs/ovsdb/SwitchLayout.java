@@ -29,15 +29,18 @@ public record SwitchLayout(
      *
      * @param datapathType such as {@code netdev}
      * @param failMode such as {@code secure}; empty if it is not set
+     * @param settings the bridge's {@code other_config}
      * @param externalIds the bridge's {@code external_ids}
      * @param ports ports by name, including the bridge's local port
      */
     public record Bridge(
             String datapathType,
             String failMode,
+            SortedMap<String, String> settings,
             SortedMap<String, String> externalIds,
             SortedMap<String, Port> ports) {
         public Bridge {
+            settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
             externalIds = Collections.unmodifiableSortedMap(new TreeMap<>(externalIds));
             ports = Collections.unmodifiableSortedMap(new TreeMap<>(ports));
         }

@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * Reconciles the host network with the result of setup while the node runs. Each restart of the switch resets part of
  * it, and a reload of the host firewall removes the ingress guard. A network manager can re-create a shared
  * interface or change its MAC address or MTU, which its veth pair must follow. If setup never ran, no interface is touched.
- * Interfaces are read only after the kernel has reported a change. The conntrack sysctls or, on the userspace datapath, the zones' timeouts are reconciled with or without setup.
+ * Interfaces are read only after the kernel has reported a change. The conntrack sysctls or, on the userspace datapath, the zones' timeouts, and the bridge's packet-in queue are reconciled with or without setup.
  */
 public final class NetworkReconciler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkReconciler.class);
@@ -62,8 +63,8 @@ public final class NetworkReconciler implements AutoCloseable {
     private final Set<SharedLink> sharedSetUp = new HashSet<>();
     /** The index of each link's veth end that is known to be attached to the bridge. */
     private final Map<SharedLink, Integer> attachedIndexes = new HashMap<>();
-    /** The PID of the switch whose version is known to be in its database. */
-    private String recordedPid = "";
+    /** For each setting in the database, the PID of the switch under which it was last found correct. */
+    private final Map<String, String> checkedPids = new HashMap<>();
     /** True if one of the internal ports existed at the last check. */
     private boolean portsSetUp;
 
@@ -156,8 +157,9 @@ public final class NetworkReconciler implements AutoCloseable {
                     && !ensure("ingress guard", () -> guard.loaded() ? "" : "was missing", guard::load)) {
                 changes.mark(Part.INGRESS_RULES);
             }
-            ensure("switch version", this::unknownVersion, this::recordVersion);
+            reconcileDatabase("switch version", SwitchTasks::version);
         }
+        reconcileDatabase("packet-in queue", SwitchTasks::packetInQueue);
         if (settings.datapathType() == DatapathType.NETDEV) {
             zoneTimeouts.audit();
         }
@@ -290,26 +292,29 @@ public final class NetworkReconciler implements AutoCloseable {
     }
 
     /**
-     * Checks the version in the database once per switch process. Debian's start script records it only when it also
-     * starts the database.
+     * Checks a setting in the database once per switch process. Debian's start script records the version only when it
+     * also starts the database.
      */
-    private String unknownVersion() throws IOException, LinuxException {
+    private void reconcileDatabase(String subject, Function<SwitchTasks, SetupTask> task) {
+        ensure(subject, () -> databaseDrift(subject, task), () -> {
+            try (var configuration = OvsdbSession.open(settings)) {
+                task.apply(new SwitchTasks(settings, configuration)).action().run();
+            }
+        });
+    }
+
+    private String databaseDrift(String subject, Function<SwitchTasks, SetupTask> task)
+            throws IOException, LinuxException {
         String now = switchPid();
-        if (now.isEmpty() || now.equals(recordedPid)) {
+        if (now.isEmpty() || now.equals(checkedPids.get(subject))) {
             return "";
         }
         try (var configuration = OvsdbSession.open(settings)) {
-            if (new SwitchTasks(settings, configuration).version().done().holds()) {
-                recordedPid = now;
+            if (task.apply(new SwitchTasks(settings, configuration)).done().holds()) {
+                checkedPids.put(subject, now);
                 return "";
             }
             return "was outdated in the database";
-        }
-    }
-
-    private void recordVersion() throws IOException, LinuxException {
-        try (var configuration = OvsdbSession.open(settings)) {
-            new SwitchTasks(settings, configuration).version().action().run();
         }
     }
 

@@ -53,7 +53,7 @@ final class SwitchTasks {
         }
     }
 
-    /** An existing bridge is used if it matches, and is never modified, because that would flush its flows. */
+    /** An existing bridge is used if it matches. A change of its fail mode or datapath would flush its flows. */
     private boolean hasBridge() throws IOException {
         Optional<SwitchLayout.Bridge> found = configuration.layout().bridge();
         if (found.isEmpty()) {
@@ -171,6 +171,18 @@ final class SwitchTasks {
                 ? "AF_XDP needs a driver with native XDP and, in a container, the capabilities NET_ADMIN, NET_RAW, SYS_ADMIN"
                         + " and IPC_LOCK; or set dataplane.portType to af_packet"
                 : "see the ovs-vswitchd log";
+    }
+
+    /** Returns the task that updates a bridge of an earlier release, or one that an administrator has created. */
+    SetupTask packetInQueue() {
+        return new SetupTask(
+                "the bridge has the longest packet-in queue",
+                () -> configuration
+                        .layout()
+                        .bridge()
+                        .filter(DatabaseChange.LengthenPacketInQueue::isNeededBy)
+                        .isEmpty(),
+                () -> configuration.change(new DatabaseChange.LengthenPacketInQueue()));
     }
 
     /** Returns the task that records the switch's version, which controllers check for compatibility. */

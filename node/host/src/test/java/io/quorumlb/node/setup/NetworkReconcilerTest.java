@@ -117,10 +117,12 @@ class NetworkReconcilerTest {
                     awaitCheck(machine, good);
 
                     ovs.vsctl("set", "Open_vSwitch", ".", "ovs_version=0.1");
+                    ovs.vsctl("set", "Bridge", "br-lb", "other_config:controller-queue-size=100");
                     ovs.kill();
                     ovs.restart("uplink");
                     awaitCheck(machine, good);
                     ovs.vsctl("wait-until", "Open_vSwitch", ".", "ovs_version!=\"0.1\"");
+                    ovs.vsctl("wait-until", "Bridge", "br-lb", "other_config:controller-queue-size=512");
                 } finally {
                     node.destroy();
                 }
