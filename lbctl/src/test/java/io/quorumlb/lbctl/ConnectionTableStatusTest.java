@@ -1,11 +1,14 @@
 package io.quorumlb.lbctl;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.lbctl.output.ClusterStatusView;
 import io.quorumlb.proto.v1.ConnectionTableState;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.GetNodeStatusResponse;
 import io.quorumlb.proto.v1.NodeStatus;
+import io.quorumlb.proto.v1.SourceNatReport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +32,16 @@ class ConnectionTableStatusTest {
         String out = show(ConnectionTableState.CONNECTION_TABLE_STATE_FILLING, "it was paused");
 
         assertTrue(out.contains("connection table filling because it was paused"), out);
+    }
+
+    @Test
+    void unknownNumberOfUnprotectedConnectionsIsShownAsSuch() {
+        var report = SourceNatReport.newBuilder().setUnprotectedConnections(1).setUnknownReason("copying has stalled");
+        assertEquals("unknown (copying has stalled)", ClusterStatusView.unprotected(report.build()));
+        assertEquals(
+                "at least 12 (copying has stalled)",
+                ClusterStatusView.unprotected(
+                        report.setUnprotectedConnections(12).build()));
     }
 
     @Test

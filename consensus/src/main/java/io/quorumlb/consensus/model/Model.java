@@ -340,6 +340,12 @@ public final class Model {
         return pool == null ? Forwarding.NAT : pool.forwarding();
     }
 
+    /** Returns true if the pool of a listener uses source NAT. */
+    public boolean hasSourceNatListener() {
+        return listeners().values().stream()
+                .anyMatch(listener -> forwardingOf(listener.poolId()) == Forwarding.SOURCE_NAT);
+    }
+
     /** Returns the pools that follow the named pool, by ID. */
     List<Pool> linkedPoolsOf(String pool) {
         return index.linkedPoolsBySource.get().getOrDefault(pool, List.of());

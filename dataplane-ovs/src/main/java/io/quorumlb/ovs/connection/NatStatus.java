@@ -10,20 +10,41 @@ import java.util.TreeMap;
  *
  * @param unprotected the connections that this node has opened more than about a second ago, and that a live peer lacks.
  *     Without a live peer, all of them
+ * @param unknown present if there may be more of them, and more open connections than the node counts
  * @param peers by name
  * @param counts the open connections that the switch has, with the other nodes' copies, as of the last listing. Short
  *     connections are missing
  */
-public record NatStatus(long unprotected, SortedMap<String, Peer> peers, EntryCounts counts, Totals totals) {
-    /** The state of a node without source NAT. */
-    public static final NatStatus NONE = new NatStatus(0, new TreeMap<>(), EntryCounts.NONE, new Totals(0, 0, 0, 0));
+public record NatStatus(
+        long unprotected, Optional<Unknown> unknown, SortedMap<String, Peer> peers, EntryCounts counts, Totals totals) {
+    /** The state of a node that is known to have no connection and no peer. */
+    public static final NatStatus NONE =
+            new NatStatus(0, Optional.empty(), new TreeMap<>(), EntryCounts.NONE, new Totals(0, 0, 0, 0));
+
+    /** The reasons why a controller does not know all of its connections. */
+    public enum Unknown {
+        STARTING("copying is starting"),
+        FAILED("copying has failed"),
+        STALLED("copying has stalled"),
+        LOST_REPORTS("reports of new connections are lost or unread");
+
+        private final String description;
+
+        Unknown(String description) {
+            this.description = description;
+        }
+
+        public String description() {
+            return description;
+        }
+    }
 
     /**
      * The replication state of one peer.
      *
      * @param missing the number of this node's connections that it lacks
      * @param behind whether it awaits a listing of all connections
-     * @param failure the reason why the last call has failed, if it has
+     * @param failure the reason why it does not store copies, if there is one
      */
     public record Peer(long missing, boolean behind, Optional<String> failure) {}
 
@@ -39,5 +60,10 @@ public record NatStatus(long unprotected, SortedMap<String, Peer> peers, EntryCo
 
     public NatStatus {
         peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
+    }
+
+    /** Returns the state of a controller that has no open table. */
+    public static NatStatus closed(Unknown reason, Totals totals) {
+        return new NatStatus(0, Optional.of(reason), new TreeMap<>(), EntryCounts.NONE, totals);
     }
 }

@@ -4,7 +4,7 @@ import java.io.Serial;
 import java.util.Objects;
 
 /** The switch could not be read or changed. The message gives the reason, for an operator. */
-public final class DatapathException extends Exception {
+public class DatapathException extends Exception {
     @Serial
     private static final long serialVersionUID = 1L;
 

@@ -24,6 +24,11 @@ public interface NatSwitch {
     /** Executes packet-outs and deletions of conntrack entries in order, and returns when the switch has done so. */
     void execute(List<? extends PacketInResponse> requests) throws DatapathException;
 
+    /** Returns the free entries of the fullest of some zones of the userspace datapath. The default is for no limit. */
+    default long room(List<Integer> zones) throws DatapathException {
+        return Long.MAX_VALUE;
+    }
+
     /** Returns the table of client entries. */
     ClientTable clients();
 

@@ -3,6 +3,7 @@ package io.quorumlb.ovs.install;
 import io.quorumlb.linux.conntrack.ConntrackEntry;
 import io.quorumlb.ovs.openflow.IncomingFrame;
 import io.quorumlb.ovs.openflow.PacketInResponse;
+import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatFlows;
 import io.quorumlb.ovs.unixctl.LongOutput;
 import io.quorumlb.ovs.unixctl.UnixControl;
@@ -14,6 +15,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** The part of an Open vSwitch bridge that the controller of source NAT uses. */
 final class OvsNatSwitch implements NatSwitch {
@@ -108,6 +110,16 @@ final class OvsNatSwitch implements NatSwitch {
                 requests.execute(batch);
                 return batch;
             });
+        }
+    }
+
+    @Override
+    public long room(List<Integer> zones) throws DatapathException {
+        try (var control = UnixControl.open(bridge.controlSocket(), bridge.timeout())) {
+            String selection = zones.stream().map(String::valueOf).collect(Collectors.joining(",", "zone=", ""));
+            return TrackedConnections.parseRoom(control.call("dpctl/ct-get-limits", "netdev@ovs-netdev", selection));
+        } catch (UnixControlException failed) {
+            throw failure("count the conntrack entries", failed);
         }
     }
 

@@ -5,8 +5,8 @@ import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 import io.quorumlb.linux.conntrack.ConntrackSockets;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
-import io.quorumlb.ovs.connection.EntryCounts;
 import io.quorumlb.ovs.connection.NatStatus;
+import io.quorumlb.ovs.connection.NatStatus.Unknown;
 import io.quorumlb.ovs.connection.OpenConnections;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.DatapathException;
@@ -17,6 +17,7 @@ import io.quorumlb.ovs.sourcenat.context.NatContext;
 import io.quorumlb.ovs.sourcenat.context.NatScope;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.sourcenat.peer.NatPeers;
+import io.quorumlb.ovs.sourcenat.peer.TableFullException;
 import io.quorumlb.ovs.sourcenat.query.ConnectionQuery;
 import io.quorumlb.ovs.sourcenat.table.KernelNatTable;
 import io.quorumlb.ovs.sourcenat.table.NatTable;
@@ -26,7 +27,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -59,6 +59,9 @@ public final class NatReplicator implements AutoCloseable {
     /** The time for which a change of the flows or a query waits for a step to end. A slow step usually waits for the switch too. */
     private static final Duration CHANGE_WAIT = Duration.ofSeconds(1);
 
+    /** After this time without a step, the status lacks connections that are unprotected by now. */
+    private static final long STALL = TimeUnit.SECONDS.toNanos(2);
+
     private static final Duration DELAY_MIN = Duration.ofMillis(1);
 
     /** The copies of all lasting connections, for a node with an empty table. For one thread. */
@@ -80,8 +83,11 @@ public final class NatReplicator implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock(true);
     private @Nullable NatScope scope;
     private @Nullable NatSession session;
-    private volatile NatStatus status = NatStatus.NONE;
+    private volatile NatStatus status = NatStatus.closed(Unknown.STARTING, NatStatus.NONE.totals());
     private volatile Optional<OpenConnections> counts = Optional.empty();
+
+    /** The time at which the last completed step has started to read the reports. */
+    private volatile long steppedAt;
 
     /**
      * Creates a replicator that has not contacted the switch yet.
@@ -120,7 +126,7 @@ public final class NatReplicator implements AutoCloseable {
             return delay;
         } finally {
             if (failed) {
-                closeSession();
+                closeSession(Unknown.FAILED);
             }
             lock.unlock();
         }
@@ -131,7 +137,7 @@ public final class NatReplicator implements AutoCloseable {
         context.deliverResults();
         NatSession open = session;
         if (!active && (open == null || !open.isEnding())) {
-            closeSession();
+            closeSession(Unknown.STARTING);
             moves.clear();
             while (context.bridge().poll().isPresent()) {
                 // Without source NAT these packets belong to no connection.
@@ -142,9 +148,11 @@ public final class NatReplicator implements AutoCloseable {
             open = new NatSession(context, openTable(rules.intent()), moves);
             session = open;
         }
+        long start = nanoTime.getAsLong();
         Optional<Duration> pause = open.step();
-        status = open.status();
         counts = open.open();
+        status = open.status();
+        steppedAt = start;
         Duration delay = open.isWaiting() ? WAITING_DELAY : POLL_DELAY;
         return pause.filter(time -> time.compareTo(delay) < 0)
                 .map(time -> time.plus(DELAY_MIN))
@@ -161,7 +169,7 @@ public final class NatReplicator implements AutoCloseable {
         context.use(current);
         if (before != null
                 && before.rules().intent().datapath() != rules.intent().datapath()) {
-            closeSession();
+            closeSession(Unknown.STARTING);
         }
         if (before != null && session != null) {
             session.onChange(before);
@@ -186,16 +194,21 @@ public final class NatReplicator implements AutoCloseable {
      * Handles the request of a peer, or stores a part of its {@link Transfer}. Returns the wanted connections that this
      * switch has.
      *
+     * @throws TableFullException if the table had no room for some copies; it has handled the others
      * @throws DatapathException if the switch has failed, has no flows for source NAT yet, or may have a wanted
      *     connection whose report was lost
      */
     public List<NatCopy> receive(NatPeers.Request request) throws DatapathException {
-        Optional<List<NatCopy>> conclusive = withSession(open -> {
-            List<NatCopy> found = open.receive(request);
-            return open.isConclusive(request, found) ? Optional.of(found) : Optional.empty();
+        Optional<NatPeers.Done> conclusive = withSession(open -> {
+            NatPeers.Done done = open.receive(request);
+            return open.isConclusive(request, done.found()) ? Optional.of(done) : Optional.empty();
         });
-        return conclusive.orElseThrow(() -> new DatapathException(
+        NatPeers.Done done = conclusive.orElseThrow(() -> new DatapathException(
                 DatapathException.Outcome.UNKNOWN, "the switch has lost reports of source NAT connections"));
+        if (!done.rejected().isEmpty()) {
+            throw new TableFullException(done);
+        }
+        return done.found();
     }
 
     /**
@@ -265,7 +278,7 @@ public final class NatReplicator implements AutoCloseable {
             }
             return call.run(session);
         } catch (DatapathException failed) {
-            closeSession();
+            closeSession(Unknown.FAILED);
             throw failed;
         } finally {
             lock.unlock();
@@ -298,7 +311,7 @@ public final class NatReplicator implements AutoCloseable {
             // The change of the flows must go on. The next step starts again, and reports a lasting failure.
             LOG.atLevel(failed instanceof RuntimeException ? Level.WARN : Level.DEBUG)
                     .log("event=source-nat-failed new clients with affinity are recorded late: {}", failed.toString());
-            closeSession();
+            closeSession(Unknown.FAILED);
         } finally {
             lock.unlock();
         }
@@ -317,24 +330,34 @@ public final class NatReplicator implements AutoCloseable {
 
     /** Returns the state as of the last step. Never blocks. */
     public NatStatus status() {
-        return status;
+        boolean stalled = isStalled();
+        NatStatus last = status;
+        return stalled && last.unknown().isEmpty()
+                ? new NatStatus(
+                        last.unprotected(), Optional.of(Unknown.STALLED), last.peers(), last.counts(), last.totals())
+                : last;
     }
 
     /**
      * Returns the open connections, which keep their identity while they are unchanged. They are empty without source NAT,
-     * and until the switch has been listed. Never blocks.
+     * until the switch has been listed, and while the steps have stalled. They can be too low while the {@linkplain #status
+     * status} is unknown. Never blocks.
      */
     public Optional<OpenConnections> openConnections() {
-        return counts;
+        return isStalled() ? Optional.empty() : counts;
     }
 
-    private void closeSession() {
+    private boolean isStalled() {
+        return nanoTime.getAsLong() - steppedAt > STALL;
+    }
+
+    private void closeSession(Unknown reason) {
         if (session != null) {
             session.close();
             session = null;
-            counts = Optional.empty();
-            status = new NatStatus(0, new TreeMap<>(), EntryCounts.NONE, context.totals());
         }
+        counts = Optional.empty();
+        status = NatStatus.closed(reason, context.totals());
     }
 
     /** Closes the sockets. The entries stay, and the next step starts again. */
@@ -342,7 +365,7 @@ public final class NatReplicator implements AutoCloseable {
     public void close() {
         lock.lock();
         try {
-            closeSession();
+            closeSession(Unknown.STARTING);
         } finally {
             lock.unlock();
         }

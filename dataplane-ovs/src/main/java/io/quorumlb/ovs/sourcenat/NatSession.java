@@ -2,6 +2,7 @@ package io.quorumlb.ovs.sourcenat;
 
 import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.ovs.connection.OpenConnections;
+import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.openflow.IncomingFrame;
 import io.quorumlb.ovs.pipeline.SourceNatRules;
@@ -27,6 +28,7 @@ import io.quorumlb.ovs.sourcenat.reset.UnknownPackets;
 import io.quorumlb.ovs.sourcenat.table.NatConnection;
 import io.quorumlb.ovs.sourcenat.table.NatTable;
 import io.quorumlb.ovs.sourcenat.table.ReportedPacket;
+import io.quorumlb.ovs.sourcenat.upkeep.BacklogScan;
 import io.quorumlb.ovs.sourcenat.upkeep.NeighbourScan;
 import io.quorumlb.ovs.sourcenat.upkeep.RecoveryScan;
 import io.quorumlb.ovs.sourcenat.upkeep.RefreshScan;
@@ -36,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
@@ -54,6 +57,7 @@ final class NatSession implements AutoCloseable {
     private final Announcer announcer;
     private final Resets resets;
     private final UnknownPackets unknown;
+    private final BacklogScan backlog;
     private final RecoveryScan recovery;
     private final RefreshScan refresh;
     private final EvictionScan evictions;
@@ -67,6 +71,9 @@ final class NatSession implements AutoCloseable {
     /** The listings pause for as long as they have worked. */
     private long listAt;
 
+    /** The time since which each read has left packet-ins queued; empty if the last one has left none. */
+    private OptionalLong unreadSince = OptionalLong.empty();
+
     NatSession(NatContext context, NatTable opened, BlockingQueue<NeighbourScan.Move> moves) {
         this.context = context;
         counts = new ConnectionCounts(context);
@@ -77,6 +84,7 @@ final class NatSession implements AutoCloseable {
         unknown = new UnknownPackets(context, resets);
         clients = new ClientRecorder(context);
         activity = new ActivityScan(context, clients, announcer);
+        backlog = new BacklogScan(context, announcer);
         recovery = new RecoveryScan(context, announcer, clients);
         refresh = new RefreshScan(context, announcer, peers, counts);
         operatorResets = new ResetScan(context, resets);
@@ -98,12 +106,22 @@ final class NatSession implements AutoCloseable {
 
     private void updatePeers() {
         SortedMap<String, SourceNatRules.Peer> current = context.scope().rules().peers();
-        current.keySet().forEach(name -> peers.computeIfAbsent(name, _ -> new PeerQueue(name, context)));
+        current.keySet()
+                .forEach(name -> peers.computeIfAbsent(name, _ -> new PeerQueue(name, context, ownConnections())));
         for (String name : List.copyOf(peers.keySet())) {
             if (!current.containsKey(name)) {
                 Objects.requireNonNull(peers.remove(name)).close();
             }
         }
+    }
+
+    /** Returns an estimate of the lasting connections that this node has opened, until the next {@link RefreshScan}. */
+    private long ownConnections() {
+        long attributed = open().stream()
+                .flatMap(open -> open.counts().values().stream())
+                .mapToLong(OpenConnections.Count::ownLasting)
+                .sum();
+        return Math.max(attributed, refresh.own());
     }
 
     private void sendToAll(NatCopy copy, boolean first, boolean own) {
@@ -129,7 +147,7 @@ final class NatSession implements AutoCloseable {
         unknown.step();
         long start = context.now();
         boolean mayList = start - listAt >= 0;
-        boolean listed = false;
+        boolean listed = mayList && backlog.hurry();
         for (Scan scan : mayList ? scans() : List.<Scan>of()) {
             listed |= scan.step();
         }
@@ -168,6 +186,7 @@ final class NatSession implements AutoCloseable {
     private boolean readReports() throws DatapathException {
         boolean more = readPackets();
         if (!announcer.poll(clients::onReport)) {
+            backlog.onLoss();
             recovery.onLoss();
         }
         return more;
@@ -196,16 +215,18 @@ final class NatSession implements AutoCloseable {
         if (!released.isEmpty()) {
             resets.release(released);
         }
-        return count == PACKETS_PER_STEP;
+        unreadSince =
+                count == PACKETS_PER_STEP ? OptionalLong.of(unreadSince.orElse(context.now())) : OptionalLong.empty();
+        return unreadSince.isPresent();
     }
 
     /** Stores a peer's copies, and returns the connections that it wants. A young one is copied now. */
-    List<NatCopy> receive(NatPeers.Request request) throws DatapathException {
+    NatPeers.Done receive(NatPeers.Request request) throws DatapathException {
         // A connection that the index lacks would lose against any copy.
         var _ = readPackets();
         request.copies().forEach(refresh::onCopy);
-        CopyStore.store(context, request.copies().stream().map(this::corrected).toList())
-                .forEach(announcer::checkNow);
+        List<Tuple> rejected = CopyStore.store(
+                context, request.copies().stream().map(this::corrected).toList(), announcer::checkNow);
         clients.receive(request.clients());
         Map<Boolean, List<NatConnection>> byYouth = Stream.concat(
                         table.byRequest(request.wanted()).stream(), table.byReply(request.wanted()).stream())
@@ -217,9 +238,10 @@ final class NatSession implements AutoCloseable {
         List<NatConnection> young = announcer.announce(byYouth.getOrDefault(true, List.of()).stream()
                 .map(NatConnection::client)
                 .toList());
-        return Stream.concat(young.stream(), byYouth.getOrDefault(false, List.of()).stream())
+        List<NatCopy> found = Stream.concat(young.stream(), byYouth.getOrDefault(false, List.of()).stream())
                 .map(connection -> context.scope().copy(connection, false))
                 .toList();
+        return new NatPeers.Done(found, rejected);
     }
 
     /** A peer that has missed the end of a connection also lists it to the others, so all of them get the end again. */
@@ -252,18 +274,30 @@ final class NatSession implements AutoCloseable {
 
     NatStatus status() {
         SortedMap<String, NatStatus.Peer> states = new TreeMap<>();
-        peers.forEach((name, peer) -> states.put(name, peer.status()));
+        long uncopied = announcer.backlog() + backlog.unqueued();
+        peers.forEach((name, peer) -> states.put(name, peer.status(uncopied)));
         long unprotected = states.entrySet().stream()
                 .filter(peer -> context.scope().rules().peers().get(peer.getKey()) != SourceNatRules.Peer.FAILED)
                 .mapToLong(peer -> peer.getValue().missing())
                 .max()
-                .orElse(refresh.own());
-        return new NatStatus(unprotected, states, refresh.counts(), context.totals());
+                .orElse(refresh.own() + uncopied);
+        return new NatStatus(unprotected, reasonUnknown(), states, refresh.counts(), context.totals());
+    }
+
+    private Optional<NatStatus.Unknown> reasonUnknown() {
+        if (open().isEmpty()) {
+            return Optional.of(NatStatus.Unknown.STARTING);
+        }
+        long now = context.now();
+        return table.hasPendingLoss() || now - unreadSince.orElse(now) > Announcer.UNPROTECTED_AFTER
+                ? Optional.of(NatStatus.Unknown.LOST_REPORTS)
+                : backlog.unknown();
     }
 
     @Override
     public void close() {
         scans().forEach(Scan::close);
+        backlog.close();
         queries.close();
         peers.values().forEach(PeerQueue::close);
         table.close();

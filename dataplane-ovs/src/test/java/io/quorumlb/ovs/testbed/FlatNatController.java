@@ -12,6 +12,7 @@ import io.quorumlb.ovs.sourcenat.NatReplicator;
 import io.quorumlb.ovs.sourcenat.SourceNatThread;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.sourcenat.peer.NatPeers;
+import io.quorumlb.ovs.sourcenat.peer.TableFullException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -145,6 +146,8 @@ public final class FlatNatController {
                         receiver.isPresent()
                                 ? new NatPeers.Done(receiver.get().replicator().receive(request))
                                 : new NatPeers.Failed("unreachable"));
+            } catch (TableFullException full) {
+                result.accept(full.result());
             } catch (DatapathException rejected) {
                 result.accept(new NatPeers.Failed(rejected.getMessage()));
             }

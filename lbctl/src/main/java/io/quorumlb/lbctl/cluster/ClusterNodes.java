@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl.cluster;
 
 import io.quorumlb.lbctl.output.Cell;
+import io.quorumlb.lbctl.output.ClusterStatusView;
 import io.quorumlb.lbctl.output.ConditionText;
 import io.quorumlb.lbctl.output.NodeTable;
 import io.quorumlb.lbctl.output.Page;
@@ -68,8 +69,7 @@ public final class ClusterNodes implements SessionCommand {
             page.line("connection table: " + NodeTable.connectionTable(datapath.getConnectionTable()));
         }
         if (datapath.hasSourceNat()) {
-            page.line("unprotected source NAT connections: "
-                    + datapath.getSourceNat().getUnprotectedConnections());
+            page.line("unprotected source NAT connections: " + ClusterStatusView.unprotected(datapath.getSourceNat()));
         }
         ConditionText.lines(response.getStatus().getReport())
                 .forEach(problem -> page.line(new Cell("problem: " + problem, Cell.Tone.WARNING)));

@@ -7,6 +7,7 @@ import io.quorumlb.proto.v1.NodeStatus;
 import io.quorumlb.proto.v1.PoolReport;
 import io.quorumlb.proto.v1.PoolStatus;
 import io.quorumlb.proto.v1.SlotFunction;
+import io.quorumlb.proto.v1.SourceNatReport;
 import io.quorumlb.proto.v1.SwitchReport;
 import io.quorumlb.proto.v1.TimedMember;
 import java.util.ArrayList;
@@ -54,14 +55,22 @@ public final class ClusterStatusView implements View<GetClusterStatusResponse> {
     private static void showUnprotected(GetClusterStatusResponse status, Page page) {
         List<String> counts = new ArrayList<>();
         for (NodeStatus node : status.getNodesList()) {
-            long count = node.getReport().getDatapath().getSourceNat().getUnprotectedConnections();
-            if (node.getReachable() && count > 0) {
-                counts.add("%d on %s".formatted(count, node.getNode()));
+            SourceNatReport report = node.getReport().getDatapath().getSourceNat();
+            if (node.getReachable() && report.getUnprotectedConnections() > 0) {
+                counts.add("%s on %s".formatted(unprotected(report), node.getNode()));
             }
         }
         if (!counts.isEmpty()) {
             page.blankLine().line("unprotected source NAT connections: " + String.join(", ", counts));
         }
+    }
+
+    /** Describes the number of a node's unprotected connections. A node reports 1 if it knows of none, but may have some. */
+    public static String unprotected(SourceNatReport report) {
+        long count = report.getUnprotectedConnections();
+        return report.getUnknownReason().isEmpty()
+                ? Long.toString(count)
+                : "%s (%s)".formatted(count > 1 ? "at least " + count : "unknown", report.getUnknownReason());
     }
 
     private static String slotFunction(GetClusterStatusResponse status) {

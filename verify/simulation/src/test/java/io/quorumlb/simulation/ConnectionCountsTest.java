@@ -125,7 +125,7 @@ class ConnectionCountsTest {
     private List<Count> counts() {
         return world.nodes().stream()
                 .filter(SimNode::running)
-                .flatMap(node -> SourceNatCounts.of(node.state()).stream())
+                .flatMap(node -> SourceNatCounts.of(node.state().datapath()).stream())
                 .map(open -> open.counts().values().stream().reduce(Count.ZERO, Count::plus))
                 .toList();
     }

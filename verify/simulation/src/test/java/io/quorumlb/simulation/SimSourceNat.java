@@ -9,6 +9,7 @@ import io.quorumlb.ovs.pipeline.SourceNatRules;
 import io.quorumlb.ovs.sourcenat.NatReplicator;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.sourcenat.peer.NatPeers;
+import io.quorumlb.ovs.sourcenat.peer.TableFullException;
 import io.quorumlb.ovs.sourcenat.query.ConnectionQuery;
 import java.time.Duration;
 import java.util.List;
@@ -185,6 +186,8 @@ final class SimSourceNat {
                 world.note(node, () -> "%s wants %s, and gets %s".formatted(sender.id, request.wanted(), found));
             }
             return new NatPeers.Done(found);
+        } catch (TableFullException full) {
+            return full.result();
         } catch (DatapathException failed) {
             return new NatPeers.Failed(failed.getMessage());
         }

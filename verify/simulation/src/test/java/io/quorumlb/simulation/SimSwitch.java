@@ -224,6 +224,11 @@ final class SimSwitch {
         model.conntrack().setTimeouts(ZONES.memberSide(), timeouts);
     }
 
+    /** Limits the number of source NAT connections. */
+    void limitSourceNat(int connections) {
+        model.conntrack().limit(ZONES.clientSide(), connections);
+    }
+
     /** Returns the member ID of a source NAT connection; empty unless the switch has both of its entries. */
     Optional<Integer> sourceNatMember(Tuple request, Tuple reply) {
         return model.conntrack()

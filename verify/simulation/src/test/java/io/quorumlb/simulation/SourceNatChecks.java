@@ -19,7 +19,13 @@ final class SourceNatChecks {
     private static final Duration PERIOD = Duration.ofMillis(500);
     private static final Duration FIRST_LISTING = Duration.ofSeconds(1);
 
+    /** A first source NAT listener makes the controller start to copy. */
+    private static final Duration UNKNOWN_MAX = Duration.ofSeconds(3);
+
     private final World world;
+    /** The last time at which a node's number of unprotected connections was known, or did not have to be. */
+    private final Map<NodeId, Long> knownAt = new HashMap<>();
+
     private final Map<String, Long> fillingAt = new HashMap<>();
     private final List<SourceNatConnection> connections = new ArrayList<>();
     /** The requests of the connections that have closed too early to be copied. */
@@ -41,6 +47,13 @@ final class SourceNatChecks {
                     .filter(node -> node.running()
                             && node.state().datapath().table().report().status() == TableStatus.FILLING)
                     .forEach(node -> fillingAt.put(node.id.value(), world.now()));
+            world.forwarders().stream()
+                    .filter(node -> !exclusions.isUndisturbedSince(world.now())
+                            || node.sourceNat()
+                                    .filter(SimSourceNat::isActive)
+                                    .flatMap(it -> it.replicator.status().unknown())
+                                    .isEmpty())
+                    .forEach(node -> knownAt.put(node.id, world.now()));
             if (exclusions.isUndisturbedSince(world.now()) && !exclusions.hasChangedMode()) {
                 world.forwarders()
                         .forEach(node -> node.sourceNat().ifPresent(it -> check(node, it.replicator.status())));
@@ -60,6 +73,7 @@ final class SourceNatChecks {
             return;
         }
         if (status.unprotected() > 0
+                || world.now() - knownAt.getOrDefault(node.id, world.now()) > UNKNOWN_MAX.toNanos()
                 || status.peers().entrySet().stream()
                         .anyMatch(peer -> peer.getValue().behind() && !wasFilling(peer.getKey()))) {
             throw new InvariantViolation(

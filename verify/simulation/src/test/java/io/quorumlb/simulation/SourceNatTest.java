@@ -9,10 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.connection.NatStatus;
+import io.quorumlb.ovs.connection.NatStatus.Unknown;
+import io.quorumlb.ovs.connection.OpenConnections;
+import io.quorumlb.ovs.sourcenat.peer.TableFullException;
 import io.quorumlb.simulation.ClientConnection.Fate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -180,6 +184,61 @@ class SourceNatTest {
         assertEquals(0, status(opener).unprotected());
         assertTrue(
                 connections.stream().allMatch(connection -> holders(connection).equals(world.nodes())));
+    }
+
+    @Test
+    void copiesThatAFullTableRejectsStayUnprotectedUntilItHasRoom() {
+        world.run(Duration.ofSeconds(3));
+        ClientConnection earlier = open(1);
+        world.run(Duration.ofSeconds(2));
+        third.ovs.limitSourceNat(1);
+        List<ClientConnection> rejected = List.of(open(2), open(3));
+
+        world.run(Duration.ofSeconds(2));
+        assertEquals(2, status(opener).unprotected());
+        assertEquals(
+                new NatStatus.Peer(2, true, Optional.of(TableFullException.REASON)),
+                status(opener).peers().get(third.id.value()));
+
+        // The peer still gets the ends of its connections, while listing after listing fails.
+        assertEquals(new Fate.Delivered(), earlier.request(opener, RST));
+        world.run(Duration.ofSeconds(1));
+        assertEquals(
+                Optional.of(OpenConnections.NONE),
+                third.sourceNat().orElseThrow().replicator.openConnections());
+        world.run(Duration.ofSeconds(40));
+        assertEquals(2, status(opener).unprotected());
+
+        third.ovs.limitSourceNat(1000);
+        world.run(Duration.ofSeconds(6));
+        assertEquals(0, status(opener).unprotected());
+        rejected.forEach(connection -> assertEquals(world.nodes(), holders(connection)));
+    }
+
+    @Test
+    void statusIsUnknownWhileTheControllerStallsFailsOrLosesReports() {
+        world.run(Duration.ofSeconds(3));
+        var _ = open(1);
+        assertEquals(Optional.empty(), status(opener).unknown());
+
+        opener.ovs.loseReports(100, dice);
+        ClientConnection lost = open(2);
+        opener.ovs.loseReports(0, dice);
+        world.run(Duration.ofMillis(400));
+        assertEquals(List.of(opener), holders(lost));
+        assertEquals(Optional.of(Unknown.LOST_REPORTS), status(opener).unknown());
+        world.run(Duration.ofSeconds(3));
+        assertEquals(Optional.empty(), status(opener).unknown());
+
+        opener.ovs.stop();
+        world.run(Duration.ofSeconds(3));
+        assertTrue(status(opener).unknown().isPresent());
+        assertEquals(
+                Optional.empty(), opener.sourceNat().orElseThrow().replicator.openConnections());
+
+        opener.ovs.start();
+        world.run(Duration.ofSeconds(10));
+        assertEquals(Optional.empty(), status(opener).unknown());
     }
 
     private void requireRelayWithoutReset(ClientConnection connection) {

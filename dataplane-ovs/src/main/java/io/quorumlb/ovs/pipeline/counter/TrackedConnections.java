@@ -90,6 +90,16 @@ public record TrackedConnections(
                 Optional.empty());
     }
 
+    /** Returns the free entries of the fullest zone in the output of {@code dpctl/ct-get-limits}. A limit of 0 is none. */
+    public static long parseRoom(String output) {
+        return ZONE.matcher(output)
+                .results()
+                .filter(line -> Long.parseLong(line.group(2)) > 0)
+                .mapToLong(line -> Long.parseLong(line.group(2)) - Long.parseLong(line.group(3)))
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
     /** Returns these counts with another usage. */
     public TrackedConnections with(Usage other) {
         return new TrackedConnections(zones, byZone, Optional.of(other), swept);

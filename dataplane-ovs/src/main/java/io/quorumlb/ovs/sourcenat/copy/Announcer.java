@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -28,6 +29,9 @@ import java.util.stream.Collectors;
 public final class Announcer {
     /** The time after the handshake at which an open connection is copied. */
     static final long DELAY = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** The age at which a connection without a copy counts as unprotected. */
+    public static final long UNPROTECTED_AFTER = TimeUnit.SECONDS.toNanos(1);
 
     /** About 20 MB of heap, for 250,000 new connections per second. Beyond it, a listing finds the others. */
     public static final int WAITING_MAX = 1 << 17;
@@ -55,6 +59,10 @@ public final class Announcer {
     private final LinkedHashMap<Tuple, Young> young = new LinkedHashMap<>();
 
     private final LinkedHashSet<Tuple> due = new LinkedHashSet<>();
+
+    /** The UDP flows among {@link #due} that have no copy yet, the earliest first. They are timed like young connections. */
+    private final LinkedHashMap<Tuple, Young> newFlows = new LinkedHashMap<>();
+
     private boolean overflowed;
 
     public Announcer(NatContext context, Sink sink) {
@@ -69,6 +77,9 @@ public final class Announcer {
                     observer.accept(client);
                     if (client.state().isCopied() || (client.is(CARRIED) && !client.isTcp())) {
                         checkNow(client.request());
+                        if (client.state().awaitsStamp() && due.contains(client.request())) {
+                            newFlows.putIfAbsent(client.request(), new Young(checkAt, client.member()));
+                        }
                     } else if (client.state().isClosed()) {
                         young.remove(client.request());
                     } else if (client.is(CARRIED) && hasRoom()) {
@@ -89,11 +100,33 @@ public final class Announcer {
         }
     }
 
-    /** Checks a connection of unknown age once it has certainly lasted. */
+    /** Checks a connection of unknown age once it has certainly lasted, if there is room. */
     public void checkLater(ClientSide client) {
-        if (hasRoom()) {
-            young.putIfAbsent(client.request(), new Young(context.now() + DELAY, client.member()));
+        if (!isWaiting(client.request()) && hasRoom()) {
+            young.put(client.request(), new Young(context.now() + DELAY, client.member()));
         }
+    }
+
+    /** Returns true if a connection waits for its first copy. */
+    public boolean isWaiting(Tuple request) {
+        return young.containsKey(request) || newFlows.containsKey(request);
+    }
+
+    /** Returns the connections whose first copy is due; 0 unless one of them has waited for {@link #UNPROTECTED_AFTER}. */
+    public long backlog() {
+        long now = context.now();
+        return isLate(young, now) || isLate(newFlows, now) ? countDue(young, now) + countDue(newFlows, now) : 0;
+    }
+
+    private static boolean isLate(SequencedMap<Tuple, Young> waiting, long now) {
+        return !waiting.isEmpty() && now - waiting.firstEntry().getValue().checkAt() > UNPROTECTED_AFTER - DELAY;
+    }
+
+    private static long countDue(SequencedMap<Tuple, Young> waiting, long now) {
+        return waiting.size()
+                - waiting.reversed().values().stream()
+                        .takeWhile(entry -> now - entry.checkAt() < 0)
+                        .count();
     }
 
     private boolean hasRoom() {
@@ -106,9 +139,10 @@ public final class Announcer {
         return young.size() + due.size();
     }
 
-    /** Passes on the request and the member of each open connection that is too young for a copy. */
+    /** Passes on the request and the member of each open connection that waits for its first copy. */
     public void forEachYoung(ObjIntConsumer<Tuple> consumer) {
         young.forEach((request, entry) -> consumer.accept(request, entry.member()));
+        newFlows.forEach((request, entry) -> consumer.accept(request, entry.member()));
     }
 
     /** Checks the connections that are due. Returns true if there are more. */
@@ -116,6 +150,7 @@ public final class Announcer {
         List<Tuple> requests = new ArrayList<>();
         while (requests.size() < CHECKS_PER_STEP / 2 && !due.isEmpty()) {
             requests.add(due.removeFirst());
+            newFlows.remove(requests.getLast());
         }
         long now = context.now();
         var entries = young.entrySet().iterator();

@@ -45,12 +45,16 @@ public final class CopyStore {
         this.scope = scope;
     }
 
-    /** Stores a peer's copies. Returns the requests of the connections that it lacks, because it still forwards older ones. */
-    public static List<Tuple> store(NatContext context, List<NatCopy> copies) throws DatapathException {
+    /**
+     * Stores a peer's copies. Returns the requests of the open ones for which the table has no room.
+     *
+     * @param onNewer gets the request of each connection that the peer lacks, because it still forwards an older one
+     */
+    public static List<Tuple> store(NatContext context, List<NatCopy> copies, Consumer<Tuple> onNewer)
+            throws DatapathException {
         copies.forEach(copy -> context.observeStamp(copy.stamp()));
         NatScope scope = context.scope();
-        List<Tuple> newer = new ArrayList<>();
-        store(
+        List<Tuple> rejected = store(
                 context.table(),
                 scope,
                 context.stamp(),
@@ -59,34 +63,38 @@ public final class CopyStore {
                         .filter(copy ->
                                 copy.isClosed() || !scope.isReset(scope.rules().resets(), copy))
                         .toList(),
-                newer::add);
+                onNewer);
         context.countReceived(copies.size());
-        return newer;
+        return rejected;
     }
 
     /**
-     * Stores copies in their order.
+     * Stores copies in their order. Returns the requests of the open ones for which the table has no room.
      *
      * @param now the time on the clock of the stamps
      * @param onNewer gets the request of each connection whose ports a peer still uses for an older one
      */
-    static void store(NatTable table, NatScope scope, int now, List<NatCopy> copies, Consumer<Tuple> onNewer)
+    static List<Tuple> store(NatTable table, NatScope scope, int now, List<NatCopy> copies, Consumer<Tuple> onNewer)
             throws DatapathException {
         Set<Tuple> tuples = new HashSet<>();
+        List<Tuple> rejected = new ArrayList<>();
         int first = 0;
         for (int index = 0; index < copies.size(); index++) {
             NatCopy copy = copies.get(index);
             if (tuples.contains(copy.request()) || tuples.contains(copy.reply())) {
-                new CopyStore(table, scope, now, onNewer).storeIndependent(copies.subList(first, index));
+                rejected.addAll(
+                        new CopyStore(table, scope, now, onNewer).storeIndependent(copies.subList(first, index)));
                 first = index;
                 tuples.clear();
             }
             tuples.addAll(List.of(copy.request(), copy.reply()));
         }
-        new CopyStore(table, scope, now, onNewer).storeIndependent(copies.subList(first, copies.size()));
+        rejected.addAll(
+                new CopyStore(table, scope, now, onNewer).storeIndependent(copies.subList(first, copies.size())));
+        return rejected;
     }
 
-    private void storeIndependent(List<NatCopy> copies) throws DatapathException {
+    private List<Tuple> storeIndependent(List<NatCopy> copies) throws DatapathException {
         List<Optional<NatConnection>> byRequest =
                 table.byRequest(copies.stream().map(NatCopy::request).toList());
         List<NatCopy> others = new ArrayList<>();
@@ -109,7 +117,11 @@ public final class CopyStore {
         }
         table.update(changes);
         table.delete(deletions);
-        table.create(creations);
+        return table.create(creations).stream()
+                .map(NatConnection::client)
+                .filter(client -> !client.state().isClosed())
+                .map(ClientSide::request)
+                .toList();
     }
 
     /** Applies a copy to the connection that it describes; returns false if that is another one. */

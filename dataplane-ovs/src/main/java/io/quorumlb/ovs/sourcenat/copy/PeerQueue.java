@@ -1,27 +1,34 @@
 package io.quorumlb.ovs.sourcenat.copy;
 
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.OPENED_HERE;
 
 import io.quorumlb.ovs.connection.NatStatus;
+import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.pipeline.SourceNatRules;
 import io.quorumlb.ovs.sourcenat.context.NatContext;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.sourcenat.peer.NatPeers;
+import io.quorumlb.ovs.sourcenat.peer.TableFullException;
+import io.quorumlb.ovs.sourcenat.table.ClientSide;
 import io.quorumlb.ovs.sourcenat.table.NatTable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The copies that one peer has not confirmed. One call is in flight at a time. If copies had to be dropped, the peer is
- * <em>behind</em>, and gets a listing of all connections at the pace at which it responds.
+ * <em>behind</em>, and gets a listing of all connections at the pace at which it responds. The same holds if its table had no
+ * room for a copy.
  */
 public final class PeerQueue implements AutoCloseable {
     /** About 8 MB of heap. */
@@ -40,19 +47,33 @@ public final class PeerQueue implements AutoCloseable {
     private static final long SLOW_RETRY = TimeUnit.SECONDS.toNanos(2);
     private static final int QUICK_RETRIES = 20;
 
+    /** The pause before a listing for a full table. It also lasts as long as the last listing. */
+    private static final long FULL_PAUSE_MIN = TimeUnit.SECONDS.toNanos(5);
+
+    /** The meaning of a copy for the count of missing connections. */
+    private enum Kind {
+        /** The first copy of a connection that this node has opened. */
+        FIRST,
+        /** A listed copy of an open connection that this node has opened. */
+        LISTED,
+        OTHER
+    }
+
     /**
      * A queued copy.
      *
-     * @param first whether it is the first one of a connection that this node has opened
      * @param stamp the time on the clock of the stamps
      */
-    private record Queued(NatCopy copy, boolean first, long nanos, int stamp) {}
+    private record Queued(NatCopy copy, Kind kind, long nanos, int stamp) {}
 
-    /** The phases follow each other in this order, and each can return to the first. The peer is behind in all but the last. */
+    /**
+     * The phases follow each other in this order. Dropped copies lead back to the first, and rejected ones to the second. The
+     * peer is behind in all but the last.
+     */
     private enum Phase {
         /** Copies are dropped. Empty requests find out whether the peer responds. */
         PROBING,
-        /** The peer has responded, and gets new copies. Its listing waits for its turn, or for the end of its transfer. */
+        /** The peer has responded, and gets new copies. Its listing waits for its turn, its transfer or a pause. */
         RESPONDING,
         /** The peer gets the missed ends and all connections, between the new copies. */
         LISTING,
@@ -83,19 +104,29 @@ public final class PeerQueue implements AutoCloseable {
 
     private Optional<NatPeers.Failed> failure = Optional.empty();
 
+    /** The peer has rejected a copy, and has not stored a whole listing since. Invariant: false while streaming. */
+    private boolean full;
+
+    /** The peer has rejected a copy since the start of the last listing. */
+    private boolean listingIncomplete;
+
+    /** The start of the running listing; between two listings, the earliest start of the next. */
+    private long listingAt;
+
+    /** Invariant: while {@link Phase#STREAMING}, it knows up to which stamp the peer is complete. */
+    private final MissingConnections missing;
+
     /**
-     * The peer has all of this node's connections with an earlier stamp; empty if that has never been known. Invariant:
-     * present while {@link Phase#STREAMING}.
+     * Creates the queue of a peer that may have nothing.
+     *
+     * @param connections the lasting connections that this node is known to have opened
      */
-    private OptionalInt completeUntil = OptionalInt.empty();
-
-    /** The connections of this node that the peer has not confirmed. Invariant: not negative. */
-    private long missing;
-
-    public PeerQueue(String name, NatContext context) {
+    public PeerQueue(String name, NatContext context, long connections) {
         this.name = name;
         this.context = context;
+        missing = new MissingConnections(connections);
         retryAt = context.now();
+        listingAt = retryAt;
     }
 
     private boolean isBehind() {
@@ -103,13 +134,12 @@ public final class PeerQueue implements AutoCloseable {
     }
 
     private void enter(Phase next) {
-        assert next == Phase.PROBING
-                        || next
-                                == switch (phase) {
-                                    case PROBING -> Phase.RESPONDING;
-                                    case RESPONDING -> Phase.LISTING;
-                                    case LISTING, STREAMING -> Phase.STREAMING;
-                                }
+        assert switch (next) {
+                    case PROBING -> true;
+                    case RESPONDING -> phase == Phase.PROBING || full;
+                    case LISTING -> phase == Phase.RESPONDING;
+                    case STREAMING -> phase == Phase.LISTING;
+                }
                 : phase + " to " + next;
         if (listing != null && next != Phase.LISTING) {
             listing.close();
@@ -123,8 +153,7 @@ public final class PeerQueue implements AutoCloseable {
         assert queue.size() <= SIZE_MAX + NatPeers.REQUEST_SIZE_MAX : this;
         assert (listing != null) == (phase == Phase.LISTING) : this;
         assert (failures > 0) == failure.isPresent() : this;
-        assert isBehind() || completeUntil.isPresent() : this;
-        assert missing >= 0 : this;
+        assert isBehind() || (missing.completeUntil().isPresent() && !full) : this;
         return true;
     }
 
@@ -139,10 +168,14 @@ public final class PeerQueue implements AutoCloseable {
 
     public void add(NatCopy copy, boolean first, boolean own) {
         if (first) {
-            missing++;
-        } else if (own && copy.isClosed() && isBehind() && lacks(copy.stamp())) {
-            missing = Math.max(0, missing - 1);
+            missing.onOpened(copy.stamp());
+        } else if (own && copy.isClosed() && isBehind()) {
+            missing.onClosed(copy.stamp());
         }
+        enqueue(copy, first ? Kind.FIRST : Kind.OTHER);
+    }
+
+    private void enqueue(NatCopy copy, Kind kind) {
         if (queue.size() >= SIZE_MAX) {
             fallBehind();
         }
@@ -150,14 +183,15 @@ public final class PeerQueue implements AutoCloseable {
             // The listing will contain it.
             onDropped(copy);
         } else {
-            queue.add(new Queued(copy, first, context.now(), context.stamp()));
+            queue.add(new Queued(copy, kind, context.now(), context.stamp()));
         }
         assert invariantsHold();
     }
 
     /** The peer cannot have a connection that was opened well after its last confirmation. */
     private void onDropped(NatCopy copy) {
-        if (copy.isClosed() && (completeUntil.isEmpty() || !lacks(copy.stamp() - CONFIRMATION_STAMPS))) {
+        if (copy.isClosed()
+                && (missing.completeUntil().isEmpty() || !missing.mayLack(copy.stamp() - CONFIRMATION_STAMPS))) {
             ends.add(copy);
         }
     }
@@ -174,25 +208,40 @@ public final class PeerQueue implements AutoCloseable {
         }
         unconfirmed().map(Queued::copy).forEach(this::onDropped);
         queue.clear();
+        missing.startAttempt(context.stamp());
         enter(Phase.PROBING);
     }
 
-    /** Returns true if the peer may lack a connection of this node with this stamp. */
-    public boolean lacks(int stamp) {
-        return completeUntil.isEmpty() || stamp - completeUntil.getAsInt() >= 0;
-    }
-
-    /** Corrects the number of missing connections from a listing. */
-    public void recount(long count) {
+    /** Starts a listing of this node's open connections, which corrects the count of a peer that stays behind. */
+    public void startRecount() {
         if (isBehind()) {
-            missing = count;
+            missing.startRecount(context.stamp());
         }
     }
 
-    public NatStatus.Peer status() {
+    public void recount(int stamp) {
+        missing.recount(stamp);
+    }
+
+    public void finishRecount() {
+        missing.finishRecount();
+    }
+
+    /**
+     * Returns the peer's state.
+     *
+     * @param uncopied the unprotected connections that have not reached this queue yet
+     */
+    public NatStatus.Peer status(long uncopied) {
         Queued oldest = oldestUnconfirmed();
-        boolean late = isBehind() || (oldest != null && context.now() - oldest.nanos() > LAG_MAX);
-        return new NatStatus.Peer(late ? missing : 0, isBehind(), failure.map(NatPeers.Failed::reason));
+        boolean late = uncopied > 0 || isBehind() || (oldest != null && context.now() - oldest.nanos() > LAG_MAX);
+        // The count is approximate, so only the end of a listing may take it to zero.
+        long least = full || (phase == Phase.LISTING && missing.isAnyExposed()) ? 1 : 0;
+        return new NatStatus.Peer(
+                late ? uncopied + Math.max(least, missing.count()) : 0,
+                isBehind(),
+                failure.map(NatPeers.Failed::reason)
+                        .or(() -> Optional.of(TableFullException.REASON).filter(_ -> full)));
     }
 
     /** Sends what is due. Returns true if it has advanced a listing. */
@@ -206,8 +255,11 @@ public final class PeerQueue implements AutoCloseable {
             fallBehind();
         }
         boolean mayAdvance = mayList && state == SourceNatRules.Peer.LIVE;
-        if (mayAdvance && phase == Phase.RESPONDING) {
+        if (mayAdvance && phase == Phase.RESPONDING && context.now() - listingAt >= 0) {
             ends.rewind();
+            missing.startAttempt(context.stamp());
+            listingIncomplete = false;
+            listingAt = context.now();
             listing = context.table().list(COPIED, COPIED);
             enter(Phase.LISTING);
         }
@@ -221,16 +273,35 @@ public final class PeerQueue implements AutoCloseable {
 
     private boolean advance(NatTable.Listing running) throws DatapathException {
         if (running.isDone() && unconfirmed().allMatch(queued -> queued.copy().fresh())) {
-            enter(Phase.STREAMING);
-            missing = unconfirmed().filter(Queued::first).count();
-            noteProgress();
+            if (listingIncomplete) {
+                awaitRoom(context.now() - listingAt);
+            } else {
+                full = false;
+                enter(Phase.STREAMING);
+                complete(countFirst(unconfirmed()));
+            }
             return false;
         }
         if (running.isDone() || queue.size() >= NatPeers.REQUEST_SIZE_MAX / 2) {
             return false;
         }
-        (ends.hasNext() ? ends.next() : context.describe(running.next())).forEach(copy -> add(copy, false, false));
+        if (ends.hasNext()) {
+            ends.next().forEach(copy -> enqueue(copy, Kind.OTHER));
+            return true;
+        }
+        List<ClientSide> batch = running.next();
+        Set<Tuple> own = batch.stream()
+                .filter(client -> client.is(OPENED_HERE) && client.state().isLasting())
+                .map(ClientSide::request)
+                .collect(Collectors.toSet());
+        context.describe(batch).forEach(copy -> enqueue(copy, own.contains(copy.request()) ? Kind.LISTED : Kind.OTHER));
         return true;
+    }
+
+    /** New copies continue, because the ends and refreshes among them need no room. */
+    private void awaitRoom(long lastListingTime) {
+        listingAt = context.now() + Math.max(FULL_PAUSE_MIN, lastListingTime);
+        enter(Phase.RESPONDING);
     }
 
     private void send() {
@@ -245,31 +316,53 @@ public final class PeerQueue implements AutoCloseable {
     private void onResult(NatPeers.Result result) {
         List<Queued> batch = Objects.requireNonNull(inFlight, "a call has exactly one result");
         inFlight = null;
-        if (result instanceof NatPeers.Failed failed) {
-            failure = Optional.of(failed);
-            failures++;
-            retryAt = context.now() + (failures > QUICK_RETRIES ? SLOW_RETRY : RETRY);
-            if (phase != Phase.PROBING) {
-                batch.reversed().forEach(queue::addFirst);
-            }
-        } else {
-            failure = Optional.empty();
-            failures = 0;
-            if (phase == Phase.PROBING) {
-                enter(Phase.RESPONDING);
-            }
-            context.countSent(batch.size());
-            missing = Math.max(0, missing - batch.stream().filter(Queued::first).count());
-            noteProgress();
+        switch (result) {
+            case NatPeers.Failed failed -> onFailure(batch, failed);
+            case NatPeers.Done done -> onDone(batch, new HashSet<>(done.rejected()));
         }
         assert invariantsHold();
     }
 
-    private void noteProgress() {
-        if (!isBehind()) {
-            Queued oldest = oldestUnconfirmed();
-            completeUntil = OptionalInt.of(oldest == null ? context.stamp() : oldest.stamp());
+    private void onFailure(List<Queued> batch, NatPeers.Failed failed) {
+        failure = Optional.of(failed);
+        failures++;
+        retryAt = context.now() + (failures > QUICK_RETRIES ? SLOW_RETRY : RETRY);
+        if (phase != Phase.PROBING) {
+            batch.reversed().forEach(queue::addFirst);
         }
+    }
+
+    private void onDone(List<Queued> batch, Set<Tuple> rejected) {
+        failure = Optional.empty();
+        failures = 0;
+        full |= !rejected.isEmpty();
+        listingIncomplete |= !rejected.isEmpty();
+        if (phase == Phase.PROBING) {
+            enter(Phase.RESPONDING);
+        } else if (phase == Phase.STREAMING && full) {
+            context.countResynchronisation();
+            awaitRoom(0);
+        }
+        context.countSent(Math.max(0, batch.size() - rejected.size()));
+        if (!isBehind()) {
+            complete(missing.count() - countFirst(batch.stream()));
+            return;
+        }
+        for (Queued queued : batch) {
+            if (queued.kind() != Kind.OTHER) {
+                NatCopy copy = queued.copy();
+                missing.onResponse(copy.stamp(), queued.kind() == Kind.LISTED, !rejected.contains(copy.request()));
+            }
+        }
+    }
+
+    private static long countFirst(Stream<Queued> copies) {
+        return copies.filter(queued -> queued.kind() == Kind.FIRST).count();
+    }
+
+    private void complete(long unconfirmed) {
+        Queued oldest = oldestUnconfirmed();
+        missing.complete(oldest == null ? context.stamp() : oldest.stamp(), unconfirmed);
     }
 
     @Override
@@ -280,7 +373,7 @@ public final class PeerQueue implements AutoCloseable {
 
     @Override
     public String toString() {
-        return "queue for %s: %s, %d queued, %s in flight, %d missing, %d failures"
+        return "queue for %s: %s, %d queued, %s in flight, %s, %d failures"
                 .formatted(name, phase, queue.size(), inFlight == null ? "none" : inFlight.size(), missing, failures);
     }
 }

@@ -35,9 +35,11 @@ public record CountingTable(NatTable table, ConnectionCounts counts) implements 
     }
 
     @Override
-    public void create(List<NatConnection> connections) throws DatapathException {
-        table.create(connections);
+    public List<NatConnection> create(List<NatConnection> connections) throws DatapathException {
+        List<NatConnection> rejected = table.create(connections);
         connections.forEach(counts::onSeen);
+        rejected.forEach(connection -> counts.onGone(connection.client().request()));
+        return rejected;
     }
 
     @Override
@@ -58,6 +60,11 @@ public record CountingTable(NatTable table, ConnectionCounts counts) implements 
     @Override
     public void onReport(IncomingFrame report) {
         table.onReport(report);
+    }
+
+    @Override
+    public boolean hasPendingLoss() {
+        return table.hasPendingLoss();
     }
 
     @Override

@@ -33,8 +33,18 @@ public interface NatPeers {
     /** The outcome of a call. */
     sealed interface Result {}
 
-    /** The peer has stored the copies, and has found these of the wanted connections. */
-    record Done(List<NatCopy> found) implements Result {}
+    /**
+     * The peer has handled the request.
+     *
+     * @param found the wanted connections that it has
+     * @param rejected the requests of the open connections for which its table has no room
+     */
+    record Done(List<NatCopy> found, List<Tuple> rejected) implements Result {
+        /** Creates the result of a peer that has stored all copies. */
+        public Done(List<NatCopy> found) {
+            this(found, List.of());
+        }
+    }
 
     /** The call has failed, and may have had an effect. */
     record Failed(String reason) implements Result {}

@@ -83,7 +83,7 @@ public final class ConnectionQueries implements AutoCloseable {
         for (int batch = 0; batch < batches && !next.result().isDone(); batch++) {
             visit(next, next.listing().next());
             if (next.listing().isDone()) {
-                next.result().complete(next.page().result(context.stamp()));
+                finish(next);
             }
         }
         running.remove();
@@ -93,6 +93,16 @@ public final class ConnectionQueries implements AutoCloseable {
             running.add(next);
         }
         return true;
+    }
+
+    /** An index that lacks connections must not report that there are none. */
+    private void finish(Running done) {
+        ConnectionQuery.Result result = done.page().result(context.stamp());
+        if (result.page().isEmpty() && context.table().hasPendingLoss()) {
+            fail(done.result(), "its switch has lost reports of connections; retry later");
+        } else {
+            done.result().complete(result);
+        }
     }
 
     /** The source port takes a lookup, which most connections are spared. */

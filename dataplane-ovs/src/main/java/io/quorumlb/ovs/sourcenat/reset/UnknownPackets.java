@@ -78,7 +78,7 @@ public final class UnknownPackets {
         Round running = round;
         if (running != null) {
             running.found.forEach(copy -> List.of(copy.request(), copy.reply()).forEach(held::remove));
-            var _ = CopyStore.store(context, running.found);
+            var _ = CopyStore.store(context, running.found, _ -> {});
             running.found.clear();
             if (running.awaited.stream().allMatch(this::hasFailed)) {
                 round = null;
@@ -114,7 +114,7 @@ public final class UnknownPackets {
                 context.call(peer, new NatPeers.Request(List.of(), wanted), result -> {
                     started.awaited.remove(peer);
                     switch (result) {
-                        case NatPeers.Done(var found) -> started.found.addAll(found);
+                        case NatPeers.Done done -> started.found.addAll(done.found());
                         case NatPeers.Failed _ -> started.silent.add(peer);
                     }
                 });

@@ -130,16 +130,21 @@ public final class KernelNatTable implements NatTable {
     }
 
     @Override
-    public void create(List<NatConnection> connections) throws DatapathException {
+    public List<NatConnection> create(List<NatConnection> connections) throws DatapathException {
         List<Response> responses = execute(connections.stream()
                 .flatMap(connection -> creation(connection).stream())
                 .toList());
+        List<NatConnection> rejected = new ArrayList<>();
         for (int index = 0; index < connections.size(); index++) {
-            if (responses.get(2 * index).errno() != 0
-                    || responses.get(2 * index + 1).errno() != 0) {
-                createOverLeftovers(connections.get(index));
+            if (!areCreated(responses, 2 * index) && !createOverLeftovers(connections.get(index))) {
+                rejected.add(connections.get(index));
             }
         }
+        return rejected;
+    }
+
+    private static boolean areCreated(List<Response> responses, int first) {
+        return responses.get(first).errno() == 0 && responses.get(first + 1).errno() == 0;
     }
 
     /** The member side comes first: a request that found only the client side would allocate another port. */
@@ -168,8 +173,11 @@ public final class KernelNatTable implements NatTable {
                         side.secondsLeft())));
     }
 
-    /** An entry without its other side is in the way, or the client reaches the member's port through another listener. */
-    private void createOverLeftovers(NatConnection connection) throws DatapathException {
+    /**
+     * An entry without its other side is in the way, or the client reaches the member's port through another listener.
+     * Returns false if there is no room.
+     */
+    private boolean createOverLeftovers(NatConnection connection) throws DatapathException {
         ClientSide side = connection.client();
         List<Delete> removal = List.of(deletion(clientSide, side.request()), deletion(memberSide, connection.reply()));
         var _ = execute(removal);
@@ -178,14 +186,15 @@ public final class KernelNatTable implements NatTable {
             Tuple inner = side.translated().from(side.request().source(), port);
             if (get(clientSide, List.of(inner.reversed())).getFirst().isEmpty()) {
                 var _ = execute(List.of(deletion(memberSide, inner)));
-                List<Response> responses = execute(creation(connection.with(side.translatedTo(inner))));
-                if (responses.getFirst().errno() != 0) {
-                    // The table is full. The client side alone would give the connection another source port.
-                    var _ = execute(removal);
+                if (areCreated(execute(creation(connection.with(side.translatedTo(inner)))), 0)) {
+                    return true;
                 }
-                return;
+                // The table is full. The client side alone would give the connection another source port.
+                var _ = execute(removal);
+                return false;
             }
         }
+        return false;
     }
 
     @Override

@@ -52,6 +52,11 @@ public interface NatTable extends AutoCloseable {
         return true;
     }
 
+    /** Returns true if reports are known to be lost, and {@link #poll} has yet to report that. Never blocks. */
+    default boolean hasPendingLoss() {
+        return false;
+    }
+
     /** Returns the client sides that have these requests. */
     List<Optional<ClientSide>> clientSides(List<Tuple> requests) throws DatapathException;
 
@@ -76,9 +81,9 @@ public interface NatTable extends AutoCloseable {
 
     /**
      * Creates connections, and deletes any entry that has their request or reply. The table chooses the source port of
-     * {@link ClientSide#translated}. A full table ignores them.
+     * {@link ClientSide#translated}. Returns those for which the table has no room.
      */
-    void create(List<NatConnection> connections) throws DatapathException;
+    List<NatConnection> create(List<NatConnection> connections) throws DatapathException;
 
     /** Changes connections, unless they are gone. */
     void update(List<Change> changes) throws DatapathException;

@@ -74,6 +74,7 @@ public final class UserspaceNatTable implements NatTable {
     private final LongSupplier seconds;
     private final EntryPackets packets;
     private final ConnectionIndex index;
+    private final ZoneRoom room;
     private final List<PacketInResponse> repairs = new ArrayList<>();
     private final List<ClientSide> changed = new ArrayList<>();
 
@@ -88,6 +89,9 @@ public final class UserspaceNatTable implements NatTable {
     private long reloadAt;
     private long lossesCheckedAt;
     private boolean reported;
+
+    /** Reports were lost, and the next listing waits for {@link #reloadAt}. */
+    private boolean lossPending;
 
     /**
      * Lists the switch's connections.
@@ -105,6 +109,7 @@ public final class UserspaceNatTable implements NatTable {
         seconds = () -> TimeUnit.NANOSECONDS.toSeconds(nanoTime.getAsLong());
         packets = new EntryPackets(zones);
         index = new ConnectionIndex(seconds);
+        room = new ZoneRoom(bridge, zones, nanoTime);
         load();
     }
 
@@ -113,6 +118,7 @@ public final class UserspaceNatTable implements NatTable {
         session = bridge.session();
         long start = nanoTime.getAsLong();
         lossesCheckedAt = start;
+        lossPending = false;
         index.clear();
         Map<Tuple, ClientSide> clients = new HashMap<>();
         bridge.list(
@@ -261,7 +267,13 @@ public final class UserspaceNatTable implements NatTable {
         }
         lossesCheckedAt = now;
         reported = bridge.losses() != losses;
+        lossPending = reported;
         return reported && nanoTime.getAsLong() - reloadAt >= 0;
+    }
+
+    @Override
+    public boolean hasPendingLoss() {
+        return lossPending;
     }
 
     @Override
@@ -304,10 +316,12 @@ public final class UserspaceNatTable implements NatTable {
     }
 
     @Override
-    public void create(List<NatConnection> connections) throws DatapathException {
+    public List<NatConnection> create(List<NatConnection> connections) throws DatapathException {
+        int accepted = room.take(connections.size());
         List<PacketInResponse> requests = new ArrayList<>();
-        connections.forEach(connection -> create(connection, requests));
+        connections.subList(0, accepted).forEach(connection -> create(connection, requests));
         execute(requests);
+        return connections.subList(accepted, connections.size());
     }
 
     /** The deletions remove what the index lacks: handshakes, short connections, and the entries of release 0.3. */

@@ -2,7 +2,6 @@ package io.quorumlb.ovs.sourcenat.upkeep;
 
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.OPENED_HERE;
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.REPORTING;
 
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.sourcenat.affinity.ClientRecorder;
@@ -10,7 +9,6 @@ import io.quorumlb.ovs.sourcenat.context.NatContext;
 import io.quorumlb.ovs.sourcenat.context.Scan;
 import io.quorumlb.ovs.sourcenat.copy.Announcer;
 import io.quorumlb.ovs.sourcenat.table.ClientSide;
-import io.quorumlb.ovs.sourcenat.table.ConnectionState;
 import io.quorumlb.ovs.sourcenat.table.Fins;
 import io.quorumlb.ovs.sourcenat.table.NatTable;
 import java.util.List;
@@ -65,8 +63,7 @@ public final class RecoveryScan extends Scan {
                 if (client.fins() != Fins.NONE || (client.is(CARRIED) && !client.is(OPENED_HERE))) {
                     announcer.checkNow(client.request());
                 }
-            } else if (client.state() == ConnectionState.YOUNG
-                    && (client.isTcp() || client.is(CARRIED) || !client.is(REPORTING))) {
+            } else if (BacklogScan.awaitsCopy(client)) {
                 announcer.checkLater(client);
             }
         }

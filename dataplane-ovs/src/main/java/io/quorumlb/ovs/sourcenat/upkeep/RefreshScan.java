@@ -20,7 +20,6 @@ import io.quorumlb.ovs.sourcenat.table.ClientSide;
 import io.quorumlb.ovs.sourcenat.table.NatTable;
 import io.quorumlb.ovs.sourcenat.table.NatTable.Change;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,7 +49,6 @@ public final class RefreshScan extends Scan {
     private final Map<String, PeerQueue> peers;
     private final ConnectionCounts open;
     private final SortedMap<EntryCounts.Key, Long> counting = new TreeMap<>();
-    private final Map<String, Long> missing = new HashMap<>();
     private EntryCounts counts = EntryCounts.NONE;
     private long ownCounting;
     private long own;
@@ -103,7 +101,7 @@ public final class RefreshScan extends Scan {
         listed = 0;
         ownCounting = 0;
         counting.replaceAll((_, _) -> 0L);
-        missing.clear();
+        peers.values().forEach(PeerQueue::startRecount);
         open.startListing();
         return Optional.of(context.table().list(COPIED, COPIED));
     }
@@ -142,7 +140,7 @@ public final class RefreshScan extends Scan {
         counting.merge(new EntryCounts.Key(pool, client.isTcp() ? Protocol.TCP : Protocol.UDP), 1L, Long::sum);
         if (client.is(OPENED_HERE)) {
             ownCounting++;
-            peers.forEach((name, peer) -> missing.merge(name, peer.lacks(client.stamp()) ? 1L : 0, Long::sum));
+            peers.values().forEach(peer -> peer.recount(client.stamp()));
         }
     }
 
@@ -151,7 +149,7 @@ public final class RefreshScan extends Scan {
         counts = new EntryCounts(listed, counting);
         own = ownCounting;
         open.finishListing();
-        peers.forEach((name, peer) -> peer.recount(missing.getOrDefault(name, 0L)));
+        peers.values().forEach(PeerQueue::finishRecount);
         if (refreshesTcp) {
             tcpAt = startedAt + TCP_PERIOD;
         }

@@ -134,8 +134,10 @@ class SourceNatDedicatedLinksTest {
         assertTranslated(lab.router(), client, "udp", 1, 53, 5353);
         long connections = node.trackedConnections().sourceNat().orElseThrow();
         assertTrue(connections >= 4, "tracked " + connections);
+        assertTrue(node.sourceNat().room(List.of(zone + 1, zone)) > 0);
         lab.ovs().appctl("dpctl/ct-set-limits", "zone=%d,limit=1".formatted(zone));
         try {
+            assertTrue(node.sourceNat().room(List.of(zone + 1, zone)) < 0);
             String line = lab.ask(lab.router(), "udp", client, DualStackFixture.vip(IpFamily.IPV4, 2), 53, 1)
                     .getFirst();
             assertTrue(line.startsWith("nothing"), line);

@@ -39,7 +39,7 @@ class PeerQueueTest {
             () -> now,
             InstantSource.fixed(Instant.EPOCH),
             () -> {});
-    private final PeerQueue queue = new PeerQueue("n2", context);
+    private final PeerQueue queue = new PeerQueue("n2", context, 0);
 
     @Test
     void copiesOfAFailedCallAreRepeatedBeforeLaterOnes() throws DatapathException {

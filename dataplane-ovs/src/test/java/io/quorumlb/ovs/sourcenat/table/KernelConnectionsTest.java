@@ -2,19 +2,24 @@ package io.quorumlb.ovs.sourcenat.table;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumlb.linux.conntrack.ConntrackEntry;
 import io.quorumlb.linux.conntrack.ConntrackSockets;
+import io.quorumlb.linux.datapath.KernelConntrack;
 import io.quorumlb.net.Cidr;
 import io.quorumlb.net.ConnectionFilter;
 import io.quorumlb.net.ConnectionReset;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
+import io.quorumlb.ovs.connection.NatStatus.Unknown;
 import io.quorumlb.ovs.connection.OpenConnections.Count;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.hash.Tuple;
@@ -29,6 +34,7 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.sourcenat.NatReplicator;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.sourcenat.peer.NatPeers;
+import io.quorumlb.ovs.sourcenat.peer.TableFullException;
 import io.quorumlb.ovs.sourcenat.query.ConnectionQueries;
 import io.quorumlb.ovs.sourcenat.query.ConnectionQuery;
 import io.quorumlb.ovs.sourcenat.query.ListedConnection;
@@ -190,6 +196,69 @@ class KernelConnectionsTest {
 
         run(Duration.ofSeconds(1));
         assertEquals(List.of(), query(query).page());
+    }
+
+    @Test
+    void statusIsUnknownBeforeTheFirstListingAfterAStallAndAfterAFailure() throws DatapathException {
+        assertEquals(Optional.empty(), replicator.status().unknown());
+        now += Duration.ofSeconds(3).toNanos();
+        assertEquals(Optional.of(Unknown.STALLED), replicator.status().unknown());
+        assertEquals(Optional.empty(), replicator.openConnections());
+
+        replicator.close();
+        replicator = new NatReplicator(
+                new IdleSwitch(), () -> -1, (_, _, _) -> {}, () -> now, () -> Instant.EPOCH, () -> {});
+        assertEquals(Optional.of(Unknown.STARTING), replicator.status().unknown());
+        assertThrows(DatapathException.class, () -> run(Duration.ofSeconds(1)));
+        assertEquals(Optional.of(Unknown.FAILED), replicator.status().unknown());
+    }
+
+    /** Only the initial network namespace can lower the limit, so this test fills the host's. */
+    @Test
+    @Tag("long")
+    void fullTableRejectsCopiesAndIsStillListed() throws Exception {
+        long limit = KernelConntrack.entriesMax();
+        assumeTrue(limit > 0 && limit <= 1 << 20, "nf_conntrack_max is too high to fill the table");
+        int sent = 0;
+        List<Tuple> rejected = List.of();
+        while (rejected.isEmpty()) {
+            assertTrue(2L * sent <= limit, "copies beyond the limit were acknowledged");
+            List<NatCopy> copies = IntStream.range(sent, sent + 1000)
+                    .mapToObj(KernelConnectionsTest::distinct)
+                    .toList();
+            sent += copies.size();
+            try {
+                receive(copies);
+            } catch (TableFullException full) {
+                rejected = full.result().rejected();
+            }
+        }
+
+        long stored = sent - rejected.size();
+        assertEquals(2 * stored, namespace.call(KernelConntrack::entries));
+        run(Duration.ofSeconds(1));
+        assertEquals(stored, count(1).lasting());
+        assertEquals(
+                stored,
+                query(new ConnectionQuery(ConnectionFilter.ALL, Optional.empty(), 1, false))
+                        .lasting());
+    }
+
+    private static NatCopy distinct(int number) {
+        NatCopy model = open(0, 80, 1);
+        var address = new Ipv4Address(0x6440_0000 + number);
+        var reply = new Tuple(model.reply().source(), address, Tuple.TCP, 8080, 40_000);
+        return new NatCopy(
+                model.request().from(address, 30_000),
+                reply,
+                MEMBER,
+                STAMP,
+                false,
+                false,
+                model.sender(),
+                "",
+                600,
+                true);
     }
 
     private NatReplicator start() {

@@ -276,6 +276,12 @@ public final class SimulatedConntrack {
         limits.put(zone, entriesMax);
     }
 
+    /** Returns the number of entries that a zone still takes. */
+    long room(int zone) {
+        Integer limit = limits.get(zone);
+        return limit == null ? Long.MAX_VALUE : (long) limit - live(zone).size();
+    }
+
     /** Frees the expired entries of all zones. */
     public void removeExpired() {
         List.copyOf(zones.keySet()).forEach(this::live);

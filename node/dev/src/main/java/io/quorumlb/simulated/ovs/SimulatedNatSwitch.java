@@ -115,6 +115,12 @@ final class SimulatedNatSwitch implements NatSwitch {
     }
 
     @Override
+    public long room(List<Integer> zones) throws DatapathException {
+        access.require();
+        return zones.stream().mapToLong(model.conntrack()::room).min().orElse(Long.MAX_VALUE);
+    }
+
+    @Override
     public SimulatedClientTable clients() {
         return clients;
     }

@@ -89,7 +89,7 @@ final class CopyChannel {
         @Override
         public void onNext(CopyConnectionsResponse response) {
             try {
-                result = new NatPeers.Done(SourceNatCodec.fromWire(response.getFoundList()));
+                result = SourceNatCodec.fromWire(response);
             } catch (IllegalArgumentException e) {
                 result = failed("malformed response: " + e.getMessage());
             }

@@ -20,6 +20,7 @@ import io.quorumlb.node.wire.GossipParts;
 import io.quorumlb.node.wire.SourceNatCodec;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.sourcenat.peer.NatPeers;
+import io.quorumlb.ovs.sourcenat.peer.TableFullException;
 import io.quorumlb.ovs.sourcenat.query.ConnectionQuery;
 import io.quorumlb.proto.v1.AuditRecord;
 import io.quorumlb.proto.v1.Caller;
@@ -338,10 +339,11 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
         respond(request.getCaller(), response, () -> {
             NatPeers.Request decoded = decodeOrReject(request.getCaller(), () -> SourceNatCodec.fromWire(request));
             try {
-                return CopyConnectionsResponse.newBuilder()
-                        .addAllFound(SourceNatCodec.toWire(sourceNat.receive(decoded)))
-                        .build();
+                return SourceNatCodec.toWire(new NatPeers.Done(sourceNat.receive(decoded)));
             } catch (DatapathException e) {
+                if (e instanceof TableFullException full && request.getAcceptsRejections()) {
+                    return SourceNatCodec.toWire(full.result());
+                }
                 throw Status.FAILED_PRECONDITION.withDescription(e.getMessage()).asRuntimeException();
             }
         });

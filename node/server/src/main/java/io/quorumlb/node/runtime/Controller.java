@@ -259,7 +259,7 @@ public final class Controller {
                 .withAdmission(admission)
                 .withWebhooks(() -> state().cluster().webhooks())
                 .withSourceNat(() -> SourceNatProtection.status(state()))
-                .withOpenConnections(() -> SourceNatCounts.of(state()))
+                .withOpenConnections(() -> SourceNatCounts.complete(state()))
                 .withSharedLinks(() -> SharedLinkCheck.of(state()));
     }
 

@@ -21,9 +21,14 @@ final class SourceNatMeters {
     private void update(NatStatus status) {
         meters.gauge(
                 "quorumlb.source.nat.unprotected.connections",
-                "Lasting source NAT connections of this node that another forwarding node lacks; all of them without such a node",
+                "Lasting source NAT connections of this node that another forwarding node lacks; all of them without such a node. While their number is unknown, a lower bound, or NaN instead of 0",
                 Tags.empty(),
-                (double) status.unprotected());
+                status.unknown().isPresent() && status.unprotected() == 0 ? Double.NaN : (double) status.unprotected());
+        meters.gauge(
+                "quorumlb.source.nat.unprotected.unknown",
+                "1 while the node does not know the number of its unprotected connections",
+                Tags.empty(),
+                status.unknown().isPresent() ? 1 : 0);
         meters.counter(
                 "quorumlb.source.nat.copies.sent",
                 "Copies of source NAT connections that other nodes have confirmed, once for each node",

@@ -2,6 +2,7 @@ package io.quorumlb.node.traffic;
 
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.proto.v1.TrafficStats;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -25,6 +26,11 @@ public enum Figure {
         return forwarding.returnsDirectly()
                 ? EnumSet.of(RECEIVED_BITS, RECEIVED_PACKETS)
                 : EnumSet.of(RECEIVED_BITS, RECEIVED_PACKETS, RETURNED_BITS, RETURNED_PACKETS);
+    }
+
+    /** Returns the figures that remain if the open connections are unknown. */
+    public static List<Figure> withoutOpenConnections(Collection<Figure> figures) {
+        return figures.stream().filter(figure -> figure != OPEN_CONNECTIONS).toList();
     }
 
     /** Returns the figure's value; 0 if it is absent. */

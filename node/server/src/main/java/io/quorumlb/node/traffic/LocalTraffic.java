@@ -1,6 +1,7 @@
 package io.quorumlb.node.traffic;
 
 import io.quorumlb.node.core.install.state.CounterState;
+import io.quorumlb.node.core.sourcenat.NodeSourceNatRules;
 import io.quorumlb.node.core.sourcenat.SourceNatCounts;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -85,7 +86,7 @@ public final class LocalTraffic implements TrafficReporter {
                             .setMemberId(member.getKey().member())
                             .setTraffic(member.getValue().toWire())));
         }
-        return report.setCountsOpenConnections(SourceNatCounts.of(current).isPresent());
+        return report.setCountsOpenConnections(SourceNatCounts.complete(current).isPresent());
     }
 
     private NodeTrafficReport.Builder withHistory(NodeTrafficReport.Builder report, NodeTrafficQuery query) {
@@ -100,7 +101,7 @@ public final class LocalTraffic implements TrafficReporter {
 
     private static TrafficSample sample(NodeState state, CounterState counters) {
         return TrafficSample.of(
-                state.cluster(), counters, SourceNatCounts.of(state).orElse(OpenConnections.NONE));
+                state.cluster(), counters, SourceNatCounts.complete(state).orElse(OpenConnections.NONE));
     }
 
     /** Returns the reason why the counters give no current rates, if there is one. */
@@ -124,7 +125,10 @@ public final class LocalTraffic implements TrafficReporter {
             // The average since the previous sample includes the bursts between two samples.
             CounterState counters =
                     tick == history.newestTick() + 1 ? current.counters().averagedSince(sampled) : current.counters();
-            history.record(tick, sample(current, counters).listeners());
+            history.record(
+                    tick,
+                    sample(current, counters).listeners(),
+                    SourceNatCounts.complete(current).isPresent() || !NodeSourceNatRules.isInUse(current));
             sampled = current.counters();
         }
         return tickZero.plus(TrafficHistory.INTERVAL.multipliedBy(tick + 1)).since(clock.get());

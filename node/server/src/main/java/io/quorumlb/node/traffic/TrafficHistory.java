@@ -35,6 +35,9 @@ public final class TrafficHistory {
     /** By slot, whether a listener with traffic got no ring. Otherwise a listener without a ring was idle. */
     private final boolean[] overflowed = new boolean[LENGTH];
 
+    /** By slot, whether the node has known its open connections. */
+    private final boolean[] counted = new boolean[LENGTH];
+
     private long newestTick;
 
     /** The samples of one series. */
@@ -63,14 +66,16 @@ public final class TrafficHistory {
      *
      * @param tick positive, and greater than in the previous call
      * @param active the listeners that have traffic, by ID
+     * @param hasCounts false if the open connections are unknown
      */
-    synchronized void record(long tick, Map<Integer, TrafficSum> active) {
+    synchronized void record(long tick, Map<Integer, TrafficSum> active, boolean hasCounts) {
         for (long skipped = Math.max(newestTick + 1, tick - LENGTH); skipped < tick; skipped++) {
             sampled[slot(skipped)] = false;
         }
         newestTick = tick;
         int slot = slot(tick);
         sampled[slot] = true;
+        counted[slot] = hasCounts;
         overflowed[slot] = false;
         listeners.values().removeIf(ring -> tick - ring.lastActiveTick >= LENGTH);
         var idle = new TrafficSum();
@@ -131,7 +136,7 @@ public final class TrafficHistory {
             if (stored && (tick >= completeFrom || !overflowed[slot])) {
                 var sum = new TrafficSum();
                 rings.forEach(ring -> ring.addTo(sum, slot));
-                samples.add(sum.toWire(Figure.ALL));
+                samples.add(sum.toWire(counted[slot] ? Figure.ALL : Figure.withoutOpenConnections(Figure.ALL)));
             } else {
                 samples.add(TrafficStats.getDefaultInstance());
             }

@@ -12,6 +12,7 @@ import io.quorumlb.ovs.sourcenat.peer.NatPeers;
 import io.quorumlb.proto.v1.AffinityClient;
 import io.quorumlb.proto.v1.Caller;
 import io.quorumlb.proto.v1.CopyConnectionsRequest;
+import io.quorumlb.proto.v1.CopyConnectionsResponse;
 import io.quorumlb.proto.v1.SourceNatConnection;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -35,6 +36,7 @@ public final class SourceNatCodec {
     public static CopyConnectionsRequest toWire(Caller caller, NatPeers.Request request) {
         return CopyConnectionsRequest.newBuilder()
                 .setCaller(caller)
+                .setAcceptsRejections(true)
                 .addAllConnections(toWire(request.copies()))
                 .addAllWanted(
                         request.wanted().stream().map(SourceNatCodec::toWire).toList())
@@ -53,6 +55,22 @@ public final class SourceNatCodec {
                         .map(bytes -> tuple("wanted", bytes))
                         .toList(),
                 message.getClientsList().stream().map(SourceNatCodec::fromWire).toList());
+    }
+
+    public static CopyConnectionsResponse toWire(NatPeers.Done result) {
+        return CopyConnectionsResponse.newBuilder()
+                .addAllFound(toWire(result.found()))
+                .addAllRejected(
+                        result.rejected().stream().map(SourceNatCodec::toWire).toList())
+                .build();
+    }
+
+    public static NatPeers.Done fromWire(CopyConnectionsResponse message) {
+        return new NatPeers.Done(
+                fromWire(message.getFoundList()),
+                message.getRejectedList().stream()
+                        .map(bytes -> tuple("rejected", bytes))
+                        .toList());
     }
 
     private static AffinityClient toWire(ClientCopy copy) {
@@ -142,6 +160,7 @@ public final class SourceNatCodec {
         return io.quorumlb.proto.v1.SourceNatReport.newBuilder()
                 .setUnprotectedConnections(report.unprotected())
                 .addAllLackingNodes(report.lacking().stream().map(NodeId::value).toList())
+                .setUnknownReason(report.unknownReason())
                 .build();
     }
 
@@ -151,6 +170,7 @@ public final class SourceNatCodec {
                         "report.datapath.source_nat.unprotected_connections", message.getUnprotectedConnections()),
                 message.getLackingNodesList().stream()
                         .map(node -> WireField.parse("report.datapath.source_nat.lacking_nodes", node, NodeId::new))
-                        .collect(Collectors.toCollection(TreeSet::new)));
+                        .collect(Collectors.toCollection(TreeSet::new)),
+                message.getUnknownReason());
     }
 }

@@ -20,6 +20,7 @@ import io.quorumlb.node.api.write.WritePlan;
 import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.SourceNatReport;
+import io.quorumlb.node.core.sourcenat.SourceNatCounts;
 import io.quorumlb.node.core.sourcenat.SourceNatProtection;
 import io.quorumlb.node.core.state.ClusterMembership;
 import io.quorumlb.node.core.state.NodeEvent;
@@ -30,6 +31,7 @@ import io.quorumlb.node.peer.PeerStatistics;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.ovs.connection.EntryCounts;
 import io.quorumlb.ovs.connection.NatStatus;
+import io.quorumlb.ovs.connection.OpenConnections;
 import io.quorumlb.proto.v1.GetNodeMaintenanceRequest;
 import io.quorumlb.proto.v1.GetNodeMaintenanceResponse;
 import io.quorumlb.proto.v1.SetNodeMaintenanceRequest;
@@ -44,6 +46,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the status of n2's source NAT connections, and the guards that depend on it. */
 @Tag("slow")
@@ -84,7 +88,7 @@ class SourceNatProtectionTest {
         observe(0);
         sim.run(SETTLE);
         assertEquals(List.of(), conditions(N2));
-        assertEquals(Optional.of(new SourceNatReport(0, new TreeSet<>())), report());
+        assertEquals(Optional.of(new SourceNatReport(0, new TreeSet<>(), "")), report());
     }
 
     @Test
@@ -105,12 +109,12 @@ class SourceNatProtectionTest {
         cluster.kill(N3);
         sim.run(SETTLE.multipliedBy(2));
 
-        assertEquals(Optional.of(new SourceNatReport(0, new TreeSet<>())), report());
+        assertEquals(Optional.of(new SourceNatReport(0, new TreeSet<>(), "")), report());
     }
 
     @Test
     void controllerThatCannotOpenItsTableIsAProblemUnlessItsNodeIsAlone() {
-        sim.node(N2).deliver(new NodeEvent.SourceNatObserved(NatStatus.NONE));
+        observe(NatStatus.Unknown.FAILED);
         sim.run(SETTLE);
         var later = new StepContext(state(N2), sim.now().plus(PAST_WARNING));
         SourceNatProtection.tick(later);
@@ -121,7 +125,7 @@ class SourceNatProtectionTest {
                 .withMembership(ClusterMembership.configured(
                         new TreeMap<>(ClusterFixture.controlAddresses().subMap(N2, N3)))));
         SourceNatProtection.onObserved(
-                alone, new NatStatus(12, new TreeMap<>(), EntryCounts.NONE, NatStatus.NONE.totals()));
+                alone, new NatStatus(12, Optional.empty(), new TreeMap<>(), EntryCounts.NONE, NatStatus.NONE.totals()));
         SourceNatProtection.tick(alone);
         assertEquals("", alone.datapath().sourceNat().protection().warning());
     }
@@ -144,6 +148,39 @@ class SourceNatProtectionTest {
         assertTrue(progress("n3").getUnproven().contains(LACK), progress("n3")::toString);
     }
 
+    @ParameterizedTest
+    @EnumSource(NatStatus.Unknown.class)
+    void unknownCountIsNeverReportedAsZeroAndBlocksMaintenance(NatStatus.Unknown reason) {
+        sim.node(N2).deliver(new NodeEvent.ConnectionsCounted(Optional.of(OpenConnections.NONE)));
+        observe(reason);
+        sim.run(SETTLE);
+
+        // Release 1.0.0 reads only the first two fields.
+        var report = ClusterStatusHandler.of(state(N1), sim.now())
+                .getNodes(1)
+                .getReport()
+                .getDatapath()
+                .getSourceNat();
+        assertEquals(1, report.getUnprotectedConnections());
+        assertEquals(List.of("n1", "n3"), report.getLackingNodesList());
+        assertEquals(reason.description(), report.getUnknownReason());
+        assertEquals(Optional.empty(), SourceNatCounts.complete(state(N2)));
+        for (String node : List.of("n1", "n2", "n3")) {
+            String error = assertThrows(StatusRuntimeException.class, () -> startMaintenance(node))
+                    .toString();
+            assertTrue(error.contains("n2 does not know") && error.contains(reason.description()), error);
+        }
+
+        observe(0);
+        sim.run(SETTLE);
+        assertEquals(List.of(), progress("n2").getIncompleteTablesList());
+        assertEquals(Optional.of(OpenConnections.NONE), SourceNatCounts.complete(state(N2)));
+    }
+
+    private void observe(NatStatus.Unknown reason) {
+        sim.node(N2).deliver(new NodeEvent.SourceNatObserved(NatStatus.closed(reason, NatStatus.NONE.totals())));
+    }
+
     /** Makes n2's controller report connections that n3 lacks. */
     private void observe(long missing) {
         var peers = Map.of(
@@ -152,8 +189,8 @@ class SourceNatProtectionTest {
                 "n3",
                 new NatStatus.Peer(missing, true, Optional.of("not connected")));
         sim.node(N2)
-                .deliver(new NodeEvent.SourceNatObserved(
-                        new NatStatus(missing, new TreeMap<>(peers), EntryCounts.NONE, NatStatus.NONE.totals())));
+                .deliver(new NodeEvent.SourceNatObserved(new NatStatus(
+                        missing, Optional.empty(), new TreeMap<>(peers), EntryCounts.NONE, NatStatus.NONE.totals())));
     }
 
     private void runQuickly(Duration time) {

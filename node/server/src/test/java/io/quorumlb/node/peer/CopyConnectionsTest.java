@@ -21,6 +21,7 @@ import io.quorumlb.node.wire.SourceNatCodec;
 import io.quorumlb.ovs.sourcenat.peer.ClientCopy;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.sourcenat.peer.NatPeers;
+import io.quorumlb.ovs.sourcenat.peer.TableFullException;
 import io.quorumlb.proto.v1.CopyConnectionsRequest;
 import io.quorumlb.proto.v1.PeerServiceGrpc;
 import io.quorumlb.proto.v1.SourceNatConnection;
@@ -31,6 +32,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -113,6 +115,24 @@ class CopyConnectionsTest {
 
         assertEquals(new NatPeers.Failed(FakeSourceNatTable.NOT_READY), await(send(ONE)));
         assertEquals(DONE, await(send(ONE)));
+    }
+
+    @Test
+    void fullTableNamesTheRejectedCopiesOrFailsTheCallOfAnOlderNode() {
+        peer.sourceNat.full = true;
+        assertEquals(new NatPeers.Done(List.of(), List.of(COPIES.getFirst().request())), await(send(ONE)));
+
+        PeerLink link = Objects.requireNonNull(links.link(N2));
+        var older = SourceNatCodec.toWire(link.caller(), ONE).toBuilder().clearAcceptsRejections();
+        ManagedChannel channel = link.newChannel();
+        try {
+            var failure = assertThrows(
+                    StatusRuntimeException.class,
+                    () -> PeerServiceGrpc.newBlockingStub(channel).copyConnections(older.build()));
+            assertEquals(TableFullException.REASON, failure.getStatus().getDescription());
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.quorumlb.ovs.sourcenat.NatReplicator;
 import io.quorumlb.ovs.sourcenat.peer.ClientCopy;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.sourcenat.peer.NatPeers;
+import io.quorumlb.ovs.sourcenat.peer.TableFullException;
 import io.quorumlb.ovs.sourcenat.query.ConnectionPage;
 import io.quorumlb.ovs.sourcenat.query.ConnectionQuery;
 import io.quorumlb.ovs.sourcenat.query.ListedConnection;
@@ -34,6 +35,7 @@ public class FakeSourceNatTable implements SourceNatTable {
 
     final AtomicInteger openTransfers = new AtomicInteger();
     volatile boolean inUse;
+    volatile boolean full;
     volatile int readableBatches = Integer.MAX_VALUE;
 
     /** Runs before each request, and may block. */
@@ -80,6 +82,10 @@ public class FakeSourceNatTable implements SourceNatTable {
         beforeRequest.run();
         if (failures.getAndDecrement() > 0) {
             throw notReady();
+        }
+        if (full && !request.copies().isEmpty()) {
+            throw new TableFullException(new NatPeers.Done(
+                    List.of(), request.copies().stream().map(NatCopy::request).toList()));
         }
         stored.addAll(request.copies());
         clients.addAll(request.clients());

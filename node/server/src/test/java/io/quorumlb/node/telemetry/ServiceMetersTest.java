@@ -48,16 +48,27 @@ class ServiceMetersTest {
                 TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3));
         node.pools.set(List.of(new PoolMembers(pool, 4, 0, true, false)));
         var counts = new EntryCounts(21, new TreeMap<>(Map.of(new EntryCounts.Key(7, Protocol.TCP), 20L)));
-        var status = new NatStatus(6, new TreeMap<>(), counts, new NatStatus.Totals(1, 2, 3, 4));
+        var status = new NatStatus(6, Optional.empty(), new TreeMap<>(), counts, new NatStatus.Totals(1, 2, 3, 4));
 
         String text = node.meters.withSourceNat(() -> Optional.of(status)).scrape();
 
         assertLine(text, "quorumlb_pool_tracked_connections{pool=\"7\",protocol=\"tcp\"} 25.0");
         assertLine(text, "quorumlb_source_nat_unprotected_connections 6.0");
+        assertLine(text, "quorumlb_source_nat_unprotected_unknown 0.0");
         assertLine(text, "quorumlb_source_nat_copies_sent_total 1.0");
         assertLine(text, "quorumlb_source_nat_copies_received_total 2.0");
         assertLine(text, "quorumlb_source_nat_resynchronisations_total 3.0");
         assertLine(text, "quorumlb_source_nat_resets_total 4.0");
+    }
+
+    @Test
+    void unknownNumberOfUnprotectedConnectionsIsNotZero() {
+        var failed = NatStatus.closed(NatStatus.Unknown.FAILED, NatStatus.NONE.totals());
+
+        String text = node.meters.withSourceNat(() -> Optional.of(failed)).scrape();
+
+        assertLine(text, "quorumlb_source_nat_unprotected_connections NaN");
+        assertLine(text, "quorumlb_source_nat_unprotected_unknown 1.0");
     }
 
     @Test

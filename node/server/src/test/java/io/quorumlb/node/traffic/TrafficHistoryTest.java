@@ -26,10 +26,22 @@ class TrafficHistoryTest {
     }
 
     @Test
+    void sampleWithUnknownConnectionsKeepsItsRates() {
+        history.record(1, Map.of(7, bits(10)), false);
+        history.record(2, Map.of(7, bits(10)), true);
+
+        var samples = history.samples(2, List.of());
+        assertEquals(
+                List.of(true, false),
+                List.of(samples.get(0).hasOpenConnections(), samples.get(1).hasOpenConnections()));
+        assertEquals(10, samples.get(1).getReceivedBitsPerSecond());
+    }
+
+    @Test
     void idleTicksAreZeroAndMissedTicksAreGaps() {
-        history.record(1, Map.of(7, bits(10), 8, bits(5)));
-        history.record(2, Map.of(8, bits(6)));
-        history.record(4, Map.of(7, bits(40)));
+        history.record(1, Map.of(7, bits(10), 8, bits(5)), true);
+        history.record(2, Map.of(8, bits(6)), true);
+        history.record(4, Map.of(7, bits(40)), true);
 
         assertEquals(List.of(GAP, 40.0, GAP, 0.0, 10.0, GAP), newest(5, 6, 7));
         assertEquals(List.of(40.0, GAP, 6.0, 15.0), newest(4, 4));
@@ -40,14 +52,14 @@ class TrafficHistoryTest {
     @Test
     void samplesOfAnEarlierLapNeverReappear() {
         for (int tick = 1; tick <= TrafficHistory.LENGTH; tick++) {
-            history.record(tick, Map.of(7, bits(tick)));
+            history.record(tick, Map.of(7, bits(tick)), true);
         }
         assertEquals(List.of(GAP, GAP, (double) TrafficHistory.LENGTH), newest(TrafficHistory.LENGTH + 2, 3, 7));
 
-        history.record(TrafficHistory.LENGTH + 3, Map.of());
+        history.record(TrafficHistory.LENGTH + 3, Map.of(), true);
         assertEquals(List.of(0.0, GAP, GAP, (double) TrafficHistory.LENGTH), newest(TrafficHistory.LENGTH + 3, 4, 7));
 
-        history.record(1_000_000, Map.of());
+        history.record(1_000_000, Map.of(), true);
         assertEquals(
                 1,
                 newest(1_000_000, TrafficHistory.LENGTH).stream()
@@ -57,10 +69,10 @@ class TrafficHistoryTest {
 
     @Test
     void ringIsReleasedWhenItsLastTrafficExpires() {
-        history.record(1, Map.of(7, bits(1)));
-        history.record(TrafficHistory.LENGTH, Map.of());
+        history.record(1, Map.of(7, bits(1)), true);
+        history.record(TrafficHistory.LENGTH, Map.of(), true);
         assertEquals(1, history.rings());
-        history.record(TrafficHistory.LENGTH + 1, Map.of());
+        history.record(TrafficHistory.LENGTH + 1, Map.of(), true);
         assertEquals(0, history.rings());
     }
 
@@ -70,8 +82,8 @@ class TrafficHistoryTest {
         for (int listener = 1; listener <= TrafficHistory.RINGS_MAX; listener++) {
             active.put(listener, bits(1));
         }
-        history.record(1, active);
-        history.record(2, Map.of(1, bits(2), 9_999, bits(3)));
+        history.record(1, active, true);
+        history.record(2, Map.of(1, bits(2), 9_999, bits(3)), true);
 
         assertEquals(TrafficHistory.RINGS_MAX, history.rings());
         assertEquals(List.of(GAP, 0.0), newest(2, 2, 9_999));

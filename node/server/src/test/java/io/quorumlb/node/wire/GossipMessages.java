@@ -227,7 +227,10 @@ public final class GossipMessages {
                                 count(random),
                                 new TreeMap<>(Map.of(7, new VerifiedRevision.Lag(count(random), text(random))))))
                         .filter(_ -> random.nextBoolean()),
-                Optional.of(new SourceNatReport(count(random), new TreeSet<>(List.of(new NodeId("n2")))))
+                Optional.of(new SourceNatReport(
+                                count(random),
+                                new TreeSet<>(List.of(new NodeId("n2"))),
+                                random.nextBoolean() ? "" : "copying has stalled"))
                         .filter(_ -> random.nextBoolean()));
         return new NodeReport(
                 leadership,

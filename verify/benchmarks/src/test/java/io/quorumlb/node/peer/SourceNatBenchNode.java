@@ -21,6 +21,7 @@ import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.traffic.TrafficReporter;
+import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.ovs.connection.Sweep;
 import io.quorumlb.ovs.flow.ConntrackTimeouts;
 import io.quorumlb.ovs.flow.DatapathType;
@@ -178,6 +179,10 @@ public final class SourceNatBenchNode {
             }
             case "fill" -> {
                 return fill();
+            }
+            case "unprotected" -> {
+                NatStatus status = replicator.status();
+                return status.unknown().isPresent() ? -1 - status.unprotected() : status.unprotected();
             }
             case "peak-heap" -> {
                 return peakHeap.get();

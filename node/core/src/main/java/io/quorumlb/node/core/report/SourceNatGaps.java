@@ -2,15 +2,18 @@ package io.quorumlb.node.core.report;
 
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.report.state.NodeReport;
+import io.quorumlb.node.core.report.state.SourceNatReport;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Finds the nodes that lack source NAT connections of other nodes, which would break if their traffic moved there. */
+/** Finds the nodes that lack, or may lack, source NAT connections of other nodes. Those would break if their traffic moved there. */
 public final class SourceNatGaps {
     private SourceNatGaps() {}
 
@@ -26,19 +29,42 @@ public final class SourceNatGaps {
     }
 
     private static List<String> lacking(NodeState state, Predicate<NodeId> matters, MonotonicTime now) {
-        return ClusterViews.of(state, now).nodes().stream()
-                .flatMap(view -> view
-                        .freshReport()
-                        .map(NodeReport::datapath)
-                        .flatMap(datapath -> datapath.sourceNat())
-                        .map(report -> report.lacking().stream()
-                                .filter(matters)
-                                .collect(Collectors.toCollection(TreeSet::new)))
-                        .filter(nodes -> !nodes.isEmpty())
-                        .map(nodes -> "%s has source NAT connections that are not copied to %s yet"
-                                .formatted(view.node(), names(nodes)))
-                        .stream())
-                .toList();
+        List<String> messages = new ArrayList<>();
+        for (NodeId node : state.settings().forwarders()) {
+            boolean othersMatter = state.settings().forwarders().stream()
+                    .anyMatch(other -> !other.equals(node) && matters.test(other));
+            ClusterViews.view(state, node, now)
+                    .freshReport()
+                    .filter(_ -> othersMatter)
+                    .flatMap(report -> unknown(state, node, report).or(() -> known(node, report, matters)))
+                    .ifPresent(messages::add);
+        }
+        return messages;
+    }
+
+    /** A node without a switch counts like one that is unreachable: it must be possible to take it out. */
+    private static Optional<String> unknown(NodeState state, NodeId node, NodeReport report) {
+        if (!report.datapath().connected() && !report.datapath().untried()) {
+            return Optional.empty();
+        }
+        return report.datapath()
+                .sourceNat()
+                .map(SourceNatReport::unknownReason)
+                .or(() -> Optional.of("it has not caught up with the Raft log")
+                        .filter(_ -> ClusterViews.isBehind(state, report)
+                                && state.cluster().model().hasSourceNatListener()))
+                .filter(reason -> !reason.isEmpty())
+                .map(reason ->
+                        "%s does not know whether its source NAT connections are copied (%s)".formatted(node, reason));
+    }
+
+    private static Optional<String> known(NodeId node, NodeReport report, Predicate<NodeId> matters) {
+        return report.datapath()
+                .sourceNat()
+                .map(copies -> copies.lacking().stream().filter(matters).collect(Collectors.toCollection(TreeSet::new)))
+                .filter(nodes -> !nodes.isEmpty())
+                .map(nodes ->
+                        "%s has source NAT connections that are not copied to %s yet".formatted(node, names(nodes)));
     }
 
     private static String names(SortedSet<NodeId> nodes) {

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.sourcenat;
 
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.net.Forwarding;
@@ -36,11 +37,11 @@ public final class NodeSourceNatRules {
 
     /** Returns true if a listener uses source NAT: in the rules, or in the committed state while there are none. */
     public static boolean isInUse(NodeState state) {
-        Model model = state.cluster().model();
-        return of(state).isPresent()
-                ? state.datapath().sourceNat().inUse()
-                : model.listeners().values().stream()
-                        .anyMatch(listener -> model.forwardingOf(listener.poolId()) == Forwarding.SOURCE_NAT);
+        return isInUse(state.datapath().sourceNat(), state.cluster());
+    }
+
+    static boolean isInUse(SourceNatState known, ClusterState cluster) {
+        return known.rules().isPresent() ? known.inUse() : cluster.model().hasSourceNatListener();
     }
 
     public static void tick(StepContext step) {

@@ -41,39 +41,40 @@ public final class SourceNatProtection {
 
     /** Counts only the copies that matter now: those of the live peers that can take traffic. */
     private static Optional<NatStatus> status(SourceNatState known, ClusterState cluster) {
-        return known.protection().status().filter(_ -> known.inUse()).map(status -> {
-            SortedMap<String, NatStatus.Peer> live = new TreeMap<>(status.peers());
-            known.rules()
-                    .ifPresent(rules -> live.keySet()
-                            .removeIf(peer -> rules.peers().getOrDefault(peer, SourceNatRules.Peer.FAILED)
-                                    == SourceNatRules.Peer.FAILED));
-            long unprotected = live.entrySet().stream()
-                    .filter(peer -> cluster.nodes().isForwarding(new NodeId(peer.getKey())))
-                    .mapToLong(peer -> peer.getValue().missing())
-                    .max()
-                    .orElse(status.unprotected());
-            return new NatStatus(unprotected, live, status.counts(), status.totals());
-        });
+        return known.protection()
+                .status()
+                .filter(_ -> NodeSourceNatRules.isInUse(known, cluster))
+                .map(status -> {
+                    SortedMap<String, NatStatus.Peer> live = new TreeMap<>(status.peers());
+                    known.rules()
+                            .ifPresent(rules -> live.keySet()
+                                    .removeIf(peer -> rules.peers().getOrDefault(peer, SourceNatRules.Peer.FAILED)
+                                            == SourceNatRules.Peer.FAILED));
+                    long unprotected = live.entrySet().stream()
+                            .filter(peer -> cluster.nodes().isForwarding(new NodeId(peer.getKey())))
+                            .mapToLong(peer -> peer.getValue().missing())
+                            .max()
+                            .orElse(status.unprotected());
+                    return new NatStatus(unprotected, status.unknown(), live, status.counts(), status.totals());
+                });
     }
 
     public static void tick(StepContext step) {
         SourceNatState known = step.datapath().sourceNat();
         ProtectionState protection = known.protection();
         Optional<NatStatus> status = status(known, step.log().cluster());
-        // A controller that has no open table lists no peers. A missing switch has its own condition.
-        boolean stopped = known.rules().isPresent()
-                && protection.status().filter(last -> last.peers().isEmpty()).isPresent();
+        // A missing switch has its own condition.
         boolean exposed = step.settings().forwarders().size() > 1
-                && status.filter(last -> stopped || last.unprotected() > 0).isPresent();
+                && known.rules().isPresent()
+                && status.filter(last -> last.unknown().isPresent() || last.unprotected() > 0)
+                        .isPresent();
         Optional<MonotonicTime> since =
                 exposed ? protection.exposedSince().or(() -> Optional.of(step.now)) : Optional.empty();
         protection = protection.withExposedSince(since);
-        Optional<SourceNatReport> report = status.map(SourceNatProtection::report);
+        Optional<SourceNatReport> report = status.map(last -> report(last, known));
         String warning = since.filter(start -> step.now.reached(start.plus(WARNING_DELAY)))
                 .flatMap(_ -> status)
-                .map(last -> stopped
-                        ? "cannot copy source NAT connections; see event=source-nat-failed in the log"
-                        : describe(last))
+                .map(SourceNatProtection::describe)
                 .orElse("");
         if (isDue(protection, report, warning, step.now)) {
             logChange(step, protection.warning(), warning);
@@ -87,16 +88,37 @@ public final class SourceNatProtection {
         update(step, protection);
     }
 
-    private static SourceNatReport report(NatStatus status) {
+    private static SourceNatReport report(NatStatus status, SourceNatState known) {
+        if (status.unknown().isPresent()) {
+            return new SourceNatReport(
+                    Math.max(1, status.unprotected()),
+                    known.rules().stream()
+                            .flatMap(rules -> rules.peers().entrySet().stream())
+                            .filter(peer -> peer.getValue() != SourceNatRules.Peer.FAILED)
+                            .map(peer -> new NodeId(peer.getKey()))
+                            .collect(Collectors.toCollection(TreeSet::new)),
+                    status.unknown().get().description());
+        }
         return new SourceNatReport(
                 status.unprotected(),
                 status.peers().entrySet().stream()
                         .filter(peer -> peer.getValue().missing() > 0)
                         .map(peer -> new NodeId(peer.getKey()))
-                        .collect(Collectors.toCollection(TreeSet::new)));
+                        .collect(Collectors.toCollection(TreeSet::new)),
+                "");
     }
 
     private static String describe(NatStatus status) {
+        if (status.unknown().isPresent()) {
+            return status.unknown().get() == NatStatus.Unknown.FAILED
+                    ? "cannot copy source NAT connections; see event=source-nat-failed in the log"
+                    : "%s source NAT connections are unprotected: %s"
+                            .formatted(
+                                    status.unprotected() > 0
+                                            ? "at least " + status.unprotected()
+                                            : "an unknown number of",
+                                    status.unknown().get().description());
+        }
         String peers = status.peers().entrySet().stream()
                 .filter(peer -> peer.getValue().missing() > 0)
                 .map(peer -> "%s (%s)"
@@ -113,6 +135,8 @@ public final class SourceNatProtection {
         }
         boolean onlyCounts =
                 report.map(SourceNatReport::lacking).equals(before.report().map(SourceNatReport::lacking))
+                        && report.map(SourceNatReport::unknownReason)
+                                .equals(before.report().map(SourceNatReport::unknownReason))
                         && warning.isEmpty() == before.warning().isEmpty();
         return before.publishedAt()
                 .map(at -> now.reached(at.plus(onlyCounts ? COUNT_PERIOD : NODES_PERIOD)))

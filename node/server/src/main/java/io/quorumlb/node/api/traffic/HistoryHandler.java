@@ -64,6 +64,7 @@ public final class HistoryHandler {
             int age = newestAge + back * INTERVAL_MILLIS;
             var sum = new TrafficSum();
             int samples = 0;
+            boolean counted = true;
             for (NodeTrafficReport report : included) {
                 int index = (age - report.getHistoryAgeMillis() + INTERVAL_MILLIS / 2) / INTERVAL_MILLIS;
                 if (index >= 0
@@ -71,13 +72,15 @@ public final class HistoryHandler {
                         && report.getHistory(index).hasReceivedBitsPerSecond()) {
                     sum.add(report.getHistory(index));
                     samples++;
+                    counted &= report.getHistory(index).hasOpenConnections();
                 }
             }
             var point = TrafficPoint.newBuilder().setAgeMillis(age);
             boolean partial = samples < reports.reports().size();
             // One node carries all traffic of an owned VIP, so the others' zeros say nothing about it.
             if (samples > 0 && (!partial || sum.bits() > 0)) {
-                point.setTraffic(sum.toWire(figures)).setPartial(partial);
+                point.setTraffic(sum.toWire(counted ? figures : Figure.withoutOpenConnections(figures)))
+                        .setPartial(partial);
             }
             points.add(point.build());
         }

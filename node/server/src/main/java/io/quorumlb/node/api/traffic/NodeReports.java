@@ -7,6 +7,7 @@ import io.quorumlb.proto.v1.NodeTraffic;
 import io.quorumlb.proto.v1.NodeTrafficReport;
 import io.quorumlb.proto.v1.TrafficEntry;
 import io.quorumlb.proto.v1.TrafficSource;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +37,11 @@ public record NodeReports(SortedMap<NodeId, NodeTrafficReport> reports, boolean 
     Set<Figure> figures() {
         List<NodeTrafficReport> included = included();
         Set<Figure> figures = included.isEmpty() ? EnumSet.noneOf(Figure.class) : EnumSet.allOf(Figure.class);
-        if (included.stream().noneMatch(NodeTrafficReport::getCountsOpenConnections)) {
+        // One node has all connections of an owned VIP, so the others' zeros say nothing about it.
+        if (!included.stream().allMatch(NodeTrafficReport::getCountsOpenConnections)
+                && included.stream()
+                        .flatMap(report -> report.getListenersList().stream())
+                        .allMatch(entry -> entry.getTraffic().getOpenConnections() == 0)) {
             figures.remove(Figure.OPEN_CONNECTIONS);
         }
         return figures;
@@ -75,15 +80,22 @@ public record NodeReports(SortedMap<NodeId, NodeTrafficReport> reports, boolean 
         return total;
     }
 
-    /** Returns the nodes that have an error. */
+    /** Returns the nodes that have an error, and those that lack the open connections although others count them. */
     List<NodeTraffic> missing() {
-        return reports.entrySet().stream()
-                .filter(node -> !node.getValue().getError().isEmpty())
-                .map(node -> NodeTraffic.newBuilder()
-                        .setNode(node.getKey().value())
-                        .setError(node.getValue().getError())
-                        .build())
-                .toList();
+        boolean counted = included().stream().anyMatch(NodeTrafficReport::getCountsOpenConnections);
+        List<NodeTraffic> missing = new ArrayList<>();
+        reports.forEach((node, report) -> {
+            String error = report.getError().isEmpty() && counted && !report.getCountsOpenConnections()
+                    ? "only its open connections, which are unknown"
+                    : report.getError();
+            if (!error.isEmpty()) {
+                missing.add(NodeTraffic.newBuilder()
+                        .setNode(node.value())
+                        .setError(error)
+                        .build());
+            }
+        });
+        return missing;
     }
 
     TrafficSource source() {

@@ -1,6 +1,8 @@
 package io.quorumlb.node.api.traffic;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.traffic.Figure;
@@ -71,6 +73,34 @@ class NodeReportsTest {
                 List.of("n2"),
                 reports.missing().stream().map(node -> node.getNode()).toList());
         assertEquals(TrafficStats.getDefaultInstance(), total(of(UNREACHABLE)));
+    }
+
+    @Test
+    void nodeWithoutACountIsNamedAndMakesNoZero() {
+        var unknown = NodeTrafficReport.newBuilder().setComplete(true).build();
+        var idle = unknown.toBuilder().setCountsOpenConnections(true).build();
+
+        assertEquals(7, total(of(CURRENT, unknown)).getOpenConnections());
+        assertEquals("n2", of(CURRENT, unknown).missing().getFirst().getNode());
+        assertFalse(total(of(idle, unknown)).hasOpenConnections());
+        assertTrue(total(of(idle, idle)).hasOpenConnections());
+        assertEquals(List.of(), of(unknown, unknown).missing());
+    }
+
+    @Test
+    void pointHasNoConnectionsIfANodeHasNotCountedThem() {
+        var counted = TrafficStats.newBuilder().setReceivedBitsPerSecond(1).setOpenConnections(0);
+        var other = NodeTrafficReport.newBuilder().addHistory(counted).build();
+        Set<Figure> figures = Set.of(Figure.OPEN_CONNECTIONS);
+
+        assertTrue(HistoryHandler.merge(of(other, other), figures)
+                .getLast()
+                .getTraffic()
+                .hasOpenConnections());
+        assertFalse(HistoryHandler.merge(of(other, history(0, 1)), figures)
+                .getLast()
+                .getTraffic()
+                .hasOpenConnections());
     }
 
     @Test

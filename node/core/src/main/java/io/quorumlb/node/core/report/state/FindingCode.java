@@ -363,9 +363,10 @@ public enum FindingCode {
             "connections-unprotected",
             Severity.WARNING,
             "For a minute, another node has lacked [source NAT connections](../operations/nodes.md#unprotected-connections)"
-                    + " of this node. They can break if this node fails or their traffic moves.",
-            "Check the controller, the switch and the peer port of the node that the message names. The copies resume by"
-                    + " themselves."),
+                    + " of this node, or this node has not known their number. They can break if this node fails or their"
+                    + " traffic moves.",
+            "Check the controller's CPU, the switch, the conntrack table and the peer port of the node that the message names,"
+                    + " or of this node if it names none. The copies resume by themselves."),
     SWITCH_UNREAD(
             "switch-unread",
             Severity.WARNING,
