@@ -54,6 +54,7 @@ declare namespace Api {
     whenEmpty: string;
     fallbackPool: string;
     maxNewConnectionsPerSecond: number;
+    maxNewConnectionsPerSecondPerClient: number;
     labels: Record<string, string>;
   }
   interface Service {

@@ -74,7 +74,7 @@ public final class NetworkChanges implements AutoCloseable {
         NEIGHBOURS,
         /** The qdiscs and tc filters of the interfaces. */
         FILTERS,
-        /** The nftables tables of the netdev family, which has the ingress hooks. */
+        /** The nftables tables of the netdev family, which has the ingress and egress hooks. */
         INGRESS_RULES
     }
 

@@ -9,14 +9,19 @@ import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 
 /**
- * An nftables chain on the ingress hook of some interfaces. The hook runs after tc, and before a bridge or the network
- * stack receives the packet.
+ * An nftables chain on a hook of some interfaces.
  *
  * @param interfaces at least one
  * @param priority lower numbers run first
  * @param policy {@link #ACCEPT} or {@link #DROP}
  */
-record NftChain(String name, SortedSet<String> interfaces, int priority, int policy, List<List<NftExpression>> rules) {
+record NftChain(
+        String name,
+        Hook hook,
+        SortedSet<String> interfaces,
+        int priority,
+        int policy,
+        List<List<NftExpression>> rules) {
     static final int DROP = 0;
     static final int ACCEPT = 1;
 
@@ -31,14 +36,31 @@ record NftChain(String name, SortedSet<String> interfaces, int priority, int pol
     private static final int NFTA_RULE_CHAIN = 2;
     private static final int NFTA_RULE_EXPRESSIONS = 4;
     private static final int NFTA_LIST_ELEM = 1;
-    private static final int NF_NETDEV_INGRESS = 0;
+
+    enum Hook {
+        /** Runs after packet sockets and tc, and before a bridge or the network stack receives the packet. */
+        INGRESS(0),
+        /** Runs before tc, also for the frames of packet sockets. Needs Linux 5.16. */
+        EGRESS(1);
+
+        private final int number;
+
+        Hook(int number) {
+            this.number = number;
+        }
+    }
+
+    /** Creates a chain on the ingress hook. */
+    NftChain(String name, SortedSet<String> interfaces, int priority, int policy, List<List<NftExpression>> rules) {
+        this(name, Hook.INGRESS, interfaces, priority, policy, rules);
+    }
 
     /** Writes the attributes of the message that creates the chain. */
     void write(NetlinkBatch batch) {
         batch.attribute(NFTA_CHAIN_NAME, name)
                 .nested(
                         NFTA_CHAIN_HOOK,
-                        () -> batch.networkAttribute(NFTA_HOOK_HOOKNUM, NF_NETDEV_INGRESS)
+                        () -> batch.networkAttribute(NFTA_HOOK_HOOKNUM, hook.number)
                                 .networkAttribute(NFTA_HOOK_PRIORITY, priority)
                                 .nested(
                                         NFTA_HOOK_DEVS,
@@ -57,13 +79,13 @@ record NftChain(String name, SortedSet<String> interfaces, int priority, int pol
 
     /** Returns true if a dumped chain is this one, apart from its rules. */
     boolean matches(NetlinkAttributes dumped) {
-        NetlinkAttributes hook = dumped.nested(NFTA_CHAIN_HOOK);
+        NetlinkAttributes found = dumped.nested(NFTA_CHAIN_HOOK);
         SortedSet<String> hooked = new TreeSet<>();
-        hook.nested(NFTA_HOOK_DEVS).list(NFTA_DEVICE_NAME).forEach(device -> hooked.add(device.text()));
+        found.nested(NFTA_HOOK_DEVS).list(NFTA_DEVICE_NAME).forEach(device -> hooked.add(device.text()));
         return dumped.text(NFTA_CHAIN_NAME).equals(name)
                 && dumped.networkNumber(NFTA_CHAIN_POLICY) == policy
-                && hook.networkNumber(NFTA_HOOK_HOOKNUM) == NF_NETDEV_INGRESS
-                && hook.networkNumber(NFTA_HOOK_PRIORITY) == priority
+                && found.networkNumber(NFTA_HOOK_HOOKNUM) == hook.number
+                && found.networkNumber(NFTA_HOOK_PRIORITY) == priority
                 && hooked.equals(interfaces);
     }
 

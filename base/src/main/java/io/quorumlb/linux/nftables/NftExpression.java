@@ -5,6 +5,7 @@ import io.quorumlb.linux.netlink.NetlinkAttributes;
 import io.quorumlb.linux.netlink.NetlinkBatch;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
@@ -19,6 +20,7 @@ final class NftExpression {
     static final int NETWORK_HEADER = 1;
     static final int TRANSPORT_HEADER = 2;
     static final int META_PROTOCOL = 1;
+    static final int META_PRIORITY = 2;
     static final int META_MARK = 3;
     static final int META_L4PROTO = 16;
 
@@ -34,11 +36,17 @@ final class NftExpression {
     private static final int NFT_CMP_LTE = 3;
     private static final int NFT_CMP_GTE = 5;
     private static final int NFT_BITWISE_LSHIFT = 1;
+    private static final int NFT_DYNSET_OP_ADD = 0;
+    private static final int NFT_DYNSET_OP_UPDATE = 1;
+    private static final int NFT_LIMIT_F_INV = 1;
 
     private final String name;
 
     /** By attribute type. Each expression numbers its attributes itself; the factories' parameters name them. */
     private final SortedMap<Integer, byte[]> attributes = new TreeMap<>();
+
+    /** The attributes that are expressions themselves, by attribute type. */
+    private final SortedMap<Integer, NftExpression> nested = new TreeMap<>();
 
     private NftExpression(String name) {
         this.name = name;
@@ -66,7 +74,11 @@ final class NftExpression {
     }
 
     static NftExpression loadConstant(int value, int to) {
-        return new NftExpression("immediate").register(1, to).data(2, hostOrder(value));
+        return loadConstant(hostOrder(value), to);
+    }
+
+    static NftExpression loadConstant(byte[] value, int to) {
+        return new NftExpression("immediate").register(1, to).data(2, value);
     }
 
     /** Ends the rule unless the register holds the value. */
@@ -98,9 +110,11 @@ final class NftExpression {
     }
 
     static NftExpression and(int register, int mask) {
-        return bitwise(register, Integer.BYTES, register)
-                .data(4, hostOrder(mask))
-                .data(5, hostOrder(0));
+        return and(register, hostOrder(mask));
+    }
+
+    static NftExpression and(int register, byte[] mask) {
+        return bitwise(register, mask.length, register).data(4, mask).data(5, new byte[mask.length]);
     }
 
     /** Shifts several registers as one number, whose first register is the most significant. Needs Linux 5.6. */
@@ -110,6 +124,36 @@ final class NftExpression {
 
     private static NftExpression bitwise(int from, int bytes, int to) {
         return new NftExpression("bitwise").register(1, from).register(2, to).number(3, bytes);
+    }
+
+    /** Ends the rule unless the set has the key that starts in the register. */
+    static NftExpression requireIn(NftSet set, int key) {
+        return new NftExpression("lookup").text(1, set.name()).register(2, key);
+    }
+
+    /** Adds the key that starts in the register to the set. Ends the rule if the set is full. */
+    static NftExpression add(NftSet set, int key) {
+        return dynamicSet(set, NFT_DYNSET_OP_ADD, key);
+    }
+
+    /**
+     * Takes a token from the key's bucket, which holds one second's tokens and is created full. Ends the rule if there was
+     * one, or if the set has no room for the bucket.
+     */
+    static NftExpression requireOverRate(NftSet set, int key, int perSecond) {
+        var limit = new NftExpression("limit").number(3, perSecond).number(5, NFT_LIMIT_F_INV);
+        limit.attributes.put(1, networkOrder((long) perSecond));
+        limit.attributes.put(2, networkOrder(1L));
+        NftExpression update = dynamicSet(set, NFT_DYNSET_OP_UPDATE, key);
+        update.nested.put(7, limit);
+        return update;
+    }
+
+    private static NftExpression dynamicSet(NftSet set, int operation, int key) {
+        return new NftExpression("dynset")
+                .text(1, set.name())
+                .number(3, operation)
+                .register(4, key);
     }
 
     /** Ends the chain. The packet still passes the hook's other chains. */
@@ -128,13 +172,17 @@ final class NftExpression {
     }
 
     void write(NetlinkBatch batch) {
-        batch.attribute(NFTA_EXPR_NAME, name).nested(NFTA_EXPR_DATA, () -> attributes.forEach(batch::attribute));
+        batch.attribute(NFTA_EXPR_NAME, name).nested(NFTA_EXPR_DATA, () -> {
+            attributes.forEach(batch::attribute);
+            nested.forEach((type, expression) -> batch.nested(type, () -> expression.write(batch)));
+        });
     }
 
     /** Compares with an expression from a dump, in which the kernel adds defaults and omits some zeros. */
     boolean matches(NetlinkAttributes dumped) {
         NetlinkAttributes data = dumped.nested(NFTA_EXPR_DATA);
         return dumped.text(NFTA_EXPR_NAME).equals(name)
+                && nested.entrySet().stream().allMatch(inner -> inner.getValue().matches(data.nested(inner.getKey())))
                 && attributes.entrySet().stream()
                         .allMatch(attribute -> Arrays.equals(
                                 attribute.getValue(),
@@ -150,6 +198,11 @@ final class NftExpression {
 
     private NftExpression number(int type, int value) {
         attributes.put(type, networkOrder(value));
+        return this;
+    }
+
+    private NftExpression text(int type, String value) {
+        attributes.put(type, (value + '\0').getBytes(StandardCharsets.UTF_8));
         return this;
     }
 
@@ -170,6 +223,10 @@ final class NftExpression {
 
     static byte[] hostOrder(int value) {
         return NetlinkBatch.encode(ByteOrder.nativeOrder(), value);
+    }
+
+    static byte[] networkOrder(long value) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
     }
 
     private static byte[] networkOrder(int value) {

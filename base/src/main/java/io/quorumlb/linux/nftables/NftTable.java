@@ -21,6 +21,7 @@ record NftTable(String name) {
     private static final int NFT_MSG_GETCHAIN = 4;
     private static final int NFT_MSG_NEWRULE = 6;
     private static final int NFT_MSG_GETRULE = 7;
+    private static final int NFT_MSG_NEWSET = 9;
     private static final int NFTA_TABLE_FLAGS = 2;
     private static final int NFT_TABLE_F_DORMANT = 1;
     private static final int NLM_F_APPEND = 0x800;
@@ -28,7 +29,7 @@ record NftTable(String name) {
     private static final int EINVAL = 22;
     private static final int EPROTONOSUPPORT = 93;
 
-    /** NFTA_TABLE_NAME, NFTA_CHAIN_TABLE and NFTA_RULE_TABLE. */
+    /** NFTA_TABLE_NAME, NFTA_CHAIN_TABLE, NFTA_RULE_TABLE and NFTA_SET_TABLE. */
     private static final int TABLE_NAME = 1;
 
     /**
@@ -37,12 +38,24 @@ record NftTable(String name) {
      * @param operation names the request in an error
      */
     void load(List<NftChain> chains, String operation) throws LinuxException {
-        replacement(chains).executeNetfilter(operation);
+        load(List.of(), chains, operation);
+    }
+
+    /** Atomically replaces a table whose rules use sets. The sets start empty. */
+    void load(List<NftSet> sets, List<NftChain> chains, String operation) throws LinuxException {
+        replacement(sets, chains).executeNetfilter(operation);
     }
 
     /** Returns the transaction that {@link #load} sends. */
     NetlinkBatch replacement(List<NftChain> chains) {
+        return replacement(List.of(), chains);
+    }
+
+    private NetlinkBatch replacement(List<NftSet> sets, List<NftChain> chains) {
         NetlinkBatch batch = message(beginByDeleting(), NFT_MSG_NEWTABLE, CREATE);
+        for (int id = 0; id < sets.size(); id++) {
+            sets.get(id).write(message(batch, NFT_MSG_NEWSET, CREATE), id);
+        }
         for (NftChain chain : chains) {
             chain.write(message(batch, NFT_MSG_NEWCHAIN, CREATE));
             chain.rules()

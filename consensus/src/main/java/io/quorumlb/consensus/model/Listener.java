@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.model;
 
 import io.quorumlb.maglev.HashFields;
+import io.quorumlb.net.ClientRateTag;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.net.IpAddress;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  * @param loadBalancer the name of the load balancer that owns the VIP; empty for a standalone listener
  * @param connectionRate the limit on new connections per second at each node, 1..{@value #CONNECTION_RATE_MAX}; 0 for
  *     no limit
+ * @param clientConnectionRate that limit for each client, 1..{@value ClientRateTag#RATE_MAX}; 0 for no limit
  * @param allowList the name of the prefix list that clients must be in; empty to allow all
  * @param denyList the name of the prefix list whose clients are dropped
  * @param fragments whether fragmented packets are forwarded
@@ -40,6 +42,7 @@ public record Listener(
         EmptyPolicy whenEmpty,
         Optional<String> loadBalancer,
         int connectionRate,
+        int clientConnectionRate,
         Optional<String> allowList,
         Optional<String> denyList,
         boolean fragments,
@@ -48,7 +51,9 @@ public record Listener(
     /** The maximum of {@link #connectionRate}. */
     public static final int CONNECTION_RATE_MAX = 1_000_000;
 
-    /** Validates the name and the connection rate. */
+    private static final String CLIENT_RATE_FIELD = "listener.max_new_connections_per_second_per_client";
+
+    /** Validates the name and the connection rates. */
     public Listener {
         ObjectName.require("listener name", name);
         if (connectionRate < 0 || connectionRate > CONNECTION_RATE_MAX) {
@@ -56,6 +61,21 @@ public record Listener(
                     "listener.max_new_connections_per_second",
                     "listener.max_new_connections_per_second %s is outside 1..%d; 0 means unlimited"
                             .formatted(Integer.toUnsignedString(connectionRate), CONNECTION_RATE_MAX));
+        }
+        if (clientConnectionRate < 0 || clientConnectionRate > ClientRateTag.RATE_MAX) {
+            throw new InvalidFieldException(
+                    CLIENT_RATE_FIELD,
+                    "%s %s is outside 1..%d; 0 means unlimited"
+                            .formatted(
+                                    CLIENT_RATE_FIELD,
+                                    Integer.toUnsignedString(clientConnectionRate),
+                                    ClientRateTag.RATE_MAX));
+        }
+        if (clientConnectionRate > 0 && fragments) {
+            throw new InvalidFieldException(
+                    CLIENT_RATE_FIELD,
+                    "listener %s cannot have both fragments and a connection rate per client, which reassembled packets cannot pass; turn one of them off"
+                            .formatted(name));
         }
     }
 

@@ -209,6 +209,7 @@ public final class ModelCodec {
                 .setHash(WireEnums.HASH_FIELDS.toWire(listener.hash()))
                 .setAffinity(WireEnums.AFFINITY.toWire(listener.affinity()))
                 .setMaxNewConnectionsPerSecond(listener.connectionRate())
+                .setMaxNewConnectionsPerSecondPerClient(listener.clientConnectionRate())
                 .setAllowList(listener.allowList().orElse(""))
                 .setDenyList(listener.denyList().orElse(""))
                 .setFragments(listener.fragments())
@@ -232,6 +233,7 @@ public final class ModelCodec {
                 EmptyPolicyCodec.fromWire(message.getWhenEmpty(), message.getFallbackPool()),
                 Optional.of(message.getLoadBalancer()).filter(name -> !name.isEmpty()),
                 message.getMaxNewConnectionsPerSecond(),
+                message.getMaxNewConnectionsPerSecondPerClient(),
                 Optional.of(message.getAllowList()).filter(name -> !name.isEmpty()),
                 Optional.of(message.getDenyList()).filter(name -> !name.isEmpty()),
                 message.getFragments(),

@@ -36,7 +36,8 @@ final class RandomFilters {
                         pool,
                         listener.withAllowList(existing(state))
                                 .withDenyList(existing(state))
-                                .withFragments(listener.traffic().transport().equals(Optional.of(Protocol.UDP))));
+                                .withFragments(listener.clientConnectionRate() == 0
+                                        && listener.traffic().transport().equals(Optional.of(Protocol.UDP))));
             default -> command;
         };
     }

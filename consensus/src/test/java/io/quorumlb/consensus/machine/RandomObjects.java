@@ -263,6 +263,7 @@ final class RandomObjects {
                         traffic(),
                         0)
                 .withConnectionRate(modes.nextInt(6) == 0 ? modes.nextInt(1, 10_000) : 0)
+                .withClientConnectionRate(modes.nextInt(6) == 0 ? modes.nextInt(1, 100) : 0)
                 .withHash(pick(labelling, HashFields.values()))
                 .withWhenEmpty(rarely() ? policy() : new EmptyPolicy.Drop())
                 .withLoadBalancer(labelling.nextInt(3) == 0 ? Optional.of(owner()) : Optional.empty())

@@ -74,6 +74,7 @@ public final class TestObjects {
                 new EmptyPolicy.Drop(),
                 Optional.empty(),
                 0,
+                0,
                 Optional.empty(),
                 Optional.empty(),
                 false,

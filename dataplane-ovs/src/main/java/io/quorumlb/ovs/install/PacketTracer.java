@@ -8,6 +8,7 @@ import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.openflow.OpenFlowException;
 import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.pipeline.layout.Registers;
 import io.quorumlb.ovs.pipeline.trace.PacketPath;
 import io.quorumlb.ovs.pipeline.trace.TraceReader;
 import io.quorumlb.ovs.unixctl.UnixControl;
@@ -22,7 +23,8 @@ import java.util.regex.Pattern;
 /**
  * Traces a client's packet through the switch with {@code ofproto/trace}. A trace cannot compute the datapath hash.
  * Where that hash selects the slot, the tracer sends a real packet, which returns with its slot and is not forwarded,
- * and then traces the remaining tables. A trace also bypasses nftables, so the tracer computes the packet mark.
+ * and then traces the remaining tables. A trace also bypasses nftables, so the tracer computes the packet mark,
+ * and assumes that the client is within its connection rate.
  */
 public final class PacketTracer {
     /** A trace stops at a group that needs the datapath hash. */
@@ -55,8 +57,12 @@ public final class PacketTracer {
         // Any source MAC address works: no hash reads it.
         MacAddress router = intent.nextHop(tuple.source().family()).orElse(own);
         try (var control = UnixControl.open(bridge.controlSocket(), bridge.timeout())) {
-            String packet = "in_port=%d,pkt_mark=%#x,%s"
-                    .formatted(port.number(), SlotFormula.mark(tuple), flowSyntax(tuple, router, own));
+            String packet = "in_port=%d,pkt_mark=%#x,reg12=%#x,%s"
+                    .formatted(
+                            port.number(),
+                            SlotFormula.mark(tuple),
+                            Registers.CLIENT_ADMITTED,
+                            flowSyntax(tuple, router, own));
             String output = trace(control, packet);
             PacketPath traced = read(control, output);
             Matcher group = GROUP.matcher(output);

@@ -12,6 +12,7 @@ import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.flow.SlotFlows;
+import io.quorumlb.ovs.pipeline.admission.ClientRateFlows;
 import io.quorumlb.ovs.pipeline.admission.ConnectionRateFlows;
 import io.quorumlb.ovs.pipeline.ingress.IngressFlows;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
@@ -100,6 +101,10 @@ public record RetainedFlows(SortedSet<Integer> pools, List<ServedListener> liste
             installed.stream()
                     .filter(flow -> SlotMarkFlows.portOf(flow.key()).isPresent())
                     .forEach(flow -> retained.put(flow.key(), flow));
+        }
+        if (retained.values().stream().anyMatch(flow -> Cookie.isKind(flow.cookie(), Cookie.Kind.CLIENT_RATE))) {
+            // These flows carry the retained listeners' first packets to and from nftables.
+            installed.stream().filter(ClientRateFlows::isShared).forEach(flow -> retained.put(flow.key(), flow));
         }
         List<Flow> merged = new ArrayList<>();
         for (Flow flow : desired) {

@@ -173,6 +173,7 @@ final class VipDifference {
                 after.forwardingOf(listener),
                 after.returnsDirectly(listener),
                 listener.connectionRate() > 0,
+                listener.clientRate() > 0,
                 after.slotFunctionOf(listener),
                 listener.handover().map(ListenerHandover::previousFunction),
                 after.portOf(listener.vip()).number(),

@@ -4,6 +4,7 @@ import io.quorumlb.ovs.install.KernelSlotMarksTest;
 import io.quorumlb.ovs.neighbour.AnnouncementPacketsTest;
 import io.quorumlb.ovs.pipeline.RealPacketsTest;
 import io.quorumlb.ovs.pipeline.SwitchLifecycleTest;
+import io.quorumlb.ovs.pipeline.admission.ClientRatePacketsTest;
 import io.quorumlb.ovs.pipeline.admission.ConnectionRatePacketsTest;
 import io.quorumlb.ovs.pipeline.admission.SegmentClientPacketsTest;
 import io.quorumlb.ovs.pipeline.affinity.AffinityPacketsTest;
@@ -66,6 +67,7 @@ class KernelDatapathTest {
                 FragmentPacketsTest.class,
                 SharedPathMtuPacketsTest.class,
                 ClientLimitPacketsTest.class,
+                ClientRatePacketsTest.class,
                 AnnouncementPacketsTest.class),
         SHARED_STATE(ReplyEntryPacketsTest.class, AffinityPacketsTest.class, ClientLeasePacketsTest.class);
 

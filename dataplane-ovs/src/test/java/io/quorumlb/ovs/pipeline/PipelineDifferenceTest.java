@@ -164,7 +164,12 @@ class PipelineDifferenceTest {
         ServedPool pool = intent.pools().get(random.nextInt(intent.pools().size()));
         switch (random.nextInt(9)) {
             case 0 -> listeners.remove(at);
-            case 1 -> listeners.set(at, listener.withConnectionRate(listener.connectionRate() == 0 ? 10 : 0));
+            case 1 ->
+                listeners.set(
+                        at,
+                        random.nextBoolean()
+                                ? listener.withConnectionRate(listener.connectionRate() == 0 ? 10 : 0)
+                                : listener.withClientRate(listener.clientRate() == 0 ? 10 : 0));
             case 2 ->
                 listeners.set(
                         at,

@@ -34,6 +34,7 @@ import io.quorumlb.ovs.pipeline.intent.Tunnels;
 import io.quorumlb.ovs.pipeline.intent.VipProbes;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.testbed.ClientRateLoop;
 import io.quorumlb.ovs.testbed.DirectFixture;
 import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.ovs.testbed.EmptyPoolFixture;
@@ -212,7 +213,7 @@ class PipelineDocumentTest {
 
     /** Returns a node that handles clients in segments, limits all listeners, and has one direct pool with a probe. */
     private static SwitchIntent directAndLimited() {
-        SwitchIntent intent = SegmentClientPacketsTest.intent();
+        SwitchIntent intent = ClientRateLoop.limit(SegmentClientPacketsTest.intent(), 10);
         var path = new VipProbes.Path(
                 "p2",
                 DualStackFixture.ROUTER,

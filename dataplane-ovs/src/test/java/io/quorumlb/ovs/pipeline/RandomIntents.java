@@ -24,6 +24,7 @@ import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.pipeline.intent.ClientRatePorts;
 import io.quorumlb.ovs.pipeline.intent.ClientRoute;
 import io.quorumlb.ovs.pipeline.intent.Links;
 import io.quorumlb.ovs.pipeline.intent.Port;
@@ -111,7 +112,10 @@ final class RandomIntents {
                 probes(),
                 tunnels(),
                 Optional.of(replication()),
-                new Links(oneIn(4) ? List.of(port(4)) : List.of(), routes()));
+                new Links(
+                        oneIn(4) ? List.of(port(4)) : List.of(),
+                        routes(),
+                        listeners.size() % 4 == 0 ? Optional.empty() : Optional.of(new ClientRatePorts(71, 72))));
     }
 
     private Port port(int network) {
@@ -241,6 +245,7 @@ final class RandomIntents {
                 fallback,
                 protocol == Protocol.UDP && oneIn(2),
                 oneIn(3) ? 100 : 0,
+                id % 3 == 0 ? 10 : 0,
                 pool.forwarding(),
                 oneIn(3) ? Optional.of(handover) : Optional.empty());
     }

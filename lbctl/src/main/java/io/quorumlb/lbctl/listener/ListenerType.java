@@ -71,7 +71,8 @@ public final class ListenerType extends ObjectType<ListListenersResponse, Listen
                 "POOL",
                 "HASH",
                 "WHEN-EMPTY",
-                ">RATE");
+                ">RATE",
+                ">CLIENT-RATE");
         objects.forEach(listener -> table.row(
                 listener.getId(),
                 listener.getLabelsMap(),
@@ -86,15 +87,19 @@ public final class ListenerType extends ObjectType<ListListenersResponse, Listen
                 Cell.of(listener.getPool()),
                 Cell.of(hash(listener.getHashValue())),
                 Cell.of(EmptyPolicyText.format(listener)),
-                Cell.of(rate(listener))));
-        if (objects.stream().allMatch(listener -> rate(listener).isEmpty())) {
+                Cell.of(rate(listener.getMaxNewConnectionsPerSecond())),
+                Cell.of(rate(listener.getMaxNewConnectionsPerSecondPerClient()))));
+        if (objects.stream().allMatch(listener -> listener.getMaxNewConnectionsPerSecond() == 0)) {
             table.table().wideOnly("RATE");
+        }
+        if (objects.stream().allMatch(listener -> listener.getMaxNewConnectionsPerSecondPerClient() == 0)) {
+            table.table().wideOnly("CLIENT-RATE");
         }
         return table.table().wideOnly("LOAD BALANCER", "MEMBER-PORT", "HASH");
     }
 
-    private static String rate(Listener listener) {
-        return listener.getMaxNewConnectionsPerSecond() == 0 ? "" : listener.getMaxNewConnectionsPerSecond() + "/s";
+    private static String rate(int perSecond) {
+        return perSecond == 0 ? "" : perSecond + "/s";
     }
 
     private static String ports(Listener listener) {

@@ -41,6 +41,15 @@ public final class ListenerOptions {
     private Optional<Integer> connectionRate = Optional.empty();
 
     @Option(
+            names = "--client-connection-rate",
+            paramLabel = "N",
+            converter = CountConverter.class,
+            description =
+                    "Maximum new connections per second of each client address on each node; the excess is dropped."
+                            + " An IPv6 /64 outside the segments counts as one client. Default: 0, which means no limit.")
+    private Optional<Integer> clientConnectionRate = Optional.empty();
+
+    @Option(
             names = "--allow-list",
             paramLabel = "PREFIX-LIST",
             description = "Serve only the clients in this prefix list. Default: all clients.")
@@ -69,6 +78,7 @@ public final class ListenerOptions {
         affinity.map(value -> EnumNames.parse(Affinity.values(), value, "--affinity"))
                 .ifPresent(listener::setAffinity);
         connectionRate.ifPresent(listener::setMaxNewConnectionsPerSecond);
+        clientConnectionRate.ifPresent(listener::setMaxNewConnectionsPerSecondPerClient);
         fragments.ifPresent(value -> listener.setFragments(BooleanText.parse(value)
                 .orElseThrow(() -> new CommandFailure(
                         ExitCode.USAGE, "--fragments: '%s' is invalid; use on or off".formatted(value)))));

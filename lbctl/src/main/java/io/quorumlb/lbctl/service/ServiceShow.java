@@ -80,6 +80,10 @@ public final class ServiceShow implements SessionCommand {
             page.line("limit: %d new connections per second and node"
                     .formatted(listener.getMaxNewConnectionsPerSecond()));
         }
+        if (listener.getMaxNewConnectionsPerSecondPerClient() != 0) {
+            page.line("limit per client: %d new connections per second and node"
+                    .formatted(listener.getMaxNewConnectionsPerSecondPerClient()));
+        }
         if (!listener.getAllowList().isEmpty()) {
             page.line("allow list: " + listener.getAllowList());
         }

@@ -19,11 +19,13 @@ final class ForwardingChanges {
     private final World world;
     private final SeededRandom dice;
     private final SeededRandom failures;
+    private final SeededRandom clientRates;
 
     ForwardingChanges(World world, SeededRandom dice) {
         this.world = world;
         this.dice = dice;
         this.failures = new SeededRandom(world.settings.seed()).fork("on failure changes");
+        this.clientRates = new SeededRandom(world.settings.seed()).fork("client rate changes");
     }
 
     /** Returns a change, or empty if the operator writes something else this time. */
@@ -42,7 +44,10 @@ final class ForwardingChanges {
             case 1 ->
                 model.listener(SimTopology.LISTENER)
                         .map(listener -> new Command.SetListener(
-                                SimTopology.POOL, listener.withConnectionRate(dice.below(3) * 1_000)));
+                                SimTopology.POOL,
+                                listener.withConnectionRate(dice.below(3) * 1_000)
+                                        .withClientConnectionRate(
+                                                listener.fragments() ? 0 : clientRates.below(3) * 50)));
             default ->
                 Optional.of(
                         new Command.UpdatePool(SimTopology.POOL, PoolFields.FORWARDING.to(dice.pick(plan.modes()))));

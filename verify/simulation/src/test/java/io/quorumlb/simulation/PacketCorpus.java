@@ -91,6 +91,11 @@ final class PacketCorpus {
         return node.ovs.meterRates(node.ovs.trace(packets.get(client)));
     }
 
+    /** Returns the limits per client that a client's SYN passes. */
+    List<Integer> clientRateLimits(int client) {
+        return node.ovs.clientRates(node.ovs.trace(packets.get(client)));
+    }
+
     /** Returns where a client's packet goes now. */
     Fate fate(int client) {
         Verdict verdict = node.ovs.trace(packets.get(client));

@@ -175,6 +175,8 @@ final class RequestObjects {
             listener.setMaxNewConnectionsPerSecond(100 << dice.below(3));
         }
         filters.addTo(listener);
+        // With fragments, the write must be rejected.
+        listener.setMaxNewConnectionsPerSecondPerClient(listener.getMaxNewConnectionsPerSecond() > 100 ? 10 : 0);
         String usualVip = world.topology.vip(10).toString();
         if (dice.percent(20)) {
             listener.setLoadBalancer(dice.pick(LOAD_BALANCERS));

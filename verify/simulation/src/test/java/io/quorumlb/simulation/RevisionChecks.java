@@ -112,6 +112,7 @@ final class RevisionChecks {
     private Optional<String> listenerMismatch(SimNode node, List<Flow> flows, Model model, int pool) {
         SortedSet<Integer> installed = new TreeSet<>();
         SortedMap<Integer, Integer> rates = new TreeMap<>();
+        SortedMap<Integer, Integer> clientRates = new TreeMap<>();
         for (Flow flow : flows) {
             int id = (int) (flow.cookie() & OBJECT_MASK);
             if (flow.key().table() == LISTENER_TABLE && Cookie.isKind(flow.cookie(), Cookie.Kind.LISTENER)) {
@@ -121,13 +122,16 @@ final class RevisionChecks {
                 }
             } else if (Cookie.isKind(flow.cookie(), Cookie.Kind.CONNECTION_RATE)) {
                 node.ovs.meterRates(flow).forEach(rate -> rates.put(id, rate));
+            } else if (Cookie.isKind(flow.cookie(), Cookie.Kind.CLIENT_RATE)) {
+                node.ovs.clientRate(flow).forEach(rate -> clientRates.put(id, rate));
             }
         }
         for (Listener listener : model.listenersOf(pool)) {
             if (!installed.contains(listener.id())) {
                 return Optional.of("has no flow of listener " + listener.name());
             }
-            if (rates.getOrDefault(listener.id(), 0) != listener.connectionRate()) {
+            if (rates.getOrDefault(listener.id(), 0) != listener.connectionRate()
+                    || clientRates.getOrDefault(listener.id(), 0) != listener.clientConnectionRate()) {
                 return Optional.of("has another connection rate for listener " + listener.name());
             }
             if (needsFilter(model, listener.vip()) && !node.ovs.redirected().contains(listener.vip())) {

@@ -1,6 +1,7 @@
 package io.quorumlb.simulation;
 
 import io.quorumlb.maglev.SlotFunction;
+import io.quorumlb.net.ClientRateTag;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
@@ -28,6 +29,7 @@ import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.NatSwitch;
 import io.quorumlb.ovs.packet.AddressFrame;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.match.ConntrackMark;
 import io.quorumlb.ovs.pipeline.slot.SlotSets;
 import io.quorumlb.simulated.ovs.Packet;
@@ -45,6 +47,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A node's simulated switch, with call latency and injectable faults. */
 final class SimSwitch {
@@ -428,6 +431,31 @@ final class SimSwitch {
 
     List<Integer> meterRates(Flow flow) {
         return model.meters(flow.key()).stream().map(Meter::rate).toList();
+    }
+
+    /** Returns the limit per client that a flow writes into a first packet; empty for any other flow. */
+    Stream<Integer> clientRate(Flow flow) {
+        return flow.key().table() == PipelineTable.CONNECTION_RATE.id()
+                        && flow.instructions().stream().findFirst().orElse(null)
+                                instanceof Instruction.ApplyActions(var actions)
+                ? actions.stream()
+                        .flatMap(action -> action instanceof Action.SetField set && set.field() == Field.ETH_DST
+                                ? Stream.of((int) set.value() & ClientRateTag.RATE_MAX)
+                                : Stream.empty())
+                : Stream.empty();
+    }
+
+    /** Returns the limits per client on a packet's path. */
+    List<Integer> clientRates(Verdict verdict) {
+        List<FlowKey> limits = verdict.path().stream()
+                .filter(key -> key.table() == PipelineTable.CONNECTION_RATE.id())
+                .toList();
+        return limits.isEmpty()
+                ? List.of()
+                : model.flows().stream()
+                        .filter(flow -> limits.contains(flow.key()))
+                        .flatMap(this::clientRate)
+                        .toList();
     }
 
     /** Returns the rates of the meters on a packet's path. */

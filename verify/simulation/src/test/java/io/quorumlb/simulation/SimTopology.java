@@ -13,6 +13,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.net.ClientRateTag;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
@@ -192,6 +193,8 @@ final class SimTopology {
             }
         }
         ports.put(SimVipProbe.PORT.name(), SimVipProbe.PORT);
+        ports.put(ClientRateTag.SEND_PORT, new SwitchPort(96, ClientRateTag.SEND_PORT, new MacAddress(96)));
+        ports.put(ClientRateTag.RETURN_PORT, new SwitchPort(97, ClientRateTag.RETURN_PORT, new MacAddress(97)));
         if (plan.hasTunnels()) {
             ports.put(TunnelType.VXLAN.port(), new SwitchPort(98, TunnelType.VXLAN.port(), new MacAddress(98)));
         }
@@ -237,8 +240,19 @@ final class SimTopology {
         }
         commands.add(new Command.CreateListener(
                 POOL,
-                listener(LISTENER, vip).withWhenEmpty(settings.whenEmpty()).withConnectionRate(plan.connectionRate())));
+                listener(LISTENER, vip)
+                        .withWhenEmpty(settings.whenEmpty())
+                        .withConnectionRate(plan.connectionRate())
+                        .withClientConnectionRate(initialClientRate())));
         return commands;
+    }
+
+    /** The previous release has no limit per client. */
+    private int initialClientRate() {
+        return !settings.upgrading()
+                        && new SeededRandom(settings.seed()).fork("client rate").percent(30)
+                ? 50
+                : 0;
     }
 
     /** Returns true if another cluster may send traffic for the first VIP. */

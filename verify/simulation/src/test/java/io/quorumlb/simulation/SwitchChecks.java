@@ -376,24 +376,30 @@ final class SwitchChecks {
                         .formatted(fate.client(), fate.slot(), node.id, fate.member(), wanted));
     }
 
-    /** Checks the headers in both directions and the rate limit, for the first few clients. */
+    /** Checks the headers in both directions and the rate limits, for the first few clients. */
     private Optional<String> checkConnection(SimNode node, PacketCorpus.Fate fate, Forwarding mode) {
         if (fate.client() >= CONNECTIONS) {
             return Optional.empty();
         }
-        int rate = canon.latest()
-                .model()
-                .listener(SimTopology.LISTENER)
-                .map(Listener::connectionRate)
-                .orElse(0);
-        List<Integer> limits = node.ovs.corpus.rateLimits(fate.client());
+        Optional<Listener> listener = canon.latest().model().listener(SimTopology.LISTENER);
         return node.ovs
                 .corpus
                 .connect(fate.client())
                 .mismatch(mode)
-                .or(() -> limits.equals(rate == 0 ? List.of() : List.of(rate))
-                        ? Optional.empty()
-                        : Optional.of("the SYN passes meters of %s per second instead of %d".formatted(limits, rate)))
+                .or(() -> checkLimits(
+                        "meters",
+                        node.ovs.corpus.rateLimits(fate.client()),
+                        listener.map(Listener::connectionRate).orElse(0)))
+                .or(() -> checkLimits(
+                        "limits per client",
+                        node.ovs.corpus.clientRateLimits(fate.client()),
+                        listener.map(Listener::clientConnectionRate).orElse(0)))
                 .map(wrong -> "client %d on %s: %s".formatted(fate.client(), node.id, wrong));
+    }
+
+    private static Optional<String> checkLimits(String kind, List<Integer> passed, int rate) {
+        return passed.equals(rate == 0 ? List.of() : List.of(rate))
+                ? Optional.empty()
+                : Optional.of("the SYN passes %s of %s per second instead of %d".formatted(kind, passed, rate));
     }
 }

@@ -18,16 +18,19 @@ import static io.quorumlb.net.Forwarding.NAT;
 import static io.quorumlb.net.Forwarding.SOURCE_NAT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.manifest.UndoPlan;
 import io.quorumlb.consensus.manifest.UndoPlanner;
 import io.quorumlb.consensus.model.FollowedPool;
+import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.monitor.ProbeAddress;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Protocol;
@@ -233,6 +236,14 @@ class ForwardingRulesTest {
         net.commit(undo(changed));
         Pool pool = net.model().pool("a").orElseThrow();
         assertEquals(List.of(NAT, 2), List.of(pool.forwarding(), pool.minEligible()));
+    }
+
+    @Test
+    void limitPerClientNeedsFeatureLevelFourAndExcludesFragments() {
+        Listener limited = listener("web", "a", BGP_VIP, 80).listener().withClientConnectionRate(65_535);
+        assertEquals(OptionalInt.of(4), FeatureLevels.unmetLevel(new Command.CreateListener("a", limited), 3));
+        assertThrows(InvalidFieldException.class, () -> limited.withClientConnectionRate(65_536));
+        assertThrows(InvalidFieldException.class, () -> limited.withFragments(true));
     }
 
     @Test

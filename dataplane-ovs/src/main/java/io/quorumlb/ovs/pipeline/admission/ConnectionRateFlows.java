@@ -2,6 +2,7 @@ package io.quorumlb.ovs.pipeline.admission;
 
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
 
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
@@ -17,6 +18,7 @@ import io.quorumlb.ovs.pipeline.layout.Feature;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.layout.Priority;
+import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.ConntrackMark;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import java.util.List;
@@ -27,7 +29,7 @@ import java.util.TreeMap;
 /**
  * Table 9: limits a listener's new connections per second with a meter. A TCP connection is new with its SYN. A UDP flow
  * is new while conntrack does not know it, and is recorded once the meter has passed a datagram. All other packets
- * bypass the meter.
+ * bypass the meter. The {@linkplain ClientRateFlows limit per client} comes first, so that a client's excess takes nothing from the meter.
  */
 public final class ConnectionRateFlows {
     private static final int SYN = 0x02;
@@ -71,28 +73,51 @@ public final class ConnectionRateFlows {
                 : OptionalInt.empty();
     }
 
-    /** Adds the table if a listener has a limit. */
+    /** Adds the tables if a listener has a limit. */
     public static void addShared(SwitchIntent intent, FlowList flows) {
-        if (intent.listeners().stream().anyMatch(listener -> listener.connectionRate() > 0)) {
-            flows.addTables(Feature.ADMISSION);
+        if (intent.listeners().stream().anyMatch(ServedListener::limitsConnections)) {
+            flows.addTables(Feature.ADMISSION, List.of(PipelineTable.CONNECTION_RATE));
+            ClientRateFlows.addShared(intent, flows);
         }
     }
 
-    /** Adds the flows of a listener that has a limit. */
-    public static void add(SwitchIntent intent, ServedListener listener, FlowList flows) {
+    /**
+     * Adds the flows of a listener that has a limit.
+     *
+     * @param instructions those of the listener's flow in table 8
+     */
+    public static void add(SwitchIntent intent, ServedListener listener, Instruction[] instructions, FlowList flows) {
         var rate = new ConnectionRateFlows(listener, flows);
-        Action meter = new Action.ToMeter(meterOf(listener.id()));
+        boolean perClient = ClientRateFlows.isLimited(intent, listener);
+        boolean metered = listener.connectionRate() > 0;
+        var meter = metered ? new ActionList(new Action.ToMeter(meterOf(listener.id()))) : new ActionList();
         if (listener.traffic().transport().orElse(Protocol.TCP) == Protocol.TCP) {
-            Match tcp = rate.packets(Protocol.TCP);
-            rate.pass(ConnectionRatePriority.NEW_CONNECTION, tcp.with(Field.TCP_FLAGS, SYN, SYN | ACK), meter);
+            Match syn = rate.packets(Protocol.TCP).with(Field.TCP_FLAGS, SYN, SYN | ACK);
+            if (perClient) {
+                ClientRateFlows.addCheck(listener, syn, flows);
+            }
+            if (metered) {
+                rate.pass(ConnectionRatePriority.NEW_CONNECTION, syn, meter);
+            }
         }
         if (listener.matchesUdp()) {
-            rate.addUdp(intent.zones().admitted(), meter);
+            if (perClient) {
+                ClientRateFlows.addCheck(listener, rate.packets(Protocol.UDP), flows);
+            }
+            // Source NAT sends only new flows here, unless they can overflow to a tunnel.
+            if (metered
+                    || intent.forwardingOf(listener) != Forwarding.SOURCE_NAT
+                    || listener.fallback().isPresent()) {
+                rate.addUdp(intent.zones().admitted(), meter);
+            }
         }
-        rate.pass(ConnectionRatePriority.OTHER, Match.of().with(Field.REG3, listener.id()));
+        if (perClient) {
+            ClientRateFlows.addResult(listener, instructions, flows);
+        }
+        rate.pass(ConnectionRatePriority.OTHER, Match.of().with(Field.REG3, listener.id()), new ActionList());
     }
 
-    private void addUdp(int zone, Action meter) {
+    private void addUdp(int zone, ActionList meter) {
         Match udp = packets(Protocol.UDP);
         add(
                 ConnectionRatePriority.UDP_LOOKUP,
@@ -103,21 +128,20 @@ public final class ConnectionRateFlows {
         pass(
                 ConnectionRatePriority.KNOWN_FLOW,
                 udp.with(Field.CT_MARK, ADMITTED, ADMITTED),
-                new Action.ConntrackClear());
+                new ActionList(new Action.ConntrackClear()));
         pass(
                 ConnectionRatePriority.NEW_CONNECTION,
                 udp,
-                meter,
-                new Action.Conntrack(
-                        zone, Action.Conntrack.NO_RECIRCULATION, true, List.of(ConntrackMark.set(ADMITTED))));
+                meter.then(new Action.Conntrack(
+                        zone, Action.Conntrack.NO_RECIRCULATION, true, List.of(ConntrackMark.set(ADMITTED)))));
     }
 
     private Match packets(Protocol transport) {
         return Headers.transport(listener.vip().family(), transport).with(Field.REG3, listener.id());
     }
 
-    private void pass(Priority priority, Match match, Action... actions) {
-        add(priority, match, Instruction.ApplyActions.of(actions), goTo(PipelineTable.SLOT_FUNCTION));
+    private void pass(Priority priority, Match match, ActionList actions) {
+        add(priority, match, actions.apply(), goTo(PipelineTable.SLOT_FUNCTION));
     }
 
     private void add(Priority priority, Match match, Instruction... instructions) {

@@ -40,6 +40,8 @@ public enum DropCause {
     NO_CONNECTION,
     /** The listener's limit on new connections per second is exceeded. */
     RATE_LIMIT,
+    /** The client has exceeded the listener's limit on its new connections per second. */
+    CLIENT_RATE_LIMIT,
     /** The client is in a segment and the pool uses nat, so the client is rejected. */
     NAT_NEIGHBOUR,
     /** The nftables rule of the slot function did not mark the packet. */
@@ -94,6 +96,7 @@ public enum DropCause {
                     PROBE,
                     PROBE_ERROR,
                     CONNECTION_RATE,
+                    CLIENT_RATE,
                     AFFINITY,
                     CLIENT,
                     CONNECTION,
@@ -109,6 +112,7 @@ public enum DropCause {
                     MARKER -> Optional.empty();
             case NO_LEASE -> Optional.of(NO_LEASE);
             case NAT_NEIGHBOUR -> Optional.of(NAT_NEIGHBOUR);
+            case CLIENT_OVER_RATE -> Optional.of(CLIENT_RATE_LIMIT);
             case NO_MARK -> Optional.of(NO_MARK);
             case DENIED -> Optional.of(DENIED);
             case NOT_ALLOWED -> Optional.of(NOT_ALLOWED);
@@ -143,10 +147,12 @@ public enum DropCause {
                     case UN_DNAT, CLIENT_REPLY -> NO_REPLY;
                     case KNOWN_MEMBER -> NO_CONNECTION;
                     case TUNNEL -> NO_TUNNEL;
+                    case CLIENT_RATE_RESULT -> UNKNOWN_PORT;
                     case EGRESS, CLIENT_HOP -> NO_SEGMENT;
                     case YIELD,
                             LISTENER,
                             CONNECTION_RATE,
+                            CLIENT_RATE_CHECK,
                             PROBE_REPLY,
                             SLOTS,
                             HANDOVER,

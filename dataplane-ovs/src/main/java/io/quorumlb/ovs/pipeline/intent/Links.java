@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.ObjIntConsumer;
 
 /**
@@ -14,8 +15,9 @@ import java.util.function.ObjIntConsumer;
  *     it can probe the addresses of a new segment
  * @param routes the routes that replies take instead of the next hop, sorted by port and prefix. A route inside
  *     {@link #ROUTE_DEPTHS} others is left out
+ * @param clientRatePorts present while the switch has them
  */
-public record Links(List<Port> idle, List<ClientRoute> routes) {
+public record Links(List<Port> idle, List<ClientRoute> routes, Optional<ClientRatePorts> clientRatePorts) {
     /** No idle port and no route. */
     public static final Links NONE = new Links(List.of(), List.of());
 
@@ -35,6 +37,11 @@ public record Links(List<Port> idle, List<ClientRoute> routes) {
                     }
                 });
         routes = List.copyOf(followed);
+    }
+
+    /** Creates the links of a switch without the ports for client rate limits. */
+    public Links(List<Port> idle, List<ClientRoute> routes) {
+        this(idle, routes, Optional.empty());
     }
 
     /** Passes each route of a port with the number of that port's routes that contain it. */

@@ -213,6 +213,7 @@ public record SwitchIntent(
      * @param fallback ID of the fallback pool, if any
      * @param remembered whether the switch tracks its UDP flows at all times
      * @param connectionRate the limit on new connections per second at this node; 0 for none
+     * @param clientRate that limit for each client; 0 for none
      * @param forwarding the configured mode of its pool. While the pool is not served, it keeps the mode's shared flows
      *     installed for the pool's old flows
      * @param handover present while the listener's older connections use another slot mapping
@@ -227,6 +228,7 @@ public record SwitchIntent(
             Optional<Integer> fallback,
             boolean remembered,
             int connectionRate,
+            int clientRate,
             Forwarding forwarding,
             Optional<ListenerHandover> handover) {
         /** Creates a listener without a connection rate limit. */
@@ -239,19 +241,75 @@ public record SwitchIntent(
                 EmptyPolicy whenEmpty,
                 Optional<Integer> fallback,
                 boolean remembered) {
-            this(id, poolId, vip, traffic, hash, whenEmpty, fallback, remembered, 0, Forwarding.NAT, Optional.empty());
+            this(
+                    id,
+                    poolId,
+                    vip,
+                    traffic,
+                    hash,
+                    whenEmpty,
+                    fallback,
+                    remembered,
+                    0,
+                    0,
+                    Forwarding.NAT,
+                    Optional.empty());
         }
 
         /** Returns this listener with another connection rate limit. */
         public ServedListener withConnectionRate(int perSecond) {
             return new ServedListener(
-                    id, poolId, vip, traffic, hash, whenEmpty, fallback, remembered, perSecond, forwarding, handover);
+                    id,
+                    poolId,
+                    vip,
+                    traffic,
+                    hash,
+                    whenEmpty,
+                    fallback,
+                    remembered,
+                    perSecond,
+                    clientRate,
+                    forwarding,
+                    handover);
+        }
+
+        /** Returns this listener with another connection rate limit per client. */
+        public ServedListener withClientRate(int perSecond) {
+            return new ServedListener(
+                    id,
+                    poolId,
+                    vip,
+                    traffic,
+                    hash,
+                    whenEmpty,
+                    fallback,
+                    remembered,
+                    connectionRate,
+                    perSecond,
+                    forwarding,
+                    handover);
+        }
+
+        /** Returns true if the listener limits its new connections, in total or per client. */
+        public boolean limitsConnections() {
+            return connectionRate > 0 || clientRate > 0;
         }
 
         /** Returns this listener with another configured mode. */
         public ServedListener with(Forwarding mode) {
             return new ServedListener(
-                    id, poolId, vip, traffic, hash, whenEmpty, fallback, remembered, connectionRate, mode, handover);
+                    id,
+                    poolId,
+                    vip,
+                    traffic,
+                    hash,
+                    whenEmpty,
+                    fallback,
+                    remembered,
+                    connectionRate,
+                    clientRate,
+                    mode,
+                    handover);
         }
 
         /** Returns this listener with a handover. */
@@ -266,6 +324,7 @@ public record SwitchIntent(
                     fallback,
                     remembered,
                     connectionRate,
+                    clientRate,
                     forwarding,
                     Optional.of(other));
         }

@@ -119,6 +119,10 @@ public final class Cookie {
         NAT_NEIGHBOUR(0x34),
         /** A counted drop: the slot function needs a packet mark, and the packet has none. */
         NO_MARK(0x35),
+        /** Carries a first packet to or from the limit on its client's connection rate. */
+        CLIENT_RATE(0x36),
+        /** A counted drop: the client has exceeded its connection rate. */
+        CLIENT_OVER_RATE(0x37),
         /** Looks up or changes the connection table. */
         CONNECTION(0x38),
         /** Sends a copy of a connection, or accepts one from a peer. */

@@ -59,7 +59,12 @@ public final class FlowList {
 
     /** Brings a feature's tables into use by adding their miss flows. Only the feature itself calls this. */
     public void addTables(Feature owner) {
-        for (PipelineTable table : PipelineTable.values()) {
+        addTables(owner, List.of(PipelineTable.values()));
+    }
+
+    /** Adds the miss flows of some of a feature's tables. */
+    public void addTables(Feature owner, List<PipelineTable> needed) {
+        for (PipelineTable table : needed) {
             if (table.owner() == owner && table.countsMisses()) {
                 add(new Flow(table.missKey(), Cookie.of(Cookie.Kind.MISS, 0, table.id()), List.of()));
             }

@@ -21,6 +21,8 @@ public enum PipelineTable {
     CLAIM_REVISION(2, Feature.CLAIM),
     /** Stops responding for the claimed VIP. */
     YIELD(3, Feature.CLAIM),
+    /** Drops a first packet whose client has exceeded its connection rate, or returns it to its listener. */
+    CLIENT_RATE_RESULT(7, Feature.ADMISSION),
     /** Finds the listener. */
     LISTENER(8, Feature.LISTENER),
     /** Limits a listener's new connections per second. */
@@ -139,6 +141,8 @@ public enum PipelineTable {
     FRAGMENT_DROP(122, Feature.FRAGMENT),
     /** Subroutine: limits the packets that a group of clients sends to the controller. */
     CLIENT_LIMIT(123, Feature.LIMIT),
+    /** Sends a first packet to nftables, which limits each client's connection rate. */
+    CLIENT_RATE_CHECK(124, Feature.ADMISSION),
     /** Sends a packet into its tunnel, unless it is too big. */
     TUNNEL(130, Feature.TUNNEL),
     /** Subroutine: finds a primary's grant and its clock. All of its flows expire, and none is part of the intent. */

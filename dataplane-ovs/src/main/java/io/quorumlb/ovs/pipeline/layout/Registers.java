@@ -20,5 +20,8 @@ public final class Registers {
     /** In {@link #PATH}: that lookup has found a running lease. */
     public static final long LEASED = 1 << 27;
 
+    /** In {@link #PATH}: the limit on its client's connection rate has admitted the packet. */
+    public static final long CLIENT_ADMITTED = 1 << 28;
+
     private Registers() {}
 }

@@ -100,8 +100,8 @@ public final class ListenerFlows {
         if (intent.forwardingOf(listener) == Forwarding.SOURCE_NAT) {
             RelayCountFlows.add(intent, listener, flows);
         }
-        if (listener.connectionRate() > 0) {
-            ConnectionRateFlows.add(intent, listener, flows);
+        if (listener.limitsConnections()) {
+            ConnectionRateFlows.add(intent, listener, instructions, flows);
         }
     }
 
@@ -167,7 +167,7 @@ public final class ListenerFlows {
     /** A rejected client opens no connection, so it does not count against the listener's rate. */
     public static PipelineTable nextTable(ServedListener listener, int slots) {
         PipelineTable next = SlotSets.nextTable(slots);
-        return next == PipelineTable.SLOT_FUNCTION && listener.connectionRate() > 0
+        return next == PipelineTable.SLOT_FUNCTION && listener.limitsConnections()
                 ? PipelineTable.CONNECTION_RATE
                 : next;
     }

@@ -16,6 +16,12 @@ public final class IngressPriority {
     /** Tunnels: outer packets of overflow, plus the prefix length of the sender's network. */
     public static final Priority OVERFLOW = Priority.range(INGRESS, 1030, Integer.SIZE + 1);
 
+    /** Admission: a first packet returns from nftables, and its client has exceeded its connection rate. */
+    public static final Priority CLIENT_REJECTED = Priority.of(INGRESS, 1026);
+
+    /** Admission: any other first packet returns from nftables. */
+    public static final Priority CLIENT_ADMITTED = Priority.of(INGRESS, 1025);
+
     /** Connection table: accepts the copies of peers and of the controller. */
     public static final Priority COPY = Priority.of(INGRESS, 1020);
 

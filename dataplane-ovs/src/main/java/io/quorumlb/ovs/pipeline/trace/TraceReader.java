@@ -163,6 +163,7 @@ public final class TraceReader {
             case YIELD -> "this node has yielded the VIP to a higher ownership revision";
             case NO_LEASE -> "the pool has a single primary, and the node has no lease";
             case NO_MARK -> "the nftables rule of the slot function did not mark the packet";
+            case CLIENT_OVER_RATE -> "the client has exceeded its connection rate";
             case DENIED -> "the client is in the deny list";
             case NOT_ALLOWED -> "the client is not in the allow list";
             case FRAGMENT, REASSEMBLE, REFRAGMENT, REASSEMBLY_FAILED -> "an IP fragment";
@@ -197,6 +198,7 @@ public final class TraceReader {
                     PROBE,
                     PROBE_ERROR,
                     CONNECTION_RATE,
+                    CLIENT_RATE,
                     CONNECTION,
                     COPY,
                     HANDOVER_SLOT,

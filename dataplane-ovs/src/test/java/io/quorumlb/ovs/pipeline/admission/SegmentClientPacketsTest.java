@@ -24,6 +24,7 @@ import io.quorumlb.ovs.pipeline.counter.FlowCounters;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.trace.PacketPath;
+import io.quorumlb.ovs.testbed.ClientRateLoop;
 import io.quorumlb.ovs.testbed.DirectFixture;
 import io.quorumlb.ovs.testbed.DualStackFixture;
 import io.quorumlb.ovs.testbed.DualStackFixture.Role;
@@ -77,6 +78,7 @@ public class SegmentClientPacketsTest {
     @BeforeAll
     static void start() {
         lab = new DualStackLab(directory);
+        ClientRateLoop.attach(lab.node(), lab.ovs());
         for (IpFamily family : IpFamily.values()) {
             String gateway =
                     DualStackFixture.gateways(family, CLIENT_SEGMENT).getFirst().toString();
@@ -194,6 +196,31 @@ public class SegmentClientPacketsTest {
             assertTrue(call(lab.router(), "tcp", outsider, vip, 80).contains(" 8081 " + outsider));
             var drops = new FlowCounterKey.Dropped(
                     DropCause.RATE_LIMIT, 9, DualStackFixture.pool(IpFamily.IPV4, Role.PORTS), 0);
+            assertTrue(requireNonNull(FlowCounters.none()
+                                    .read(node.readBack(), _ -> true)
+                                    .totals()
+                                    .get(drops))
+                            .packets()
+                    > 0);
+        }
+    }
+
+    /** The request of a host in a segment must still be known as such when it returns from nftables. */
+    @ParameterizedTest
+    @EnumSource
+    void natListenerEnforcesTheLimitPerClient(IpFamily family) throws Exception {
+        IpAddress vip = DualStackFixture.vip(family, 3);
+        IpAddress outsider = DualStackFixture.address(family, DualStackLab.CLIENT_NETWORK, 1);
+        var drops = new FlowCounterKey.Dropped(
+                DropCause.CLIENT_RATE_LIMIT, 7, DualStackFixture.pool(family, Role.PORTS), 0);
+        try (OvsDatapath node = lab.datapath()) {
+            PoolChanges.install(node, ClientRateLoop.limit(intent(), 1));
+            assertTrue(call(lab.router(), "tcp", outsider, vip, 80).contains(" 8081 " + outsider));
+            ConnectionRatePacketsTest.burst(lab.router(), vip, 80, Protocol.TCP);
+            assertEquals(FlatHost.REFUSED, call(lab.host(CLIENT_SEGMENT), "tcp", member(family, Role.PORTS), vip, 80));
+            // This client is served when it retransmits its SYN.
+            assertTrue(call(lab.router(), "tcp", outsider, vip, 80).contains(" 8081 " + outsider));
+            lab.ovs().appctl("revalidator/purge");
             assertTrue(requireNonNull(FlowCounters.none()
                                     .read(node.readBack(), _ -> true)
                                     .totals()

@@ -1,15 +1,19 @@
 package io.quorumlb.node.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.consensus.model.PrefixList;
+import io.quorumlb.net.ClientRateTag;
+import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.PrefixSet;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
+import io.quorumlb.node.core.forwarding.ClientRateDemand;
 import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
@@ -17,6 +21,7 @@ import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.InstalledMeter;
 import io.quorumlb.ovs.flow.Meter;
+import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.pipeline.admission.ConnectionRateFlows;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import java.time.Duration;
@@ -71,6 +76,40 @@ class AdmissionTest {
         cluster.log.operator(new Command.DeleteListener("web-http"));
         cluster.run(AUDIT);
         assertEquals(Map.of(), n1.ovs.meters);
+    }
+
+    @Test
+    void limitPerClientWaitsForItsPortsSurvivesARestartAndReleasesThePorts() {
+        Listener listener = cluster.log.state().model().listeners().find(1).orElseThrow();
+        cluster.log.operator(new Command.SetListener("web", listener.withClientConnectionRate(5)));
+        cluster.run(AUDIT);
+        assertTrue(ClientRateDemand.isNeeded(n1.state()) && ClientRateDemand.lacksPorts(n1.state()));
+        assertEquals(List.of(), flows(Cookie.Kind.CLIENT_RATE));
+
+        n1.ovs.ports.put(ClientRateTag.SEND_PORT, new SwitchPort(71, ClientRateTag.SEND_PORT, new MacAddress(71)));
+        n1.ovs.ports.put(ClientRateTag.RETURN_PORT, new SwitchPort(72, ClientRateTag.RETURN_PORT, new MacAddress(72)));
+        cluster.run(AUDIT);
+        assertFalse(ClientRateDemand.lacksPorts(n1.state()) || ClientRateDemand.hasUnusedPorts(n1.state()));
+        n1.ovs.packets.put(flows(Cookie.Kind.CLIENT_OVER_RATE).getFirst().key(), 7L);
+        cluster.run(AUDIT);
+        String finding = findings(FindingCode.CLIENT_CONNECTION_RATE).getFirst();
+        assertTrue(finding.contains("pool web drops new connections above its limit per client: 7 packets"), finding);
+        assertEquals(List.of(), n1.logged("repairing"));
+
+        cluster.restartControllers(ClusterFixture.N1);
+        cluster.run(AUDIT.multipliedBy(3));
+        NodeDriver restarted = cluster.node(ClusterFixture.N1);
+        assertEquals(List.of(), restarted.wanted(NodeEffect.ChangeSwitch.class));
+
+        cluster.log.operator(new Command.SetListener("web", listener));
+        cluster.run(AUDIT);
+        assertTrue(ClientRateDemand.hasUnusedPorts(restarted.state()));
+    }
+
+    private List<Flow> flows(Cookie.Kind kind) {
+        return n1.ovs.flows.values().stream()
+                .filter(flow -> Cookie.isKind(flow.cookie(), kind))
+                .toList();
     }
 
     @Test

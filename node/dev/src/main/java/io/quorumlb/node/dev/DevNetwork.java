@@ -4,6 +4,7 @@ import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.ClientRateTag;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
@@ -73,9 +74,12 @@ final class DevNetwork {
         this.ports = ports;
         attach(UPLINK);
         ports.accept(new SwitchPort(PROBE_PORT, ProbeNetwork.INTERFACE, new MacAddress(LOCAL_MACS)));
-        int tunnelPort = PROBE_PORT;
+        int lastPort = PROBE_PORT;
         for (TunnelType type : TunnelType.values()) {
-            ports.accept(new SwitchPort(++tunnelPort, type.port(), new MacAddress(LOCAL_MACS)));
+            ports.accept(new SwitchPort(++lastPort, type.port(), new MacAddress(LOCAL_MACS)));
+        }
+        for (String name : List.of(ClientRateTag.SEND_PORT, ClientRateTag.RETURN_PORT)) {
+            ports.accept(new SwitchPort(++lastPort, name, new MacAddress(LOCAL_MACS)));
         }
     }
 

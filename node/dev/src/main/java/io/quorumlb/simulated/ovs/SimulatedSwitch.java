@@ -29,6 +29,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
@@ -42,7 +43,7 @@ import java.util.function.UnaryOperator;
  * limit.
  *
  * <p>Differences from Open vSwitch: counters update immediately; among flows of equal priority the lower key wins,
- * which OpenFlow leaves undefined; only the learned flows of clients and the lease time out; meters never drop; actions and matches that quorumlb
+ * which OpenFlow leaves undefined; only the learned flows of clients and the lease time out; meters and client rate limits never drop; actions and matches that quorumlb
  * never writes are unsupported.
  */
 public final class SimulatedSwitch implements Datapath {
@@ -437,7 +438,10 @@ public final class SimulatedSwitch implements Datapath {
 
     /** Executes a packet-out. Its departures keep their TCP flags. */
     void execute(Packet packet, List<Action> actions) {
-        if (classifier().execute(packet, actions, traffic, conntrack) instanceof Verdict.Sent sent) {
+        Verdict verdict = new SimulatedRateLoop(
+                        ports, again -> classifier().forward(again, traffic, Optional.of(conntrack), _ -> {}))
+                .follow(packet, classifier().execute(packet, actions, traffic, conntrack));
+        if (verdict instanceof Verdict.Sent sent) {
             for (Verdict.Departure departure : sent.departures()) {
                 transmit(new Verdict.Departure(
                         departure.port(), departure.packet().with(Field.TCP_FLAGS, packet.get(Field.TCP_FLAGS))));
@@ -515,9 +519,10 @@ public final class SimulatedSwitch implements Datapath {
 
     private Verdict forward(
             Packet packet, Classifier.Observer observer, Optional<SimulatedConntrack> conntrack, Consumer<Packet> end) {
+        Function<Packet, Verdict> flows = inner -> classifier().forward(inner, observer, conntrack, end);
         return running
                 ? new SimulatedTunnels(ports, outer -> classifier().forward(outer, observer, conntrack, _ -> {}))
-                        .forward(packet, inner -> classifier().forward(inner, observer, conntrack, end))
+                        .forward(packet, inner -> new SimulatedRateLoop(ports, flows).follow(inner, flows.apply(inner)))
                 : new Verdict.Dropped(0, Verdict.Cause.NO_SWITCH, List.of());
     }
 

@@ -46,6 +46,7 @@ final class UndoTasks {
                     device::remove));
         }
         tasks.add(new SetupTask("the ingress guard is removed", () -> !IngressGuard.isLoaded(), IngressGuard::remove));
+        tasks.add(ClientRateLimiter.undo(configuration));
         if (settings.datapathType() == DatapathType.SYSTEM) {
             tasks.add(new SetupTask(
                     "the slot function's nftables table is removed",

@@ -13,23 +13,27 @@ import io.quorumlb.node.announce.BirdExports;
 import io.quorumlb.node.announce.NoAnnouncer;
 import io.quorumlb.node.api.write.FencedLog;
 import io.quorumlb.node.config.NodeConfiguration;
+import io.quorumlb.node.core.forwarding.ClientRateDemand;
 import io.quorumlb.node.core.forwarding.TunnelIntents;
 import io.quorumlb.node.core.health.state.ProbeAttempt;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.query.RequiredTimeouts;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
+import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.doctor.ConnectionTableFindings;
 import io.quorumlb.node.doctor.Doctor;
 import io.quorumlb.node.doctor.KernelLimitFindings;
 import io.quorumlb.node.doctor.MembershipFindings;
-import io.quorumlb.node.doctor.SavedRulesetFindings;
+import io.quorumlb.node.doctor.NftablesFindings;
 import io.quorumlb.node.limits.KernelLimits;
 import io.quorumlb.node.peer.SourceNatTable;
 import io.quorumlb.node.peer.TableReceiver;
 import io.quorumlb.node.probe.DatapathProbe;
 import io.quorumlb.node.probe.NeighbourOverflow;
 import io.quorumlb.node.probe.Prober;
+import io.quorumlb.node.setup.ClientRateLimiter;
+import io.quorumlb.node.setup.ClientRateLimiter.Demand;
 import io.quorumlb.node.setup.NetworkReconciler;
 import io.quorumlb.node.setup.SavedRuleset;
 import io.quorumlb.node.shell.EffectPerformer;
@@ -90,6 +94,7 @@ final class Forwarder {
                         configuration.dataplane().conntrackZones(),
                         () -> RequiredTimeouts.of(controller.state().cluster()),
                         () -> TunnelIntents.missingPorts(controller.state()));
+                var clientRates = ClientRateLimiter.start(configuration.network(), this::clientRateDemand);
                 var marks = slotMarks();
                 var datapath = new OvsDatapath(
                                 bridge,
@@ -100,7 +105,10 @@ final class Forwarder {
                                     controller.deliver(new NodeEvent.SwitchLost(reason));
                                 }),
                                 () -> controller.state().intent())
-                        .beforeInstall(reconciler::beforeInstall)
+                        .beforeInstall(() -> {
+                            reconciler.beforeInstall();
+                            clientRates.beforeInstall();
+                        })
                         .markedBy(marks);
                 var _ = new SwitchPrefetch(datapath, settings);
                 var credentials = new NodeCredentials(node);
@@ -128,7 +136,7 @@ final class Forwarder {
                     datapath,
                     sourceNat,
                     new PacketTracer(bridge),
-                    doctor,
+                    () -> examineHost(doctor, limits, clientRates),
                     limits,
                     () -> sweep.extend(datapath.trackedConnections()));
         }
@@ -140,7 +148,7 @@ final class Forwarder {
             OvsDatapath datapath,
             SourceNatController sourceNat,
             PacketTracer tracer,
-            Doctor doctor,
+            Supplier<Examination> host,
             KernelLimits limits,
             Supplier<TrackedConnections> tracked)
             throws IOException, InterruptedException, RaftStartException {
@@ -161,8 +169,7 @@ final class Forwarder {
                         kernel::logWatchState)) {
             RatisLog log = cluster.awaitLog();
             Supplier<Examination> examiner = () -> ConnectionTableFindings.extend(
-                    MembershipFindings.extend(
-                            examineHost(doctor, limits), controller.state(), log.members(), controller.now()),
+                    MembershipFindings.extend(host.get(), controller.state(), log.members(), controller.now()),
                     tracked.get().fullest());
             var fenced = new FencedLog(log, controller::state);
             Controller.Endpoints endpoints = controller.endpoints(
@@ -183,9 +190,19 @@ final class Forwarder {
         }
     }
 
-    private static Examination examineHost(Doctor doctor, KernelLimits limits) {
-        return SavedRulesetFindings.extend(
-                KernelLimitFindings.extend(doctor.examine(), limits.statuses()), SavedRuleset.copiesAtBoot());
+    private static Examination examineHost(Doctor doctor, KernelLimits limits, ClientRateLimiter clientRates) {
+        return NftablesFindings.extend(
+                KernelLimitFindings.extend(doctor.examine(), limits.statuses()),
+                SavedRuleset.copiesAtBoot(),
+                clientRates.error());
+    }
+
+    private Demand clientRateDemand() {
+        NodeState state = controller.state();
+        if (ClientRateDemand.isNeeded(state)) {
+            return ClientRateDemand.lacksPorts(state) ? Demand.PORTS_MISSING : Demand.NEEDED;
+        }
+        return ClientRateDemand.hasUnusedPorts(state) ? Demand.UNUSED : Demand.NONE;
     }
 
     private SlotMarks slotMarks() {

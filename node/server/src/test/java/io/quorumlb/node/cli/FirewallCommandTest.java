@@ -4,9 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.linux.nftables.ClientRateTable;
 import io.quorumlb.linux.nftables.IngressGuard;
 import io.quorumlb.linux.nftables.SlotMarkRule;
-import io.quorumlb.node.doctor.SavedRulesetFindings;
+import io.quorumlb.node.doctor.NftablesFindings;
 import io.quorumlb.node.setup.SavedRuleset;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.testing.Namespace;
@@ -17,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,6 +55,7 @@ class FirewallCommandTest {
         try (var running = new Namespace("saved");
                 var booting = new Namespace("booting")) {
             running.connect("qlbs-lan", running, "eth0");
+            running.connect("qlb-rate-tx", running, "qlb-rate-rx");
             running.run(
                     "nft",
                     "add table inet filter; add chain inet filter ssh; add rule inet filter ssh tcp dport 22 accept");
@@ -60,12 +63,13 @@ class FirewallCommandTest {
             running.call(() -> {
                 new SlotMarkRule(new TreeSet<>(List.of("qlbs-lan")), new TreeSet<>(List.of("eth0"))).load();
                 IngressGuard.load(List.of("eth0"));
+                ClientRateTable.load();
                 return true;
             });
             Path file = write("nftables.conf", running.run("nft", "list ruleset"));
 
             assertEquals(
-                    List.of("quorumlb_slots", "quorumlb_guard"),
+                    List.of("quorumlb_slots", "quorumlb_guard", "quorumlb_clients"),
                     SavedRuleset.read(file).copies().stream()
                             .map(SavedRuleset.Copy::table)
                             .toList());
@@ -99,9 +103,10 @@ class FirewallCommandTest {
                 List.of("firewall-saved-table: %s/rules.d/b.nft has a saved copy of table netdev quorumlb_slots,"
                                 .formatted(directory)
                         + " which can keep the whole file from loading at boot"),
-                SavedRulesetFindings.extend(
+                NftablesFindings.extend(
                                 Examination.newBuilder().setNode("n1").build(),
-                                SavedRuleset.read(file).copies())
+                                SavedRuleset.read(file).copies(),
+                                Optional.empty())
                         .getFindingsList()
                         .stream()
                         .map(finding -> finding.getCode() + ": " + finding.getProblem())

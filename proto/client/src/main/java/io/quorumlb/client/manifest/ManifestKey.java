@@ -37,6 +37,7 @@ record ManifestKey(String name, FieldDescriptor field, Syntax syntax, Optional<S
             Map.entry("PoolGuards.generation_interval_millis", "minGenerationInterval"),
             Map.entry("Member.static_mac", "mac"),
             Map.entry("Listener.max_new_connections_per_second", "connectionRate"),
+            Map.entry("Listener.max_new_connections_per_second_per_client", "clientConnectionRate"),
             Map.entry("Listener.load_balancer", "lb"));
 
     /** The values that a key accepts. */

@@ -58,6 +58,7 @@ class ManifestSpellingsTest {
                     pools | forwarding: source_nat, monitor: {probe-address: member} | forwarding: FORWARDING_SOURCE_NAT, monitor: {address: PROBE_ADDRESS_MEMBER}
                     pools | forwarding: source-nat | forwarding: FORWARDING_SOURCE_NAT
                     listeners | connection-rate: 500 | maxNewConnectionsPerSecond: 500
+                    listeners | clientConnectionRate: 20 | maxNewConnectionsPerSecondPerClient: 20
                     members | mac: "02:00:00:00:00:01", admin: Drained | staticMac: '02:00:00:00:00:01', admin: ADMIN_STATE_DRAINED
                     listeners | port: 8000-8100, lb: shop | port: 8000, portLast: 8100, loadBalancer: shop
                     listeners | port: all, hash: source_address | allPorts: true, hash: HASH_FIELDS_SOURCE_ADDRESS

@@ -136,7 +136,8 @@ class FeatureTest {
         "WRITE_DETAILS, response",
         "GROUPED_ENTRIES, group",
         "FAIR_SHARES, evicted",
-        "WITNESSES, witness"
+        "WITNESSES, witness",
+        "CLIENT_RATE_LIMIT, max_new_connections_per_second_per_client"
     })
     void featureHasTheLevelOfItsField(Feature feature, String field) throws IOException {
         Pattern marked = Pattern.compile(" " + field + " = \\d+ \\[" + MARK.pattern());

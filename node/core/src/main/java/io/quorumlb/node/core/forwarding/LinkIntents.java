@@ -12,6 +12,7 @@ import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.ReadBack;
+import io.quorumlb.ovs.pipeline.intent.ClientRatePorts;
 import io.quorumlb.ovs.pipeline.intent.ClientRoute;
 import io.quorumlb.ovs.pipeline.intent.Links;
 import io.quorumlb.ovs.pipeline.intent.Port;
@@ -53,7 +54,8 @@ final class LinkIntents {
                 used.stream()
                         .flatMap(link -> SwitchIntents.port(step, snapshot, link).stream()
                                 .flatMap(port -> intents.routes(link, port).stream()))
-                        .toList());
+                        .toList(),
+                ClientRatePorts.in(snapshot.ports()));
     }
 
     /** Returns a link's routes through another router than its default one, and the more specific routes inside them. */

@@ -336,6 +336,7 @@ public final class SwitchIntents {
                 model.fallbackOf(listener).map(Pool::id).filter(fallback -> fallback != poolId),
                 listener.affinity() == Affinity.REMEMBERED,
                 listener.connectionRate(),
+                listener.clientConnectionRate(),
                 model.forwardingOf(listener.poolId()),
                 TrackingIntents.listener(
                         step.log().cluster(), listener, step.datapath().serving()));

@@ -215,6 +215,11 @@ public final class StateFindings {
                         FindingCode.CONNECTION_RATE,
                         "a listener of pool %s drops new connections above its limit: %s"
                                 .formatted(pool.name(), counts));
+            } else if (drop.cause() == DropCause.CLIENT_RATE_LIMIT) {
+                add(
+                        FindingCode.CLIENT_CONNECTION_RATE,
+                        "a listener of pool %s drops new connections above its limit per client: %s"
+                                .formatted(pool.name(), counts));
             }
         });
     }

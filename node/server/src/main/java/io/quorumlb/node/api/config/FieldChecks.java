@@ -109,6 +109,7 @@ final class FieldChecks {
                                 "port,protocol,port_last,all_ports,member_port,affinity",
                                 "when_empty,fallback_pool",
                                 "max_new_connections_per_second",
+                                "max_new_connections_per_second_per_client,fragments",
                                 "labels"));
             default -> Map.of();
         };

@@ -474,6 +474,16 @@ public enum FindingCode {
             Severity.WARNING,
             "A listener exceeded its limit on new connections per second on this node in the last 10 minutes.",
             "If the clients are legitimate, raise the limit with 'lbctl listener set LISTENER --connection-rate N'. 'lbctl node drops' shows the current rate of drops."),
+    CLIENT_CONNECTION_RATE(
+            "client-connection-rate",
+            Severity.WARNING,
+            "A client exceeded a listener's limit on its new connections per second on this node in the last 10 minutes.",
+            "If the client is legitimate, such as a proxy or a NAT gateway, raise the limit with 'lbctl listener set LISTENER --client-connection-rate N'. 'lbctl connection list' shows the clients of a source NAT pool."),
+    CLIENT_RATE_NOT_ENFORCED(
+            "client-rate-not-enforced",
+            Severity.ERROR,
+            "A listener has a connection rate limit per client, and this node cannot set up the veth pair, the ports or the nftables table for it.",
+            "Fix the cause in the message. The limit needs Linux 5.16 or newer, with the modules veth, nf_tables and nft_limit."),
     LISTENER_CLOSED(
             "listener-closed",
             Severity.WARNING,

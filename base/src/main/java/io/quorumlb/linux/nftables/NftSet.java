@@ -1,0 +1,63 @@
+package io.quorumlb.linux.nftables;
+
+import io.quorumlb.linux.netlink.NetlinkBatch;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * An nftables set that rules fill with packets' keys.
+ *
+ * @param key the parts of a key, each in registers of its own
+ * @param size the maximum number of elements; a rule that finds the set full ends
+ * @param timeout the time for which an element stays after its last update
+ */
+record NftSet(String name, List<KeyPart> key, int size, Duration timeout) {
+    private static final int NFTA_SET_NAME = 2;
+    private static final int NFTA_SET_FLAGS = 3;
+    private static final int NFTA_SET_KEY_TYPE = 4;
+    private static final int NFTA_SET_KEY_LEN = 5;
+    private static final int NFTA_SET_DESC = 9;
+    private static final int NFTA_SET_ID = 10;
+    private static final int NFTA_SET_TIMEOUT = 11;
+    private static final int NFTA_SET_DESC_SIZE = 1;
+    private static final int NFT_SET_TIMEOUT = 0x10;
+    private static final int NFT_SET_EVAL = 0x20;
+    private static final int TYPE_BITS = 6;
+
+    /** A data type of the {@code nft} program, which needs it to list the set. The kernel uses only the length. */
+    enum KeyPart {
+        IPV4_ADDRESS(7, 1),
+        IPV6_ADDRESS(8, 4),
+        PORT(13, 1),
+        PRIORITY(23, 1);
+
+        private final int type;
+        private final int registers;
+
+        KeyPart(int type, int registers) {
+            this.type = type;
+            this.registers = registers;
+        }
+    }
+
+    /**
+     * Writes the attributes of the message that creates the set.
+     *
+     * @param id unique within the transaction
+     */
+    void write(NetlinkBatch batch, int id) {
+        int type = 0;
+        int registers = 0;
+        for (KeyPart part : key) {
+            type = type << TYPE_BITS | part.type;
+            registers += part.registers;
+        }
+        batch.attribute(NFTA_SET_NAME, name)
+                .networkAttribute(NFTA_SET_FLAGS, NFT_SET_TIMEOUT | NFT_SET_EVAL)
+                .networkAttribute(NFTA_SET_KEY_TYPE, type)
+                .networkAttribute(NFTA_SET_KEY_LEN, registers * Integer.BYTES)
+                .networkAttribute(NFTA_SET_ID, id)
+                .attribute(NFTA_SET_TIMEOUT, NftExpression.networkOrder(timeout.toMillis()))
+                .nested(NFTA_SET_DESC, () -> batch.networkAttribute(NFTA_SET_DESC_SIZE, size));
+    }
+}

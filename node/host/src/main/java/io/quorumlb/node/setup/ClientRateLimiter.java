@@ -1,0 +1,224 @@
+package io.quorumlb.node.setup;
+
+import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.network.NetworkChanges;
+import io.quorumlb.linux.network.NetworkChanges.Part;
+import io.quorumlb.linux.network.NetworkDevice;
+import io.quorumlb.linux.nftables.ClientRateTable;
+import io.quorumlb.linux.redirect.PlainVeth;
+import io.quorumlb.net.ClientRateTag;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.ovs.ovsdb.DatabaseChange;
+import io.quorumlb.ovs.ovsdb.SwitchLayout;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the host's part of the rate limits per client while a listener has one: a veth pair, whose ends are both ports of
+ * the bridge, and the {@link ClientRateTable} on it. They outlive the controller, and a correct one is never written again.
+ * Thread-safe.
+ */
+public final class ClientRateLimiter implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientRateLimiter.class);
+    private static final Duration PERIOD = Duration.ofSeconds(2);
+    private static final List<String> PORTS = List.of(ClientRateTag.SEND_PORT, ClientRateTag.RETURN_PORT);
+    private static final PlainVeth VETH = new PlainVeth(ClientRateTag.SEND_PORT, ClientRateTag.RETURN_PORT);
+    private static final MacAddress MAC = MacAddress.parse("02:51:55:00:00:02");
+
+    /** Covers jumbo frames on links that the operator manages. */
+    private static final int UNKNOWN_LINKS_MTU = 9216;
+
+    /** The switch's need for the veth pair. */
+    public enum Demand {
+        /** No listener has a limit. The pair is absent, or flows still use it. */
+        NONE,
+        /** No listener has a limit, and no flow uses the pair. */
+        UNUSED,
+        /** A listener has a limit. */
+        NEEDED,
+        /** A listener has a limit, and the switch lacks a port. */
+        PORTS_MISSING
+    }
+
+    private final NetworkSettings settings;
+    private final Supplier<Demand> demand;
+    private final NetworkChanges changes;
+    private final Thread thread =
+            Thread.ofPlatform().daemon().name("client-rate").unstarted(this::run);
+
+    /** True if the last pass found a listener with a limit. */
+    private volatile boolean active;
+
+    /** The error of the last pass; empty after a success. */
+    private volatile String error = "";
+
+    private ClientRateLimiter(NetworkSettings settings, Supplier<Demand> demand) {
+        this.settings = settings;
+        this.demand = demand;
+        List<String> interfaces = new ArrayList<>(PORTS);
+        interfaces.addAll(links());
+        this.changes = new NetworkChanges(interfaces, Set.of(Part.INGRESS_RULES), System::nanoTime);
+    }
+
+    /** Starts reconciling every two seconds. The kernel is read only after it has reported a change. */
+    public static ClientRateLimiter start(NetworkSettings settings, Supplier<Demand> demand) {
+        var limiter = new ClientRateLimiter(settings, demand);
+        limiter.thread.start();
+        return limiter;
+    }
+
+    /** Adds the ports for the first limit at once, so that the flow dump after an install has them. */
+    public void beforeInstall() {
+        if (!active && demand.get() == Demand.PORTS_MISSING) {
+            reconcile();
+        }
+    }
+
+    /** Returns the reason why the limits are not enforced; empty if they are, or if there are none. */
+    public Optional<String> error() {
+        return Optional.of(error).filter(reason -> active && !reason.isEmpty());
+    }
+
+    private void run() {
+        try (changes) {
+            while (!thread.isInterrupted()) {
+                reconcile();
+                LockSupport.parkNanos(PERIOD.toNanos());
+            }
+        }
+    }
+
+    private synchronized void reconcile() {
+        Demand now = demand.get();
+        boolean wasActive = active;
+        active = now == Demand.NEEDED || now == Demand.PORTS_MISSING;
+        String failure = "";
+        try {
+            if (now == Demand.UNUSED) {
+                try (var configuration = OvsdbSession.open(settings)) {
+                    remove(configuration);
+                }
+            } else if (active
+                    && (!changes.take().isEmpty() || !wasActive || !error.isEmpty() || now == Demand.PORTS_MISSING)) {
+                repair(now);
+            }
+        } catch (IOException | LinuxException e) {
+            failure = String.valueOf(e.getMessage());
+        }
+        if (!failure.isEmpty() && !failure.equals(error)) {
+            LOG.warn("event=network-not-corrected client rate limits: {}", failure);
+        }
+        error = failure;
+    }
+
+    /** The table comes before the ports, so that a kernel without it gets no flows that use them. */
+    private void repair(Demand now) throws IOException, LinuxException {
+        boolean missing = !VETH.exists();
+        if (missing) {
+            // The userspace datapath would keep reading from the deleted interfaces.
+            try (var configuration = OvsdbSession.open(settings)) {
+                removePorts(configuration);
+            }
+        }
+        int mtu = mtu();
+        String drift = VETH.drift(mtu);
+        if (!drift.isEmpty()) {
+            VETH.repair(MAC, mtu);
+            logRepair(drift);
+        }
+        drift = ClientRateTable.drift();
+        if (!drift.isEmpty()) {
+            ClientRateTable.load();
+            logRepair("nftables table %s: %s".formatted(ClientRateTable.NAME, drift));
+        }
+        if (missing || now == Demand.PORTS_MISSING) {
+            addPorts();
+        }
+    }
+
+    private static void logRepair(String drift) {
+        LOG.info("event=network-corrected client rate limits: {}; repaired", drift);
+    }
+
+    private List<String> links() {
+        List<String> names = new ArrayList<>(settings.physical());
+        settings.shared().forEach(link -> names.add(link.interfaceName()));
+        return names;
+    }
+
+    /** The userspace datapath allocates its receive buffers by the MTU, so that is no larger than necessary. */
+    private int mtu() throws LinuxException {
+        int largest = 0;
+        for (String link : links()) {
+            largest = Math.max(
+                    largest, NetworkDevice.find(link).map(NetworkDevice::mtu).orElse(0));
+        }
+        return largest == 0 ? UNKNOWN_LINKS_MTU : largest;
+    }
+
+    private void addPorts() throws IOException {
+        try (var configuration = OvsdbSession.open(settings)) {
+            // Even an empty transaction makes the switch try a rejected port again.
+            configuration.change(PORTS.stream()
+                    .filter(name -> configuration.layout().port(name).isEmpty())
+                    .map(name -> new DatabaseChange.AddPort(
+                            name,
+                            "",
+                            Optional.empty(),
+                            new TreeMap<>(),
+                            PortUndoRecord.NONE.withCreated().entries()))
+                    .toArray(DatabaseChange[]::new));
+            for (String name : PORTS) {
+                Optional<SwitchLayout.Port> port = configuration.layout().port(name);
+                if (port.filter(SwitchLayout.Port::attached).isEmpty()) {
+                    throw new IOException("the switch rejected port %s: %s"
+                            .formatted(name, port.map(SwitchLayout.Port::error).orElse("it is missing")));
+                }
+            }
+        }
+    }
+
+    private static void removePorts(OvsdbSession configuration) throws IOException {
+        DatabaseChange[] removals = PORTS.stream()
+                .filter(name -> configuration.layout().port(name).isPresent())
+                .map(DatabaseChange.RemovePort::new)
+                .toArray(DatabaseChange[]::new);
+        if (removals.length > 0) {
+            configuration.change(removals);
+        }
+    }
+
+    private static void remove(OvsdbSession configuration) throws IOException, LinuxException {
+        ClientRateTable.remove();
+        removePorts(configuration);
+        VETH.delete();
+    }
+
+    /** Returns the ports that setup must leave in the bridge. After a reboot only their rows in the database remain. */
+    static List<String> portsInUse() {
+        return PORTS.stream().filter(HostInterfaces::has).toList();
+    }
+
+    /** Returns the task with which {@code --undo} removes the veth pair and the table. */
+    static SetupTask undo(OvsdbSession configuration) {
+        return new SetupTask(
+                "the veth pair and the nftables table of client rate limits are removed",
+                () -> !VETH.exists() && !ClientRateTable.isLoaded(),
+                () -> remove(configuration));
+    }
+
+    /** Stops reconciling, and leaves the limits in force. */
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}
