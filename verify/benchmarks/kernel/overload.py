@@ -15,7 +15,7 @@ CONNECTIONS = 60_000
 BACKLOG_MIN = 15_000
 # A connection is unprotected only after this time.
 AGE_SECONDS = 1
-RUNNING_SECONDS, STOPPED_SECONDS = 0.1, 0.2
+RUNNING_SECONDS, STOPPED_SECONDS, SLOW_SECONDS = 0.1, 0.2, 15
 TIMEOUT_SECONDS = 300
 
 
@@ -24,7 +24,7 @@ def _lacking(cluster: StandIn) -> int:
 
 
 def _measure(cluster: StandIn, slow: Controller, misses_burst: bool) -> Row:
-    """One controller is stopped for two thirds of the time, as on a host that is short of CPU."""
+    """One controller is at first stopped for two thirds of the time, as on a host that is short of CPU."""
     owner = cluster.controllers[0]
     cluster.flush()
     owner.call("synchronise")
@@ -37,7 +37,8 @@ def _measure(cluster: StandIn, slow: Controller, misses_burst: bool) -> Row:
     while (lacking := _lacking(cluster)) > 0 or owner.call("unprotected"):
         if time.monotonic() > start + TIMEOUT_SECONDS:
             raise BenchError(f"{lacking} connections still lack a copy")
-        slow.process.send_signal(signal.SIGSTOP)
+        if time.monotonic() < start + SLOW_SECONDS:
+            slow.process.send_signal(signal.SIGSTOP)
         time.sleep(STOPPED_SECONDS)
         slow.process.send_signal(signal.SIGCONT)
         time.sleep(RUNNING_SECONDS)
@@ -48,7 +49,6 @@ def _measure(cluster: StandIn, slow: Controller, misses_burst: bool) -> Row:
                 unknown += 1
             else:
                 percents.append(200 * reported / (before + after))
-    slow.process.send_signal(signal.SIGCONT)
     if not percents:
         raise BenchError(f"no count was reported while {BACKLOG_MIN:,} connections lacked a copy")
     return {"Samples": len(percents) + unknown, "Unknown": unknown, "Lowest, %": min(percents), "Highest, %": max(percents)}

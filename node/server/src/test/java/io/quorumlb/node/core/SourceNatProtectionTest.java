@@ -169,6 +169,7 @@ class SourceNatProtectionTest {
             String error = assertThrows(StatusRuntimeException.class, () -> startMaintenance(node))
                     .toString();
             assertTrue(error.contains("n2 does not know") && error.contains(reason.description()), error);
+            assertTrue(progress(node).getUnproven().contains("n2 does not know"), progress(node)::toString);
         }
 
         observe(0);

@@ -12,6 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds the nodes that lack, or may lack, source NAT connections of other nodes. Those would break if their traffic moved there. */
 public final class SourceNatGaps {
@@ -23,9 +24,16 @@ public final class SourceNatGaps {
                 state, node -> !node.equals(leaving) && state.cluster().nodes().isForwarding(node), now);
     }
 
-    /** Returns one message for each node with connections that the given one lacks. */
+    /**
+     * Returns one message for each node with connections that the given one lacks. It adds one if that node's own number is
+     * unknown, which would make the guard reject the next node's maintenance.
+     */
     public static List<String> of(NodeState state, NodeId node, MonotonicTime now) {
-        return lacking(state, node::equals, now);
+        Optional<String> own = ClusterViews.view(state, node, now)
+                .freshReport()
+                .filter(_ -> state.settings().forwarders().contains(node))
+                .flatMap(report -> unknown(state, node, report));
+        return Stream.concat(lacking(state, node::equals, now).stream(), own.stream()).toList();
     }
 
     private static List<String> lacking(NodeState state, Predicate<NodeId> matters, MonotonicTime now) {
