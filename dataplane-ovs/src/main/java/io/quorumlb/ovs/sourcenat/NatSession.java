@@ -143,11 +143,15 @@ final class NatSession implements AutoCloseable {
     /** Does a bounded amount of work. Returns the pause before more, if there is more. */
     Optional<Duration> step() throws DatapathException {
         boolean more = readReports();
-        more |= announcer.step();
+        long copyingFrom = context.now();
+        if (announcer.step()) {
+            more = true;
+            backlog.hurry(context.now() - copyingFrom);
+        }
         unknown.step();
         long start = context.now();
         boolean mayList = start - listAt >= 0;
-        boolean listed = mayList && backlog.hurry();
+        boolean listed = false;
         for (Scan scan : mayList ? scans() : List.<Scan>of()) {
             listed |= scan.step();
         }
@@ -172,7 +176,7 @@ final class NatSession implements AutoCloseable {
     }
 
     private List<Scan> scans() {
-        return List.of(evictions, operatorResets, recovery, neighbours, refresh, activity);
+        return List.of(evictions, operatorResets, backlog, recovery, neighbours, refresh, activity);
     }
 
     /** Leaves the clients of the selected pools to the switch, and gives it those that it lacks. */
@@ -297,7 +301,6 @@ final class NatSession implements AutoCloseable {
     @Override
     public void close() {
         scans().forEach(Scan::close);
-        backlog.close();
         queries.close();
         peers.values().forEach(PeerQueue::close);
         table.close();

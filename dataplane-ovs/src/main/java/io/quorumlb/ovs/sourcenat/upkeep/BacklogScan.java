@@ -25,12 +25,6 @@ public final class BacklogScan extends Scan {
     /** A pause lasts at least this long, and as long as the last listing. */
     private static final long PAUSE_MIN = TimeUnit.SECONDS.toNanos(2);
 
-    /** A step's copies take about as long as this many batches. */
-    private static final int BATCHES_PER_STEP = 64;
-
-    /** Batches with few connections take longer, because they skip the others. */
-    private static final long STEP_TIME_MAX = TimeUnit.MILLISECONDS.toNanos(50);
-
     private final Announcer announcer;
 
     /** The cause of the next listing; empty if none is needed. */
@@ -78,14 +72,13 @@ public final class BacklogScan extends Scan {
         return Math.max(unqueued, counting);
     }
 
-    /** Handles several batches. Returns true if it has handled any. */
-    public boolean hurry() throws DatapathException {
-        long start = context.now();
-        int batches = 0;
-        while (batches < BATCHES_PER_STEP && context.now() - start < STEP_TIME_MAX && step()) {
-            batches++;
+    /** Handles batches for some time. One batch per step would take about as long as the copies of its connections. */
+    public void hurry(long nanos) throws DatapathException {
+        long end = context.now() + nanos;
+        boolean more = true;
+        while (more && context.now() - end < 0) {
+            more = step();
         }
-        return batches > 0;
     }
 
     @Override

@@ -75,7 +75,7 @@ class BacklogScanTest {
     @Test
     void numberIsUnknownUntilLostConnectionsAreFoundAndThenExact() throws DatapathException {
         assertEquals(Optional.of(Unknown.STARTING), scan.unknown());
-        list();
+        scan.hurry(1);
         assertEquals(Optional.empty(), scan.unknown());
 
         report(open(100, Tuple.UDP));
@@ -84,20 +84,12 @@ class BacklogScanTest {
             scan.onLoss();
             pass(2000);
             assertEquals(Optional.of(Unknown.LOST_REPORTS), scan.unknown());
-            list();
+            scan.hurry(1);
             assertEquals(round == 0, scan.unknown().isPresent(), "only newly found connections are not due yet");
             pass(1001);
             assertEquals(Optional.empty(), scan.unknown());
             assertEquals(connections.size(), announcer.backlog() + scan.unqueued());
         }
-    }
-
-    private void list() throws DatapathException {
-        int steps = 0;
-        while (scan.hurry()) {
-            steps++;
-        }
-        assertTrue(steps > 0);
     }
 
     private void pass(long millis) {

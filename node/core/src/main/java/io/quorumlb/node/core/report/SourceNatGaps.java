@@ -33,7 +33,8 @@ public final class SourceNatGaps {
                 .freshReport()
                 .filter(_ -> state.settings().forwarders().contains(node))
                 .flatMap(report -> unknown(state, node, report));
-        return Stream.concat(lacking(state, node::equals, now).stream(), own.stream()).toList();
+        return Stream.concat(lacking(state, node::equals, now).stream(), own.stream())
+                .toList();
     }
 
     private static List<String> lacking(NodeState state, Predicate<NodeId> matters, MonotonicTime now) {
