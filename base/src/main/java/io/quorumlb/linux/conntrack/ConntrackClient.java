@@ -1,6 +1,6 @@
 package io.quorumlb.linux.conntrack;
 
-import static io.quorumlb.linux.netlink.ArrayOrder.HOST;
+import static io.quorumlb.linux.netlink.WordOrder.HOST;
 
 import io.quorumlb.linux.Errno;
 import io.quorumlb.linux.Libc;
@@ -29,7 +29,7 @@ public final class ConntrackClient implements AutoCloseable {
     private final MemorySegment sendBuffer =
             Arena.ofAuto().allocate((long) REQUESTS_PER_DATAGRAM * RequestEncoder.REQUEST_BYTES_MAX, Long.BYTES);
     private final DatagramBatch responses = new DatagramBatch();
-    private final byte[] message = new byte[DatagramBatch.DATAGRAM_BYTES];
+    private final int[] message = new int[DatagramBatch.DATAGRAM_WORDS];
 
     /**
      * The response to one request.
@@ -78,8 +78,8 @@ public final class ConntrackClient implements AutoCloseable {
         int count = responses.receive(socket.descriptor());
         for (int datagram = 0; datagram < count; datagram++) {
             int length = responses.copy(datagram, message);
-            int index = first + HOST.getInt(message, Netlink.SEQUENCE_AT) - 1;
-            if (length < Netlink.HEADER_BYTES + Integer.BYTES || index < results.size() || index >= end) {
+            int index = first + message[Netlink.SEQUENCE_WORD] - 1;
+            if (length <= Netlink.HEADER_WORDS || index < results.size() || index >= end) {
                 throw new LinuxException(OPERATION, Errno.EPROTO);
             }
             addSilent(requests, index, results);
@@ -99,11 +99,11 @@ public final class ConntrackClient implements AutoCloseable {
     }
 
     private Response response(ConntrackRequest request, int length) throws LinuxException {
-        if (HOST.getUnsignedShort(message, Netlink.TYPE_AT) != Netlink.NLMSG_ERROR
+        if (HOST.first(message[Netlink.TYPE_WORD]) != Netlink.NLMSG_ERROR
                 && request instanceof ConntrackRequest.Get get) {
             return new Response(0, EntryParser.parse(message, 0, length, get.zone()));
         }
-        int errno = -HOST.getInt(message, Netlink.HEADER_BYTES);
+        int errno = -message[Netlink.HEADER_WORDS];
         if (errno != 0 && errno != Errno.ENOENT && errno != Errno.EEXIST && errno != Errno.ENOMEM) {
             throw new LinuxException(OPERATION, errno);
         }

@@ -1,7 +1,7 @@
 package io.quorumlb.linux.conntrack;
 
-import static io.quorumlb.linux.netlink.ArrayOrder.HOST;
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static io.quorumlb.linux.netlink.WordOrder.HOST;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
 
 import io.quorumlb.linux.Errno;
 import io.quorumlb.linux.Libc;
@@ -9,6 +9,7 @@ import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.conntrack.ConntrackRequest.Bits;
 import io.quorumlb.linux.netlink.Netlink;
 import io.quorumlb.linux.netlink.NetlinkBatch;
+import io.quorumlb.linux.netlink.WordOrder;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ public final class ConntrackDump implements AutoCloseable {
     private final ConntrackClient client;
     private final DumpDividers dividers;
     private final MemorySegment buffer = Arena.ofAuto().allocate(DATAGRAM_BYTES, Long.BYTES);
-    private final byte[] datagram = new byte[DATAGRAM_BYTES];
+    private final int[] datagram = new int[DATAGRAM_BYTES / Integer.BYTES];
     private Phase phase = Phase.CREATING_DIVIDERS;
 
     /**
@@ -113,8 +114,8 @@ public final class ConntrackDump implements AutoCloseable {
     }
 
     private void receive(List<ConntrackEntry> entries) throws LinuxException {
-        int length = Libc.recv(socket.descriptor(), buffer);
-        MemorySegment.copy(buffer, JAVA_BYTE, 0, datagram, 0, length);
+        int length = WordOrder.words(Libc.recv(socket.descriptor(), buffer));
+        MemorySegment.copy(buffer, JAVA_INT, 0, datagram, 0, length);
         if (parse(datagram, length, zone, entries)) {
             phase = Phase.DELETING_DIVIDERS;
         }
@@ -128,26 +129,24 @@ public final class ConntrackDump implements AutoCloseable {
         return current;
     }
 
-    /** Adds the entries of a datagram, and returns true if it is the last one. */
-    static boolean parse(byte[] datagram, int size, int zone, List<ConntrackEntry> entries) throws LinuxException {
+    /** Adds the entries of a datagram of so many words, and returns true if it is the last one. */
+    static boolean parse(int[] datagram, int size, int zone, List<ConntrackEntry> entries) throws LinuxException {
         Consumer<ConntrackEntry> add = entries::add;
-        for (int at = 0; at + Netlink.HEADER_BYTES <= size; ) {
-            int length = HOST.getInt(datagram, at);
-            if (length < Netlink.HEADER_BYTES || length > size - at) {
+        for (int at = 0; at + Netlink.HEADER_WORDS <= size; ) {
+            int length = WordOrder.words(datagram[at]);
+            if (length < Netlink.HEADER_WORDS || length > size - at) {
                 throw new LinuxException(OPERATION, Errno.EPROTO);
             }
-            int type = HOST.getUnsignedShort(datagram, at + Netlink.TYPE_AT);
+            int type = HOST.first(datagram[at + Netlink.TYPE_WORD]);
             if (type == Netlink.NLMSG_DONE || type == Netlink.NLMSG_ERROR) {
-                int error = length < Netlink.HEADER_BYTES + Integer.BYTES
-                        ? 0
-                        : HOST.getInt(datagram, at + Netlink.HEADER_BYTES);
+                int error = length == Netlink.HEADER_WORDS ? 0 : datagram[at + Netlink.HEADER_WORDS];
                 if (error < 0) {
                     throw new LinuxException(OPERATION, -error);
                 }
                 return true;
             }
             EntryParser.parse(datagram, at, at + length, zone).ifPresent(add);
-            at += (int) Netlink.aligned(length);
+            at += length;
         }
         return false;
     }

@@ -20,7 +20,7 @@ public final class ConntrackEvents implements AutoCloseable {
     private final int zone;
     private final OwnedSocket socket;
     private final DatagramBatch events = new DatagramBatch();
-    private final byte[] event = new byte[DatagramBatch.DATAGRAM_BYTES];
+    private final int[] event = new int[DatagramBatch.DATAGRAM_WORDS];
 
     /** Subscribes. */
     public ConntrackEvents(ConntrackSockets sockets, int zone) throws LinuxException {

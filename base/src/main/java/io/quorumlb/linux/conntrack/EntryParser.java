@@ -19,108 +19,123 @@ import static io.quorumlb.linux.conntrack.Ctnetlink.CTA_TUPLE_ORIG;
 import static io.quorumlb.linux.conntrack.Ctnetlink.CTA_TUPLE_PROTO;
 import static io.quorumlb.linux.conntrack.Ctnetlink.CTA_TUPLE_REPLY;
 import static io.quorumlb.linux.conntrack.Ctnetlink.CTA_ZONE;
-import static io.quorumlb.linux.netlink.ArrayOrder.HOST;
-import static io.quorumlb.linux.netlink.ArrayOrder.NETWORK;
+import static io.quorumlb.linux.netlink.WordOrder.HOST;
 
 import io.quorumlb.linux.conntrack.ConntrackEntry.TcpState;
 import io.quorumlb.linux.netlink.Netlink;
+import io.quorumlb.linux.netlink.WordOrder;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the message that describes an entry. It runs for every connection, so it works on offsets and allocates only
- * its result. An absent or truncated attribute reads as zero.
+ * Parses the message that describes an entry. It runs for every connection, so it works on the indexes of words and allocates
+ * little but its result. An absent or truncated attribute reads as zero.
  */
 final class EntryParser {
     /** Excludes the flags NLA_F_NESTED and NLA_F_NET_BYTEORDER. */
     private static final int TYPE_MASK = 0x3fff;
 
-    /** No attribute has this offset, because a header precedes them. */
+    /** No attribute has this index, because a header precedes them. */
     private static final int ABSENT = 0;
 
-    private static final int VALUE_AT = Netlink.ATTRIBUTE_HEADER_BYTES;
     private static final int IPV6_BYTES = 16;
 
-    private final byte[] bytes;
+    private final int[] words;
 
-    private EntryParser(byte[] bytes) {
-        this.bytes = bytes;
+    private EntryParser(int[] words) {
+        this.words = words;
     }
 
     /**
      * Returns the entry; empty if it is in another zone, is neither TCP nor UDP, or has a forged IPv4-mapped address.
      *
-     * @param from the offset of the message's netlink header
+     * @param from the index of the message's netlink header
      */
-    static Optional<ConntrackEntry> parse(byte[] bytes, int from, int to, int zone) {
-        var parser = new EntryParser(bytes);
-        return parser.entry(parser.index(from + Netlink.HEADER_BYTES + Netlink.NFGENMSG_BYTES, to, CTA_LABELS), zone);
+    static Optional<ConntrackEntry> parse(int[] words, int from, int to, int zone) {
+        int first = from + Netlink.HEADER_WORDS + WordOrder.words(Netlink.NFGENMSG_BYTES);
+        return new EntryParser(words).entry(first, to, zone);
     }
 
-    private Optional<ConntrackEntry> entry(int[] attributes, int zone) {
-        if (uint16(attributes[CTA_ZONE]) != zone) {
+    private Optional<ConntrackEntry> entry(int from, int to, int zone) {
+        int[] attributes = new int[CTA_LABELS + 1];
+        for (int at = from, next; at < to; at = next) {
+            int header = words[at];
+            next = at + WordOrder.words(HOST.first(header));
+            if (next == at || next > to) {
+                break;
+            }
+            int type = HOST.second(header) & TYPE_MASK;
+            if (type < attributes.length) {
+                attributes[type] = at;
+            }
+        }
+        if (number(attributes[CTA_ZONE], Short.BYTES) != zone) {
             return Optional.empty();
         }
         ConntrackTuple original = tuple(attributes[CTA_TUPLE_ORIG]);
-        ConntrackTuple reply = tuple(attributes[CTA_TUPLE_REPLY]);
+        ConntrackTuple reply = original == null ? null : tuple(attributes[CTA_TUPLE_REPLY]);
         if (original == null || reply == null) {
             return Optional.empty();
         }
         int label = attributes[CTA_LABELS];
-        boolean labelled = has(label, 2 * Long.BYTES);
+        boolean labelled = valueBytes(label) >= 2 * Long.BYTES;
         return Optional.of(new ConntrackEntry(
                 zone,
                 original,
                 reply,
-                int32(attributes[CTA_MARK]),
-                labelled ? HOST.getLong(bytes, label + VALUE_AT + Long.BYTES) : 0,
-                labelled ? HOST.getLong(bytes, label + VALUE_AT) : 0,
-                tcpState(attributes[CTA_PROTOINFO]),
-                int32(attributes[CTA_TIMEOUT])));
+                number(attributes[CTA_MARK], Integer.BYTES),
+                labelled ? HOST.joinWords(words[label + 3], words[label + 4]) : 0,
+                labelled ? HOST.joinWords(words[label + 1], words[label + 2]) : 0,
+                tcpState(child(attributes[CTA_PROTOINFO], CTA_PROTOINFO_TCP)),
+                number(attributes[CTA_TIMEOUT], Integer.BYTES)));
     }
 
     private @Nullable ConntrackTuple tuple(int attribute) {
-        int[] parts = children(attribute, CTA_TUPLE_PROTO);
-        int[] transport = children(parts[CTA_TUPLE_PROTO], CTA_PROTO_DST_PORT);
-        int protocol = uint8(transport[CTA_PROTO_NUM]);
+        int transport = child(attribute, CTA_TUPLE_PROTO);
+        int protocol = number(child(transport, CTA_PROTO_NUM), Byte.BYTES);
         if (protocol != Protocol.TCP.number() && protocol != Protocol.UDP.number()) {
             return null;
         }
-        int[] addresses = children(parts[CTA_TUPLE_IP], CTA_IP_V6_DST);
-        boolean ipv4 = addresses[CTA_IP_V4_SRC] != ABSENT;
-        IpAddress source = ipv4 ? new Ipv4Address(int32(addresses[CTA_IP_V4_SRC])) : ipv6(addresses[CTA_IP_V6_SRC]);
+        int addresses = child(attribute, CTA_TUPLE_IP);
+        int ipv4 = child(addresses, CTA_IP_V4_SRC);
+        IpAddress source = ipv4 == ABSENT ? ipv6(child(addresses, CTA_IP_V6_SRC)) : ipv4(ipv4);
         IpAddress destination =
-                ipv4 ? new Ipv4Address(int32(addresses[CTA_IP_V4_DST])) : ipv6(addresses[CTA_IP_V6_DST]);
+                ipv4 == ABSENT ? ipv6(child(addresses, CTA_IP_V6_DST)) : ipv4(child(addresses, CTA_IP_V4_DST));
         return source == null || destination == null
                 ? null
                 : new ConntrackTuple(
                         source,
                         destination,
                         protocol,
-                        uint16(transport[CTA_PROTO_SRC_PORT]),
-                        uint16(transport[CTA_PROTO_DST_PORT]));
+                        number(child(transport, CTA_PROTO_SRC_PORT), Short.BYTES),
+                        number(child(transport, CTA_PROTO_DST_PORT), Short.BYTES));
+    }
+
+    private IpAddress ipv4(int attribute) {
+        return new Ipv4Address(number(attribute, Integer.BYTES));
     }
 
     private @Nullable IpAddress ipv6(int attribute) {
-        int at = attribute + VALUE_AT;
-        return has(attribute, IPV6_BYTES)
-                ? IpAddress.tryOfBytes(Arrays.copyOfRange(bytes, at, at + IPV6_BYTES))
-                        .orElse(null)
-                : null;
+        if (valueBytes(attribute) < IPV6_BYTES) {
+            return null;
+        }
+        ByteBuffer address = ByteBuffer.allocate(IPV6_BYTES);
+        for (int at = attribute + 1; address.hasRemaining(); at++) {
+            address.putInt(HOST.network(words[at]));
+        }
+        return IpAddress.tryOfBytes(address.array()).orElse(null);
     }
 
-    private TcpState tcpState(int protocols) {
-        int[] tcp =
-                children(children(protocols, CTA_PROTOINFO_TCP)[CTA_PROTOINFO_TCP], CTA_PROTOINFO_TCP_FLAGS_ORIGINAL);
-        return switch (uint8(tcp[CTA_PROTOINFO_TCP_STATE])) {
+    private TcpState tcpState(int tcp) {
+        return switch (number(child(tcp, CTA_PROTOINFO_TCP_STATE), Byte.BYTES)) {
             case 0 -> TcpState.UNKNOWN;
             case Ctnetlink.TCP_ESTABLISHED -> TcpState.ESTABLISHED;
             case Ctnetlink.TCP_FIN_WAIT, Ctnetlink.TCP_CLOSE_WAIT ->
-                (uint8(tcp[CTA_PROTOINFO_TCP_FLAGS_ORIGINAL]) & Ctnetlink.TCP_FLAG_CLOSE_INIT) != 0
+                (number(child(tcp, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL), Byte.BYTES) & Ctnetlink.TCP_FLAG_CLOSE_INIT) != 0
                         ? TcpState.ORIGINAL_CLOSED
                         : TcpState.REPLY_CLOSED;
             case Ctnetlink.TCP_LAST_ACK, Ctnetlink.TCP_TIME_WAIT, Ctnetlink.TCP_CLOSE -> TcpState.CLOSED;
@@ -128,45 +143,30 @@ final class EntryParser {
         };
     }
 
-    private int[] children(int parent, int typeMax) {
-        return index(parent + VALUE_AT, parent + length(parent), typeMax);
-    }
-
-    /** Returns the offsets of the attributes in a range, by type. The first malformed one ends the range. */
-    private int[] index(int from, int to, int typeMax) {
-        int[] offsets = new int[typeMax + 1];
-        int at = from;
-        while (at + VALUE_AT <= to) {
-            int length = HOST.getUnsignedShort(bytes, at);
-            if (length < VALUE_AT || at + length > to) {
+    /** Returns the first attribute of a type within another one. A malformed attribute ends the search. */
+    private int child(int parent, int type) {
+        int end = parent == ABSENT ? 0 : parent + WordOrder.words(HOST.first(words[parent]));
+        for (int at = parent + 1, next; at < end; at = next) {
+            int header = words[at];
+            next = at + WordOrder.words(HOST.first(header));
+            if (next == at || next > end) {
                 break;
             }
-            int type = HOST.getUnsignedShort(bytes, at + Short.BYTES) & TYPE_MASK;
-            if (type <= typeMax) {
-                offsets[type] = at;
+            if ((HOST.second(header) & TYPE_MASK) == type) {
+                return at;
             }
-            at += (int) Netlink.aligned(length);
         }
-        return offsets;
+        return ABSENT;
     }
 
-    private int uint8(int attribute) {
-        return has(attribute, Byte.BYTES) ? Byte.toUnsignedInt(bytes[attribute + VALUE_AT]) : 0;
+    /** Returns the first bytes of a value, at most four, as a number in network byte order. */
+    private int number(int attribute, int size) {
+        return valueBytes(attribute) < size
+                ? 0
+                : HOST.network(words[attribute + 1]) >>> (Integer.SIZE - Byte.SIZE * size);
     }
 
-    private int uint16(int attribute) {
-        return has(attribute, Short.BYTES) ? NETWORK.getUnsignedShort(bytes, attribute + VALUE_AT) : 0;
-    }
-
-    private int int32(int attribute) {
-        return has(attribute, Integer.BYTES) ? NETWORK.getInt(bytes, attribute + VALUE_AT) : 0;
-    }
-
-    private boolean has(int attribute, int size) {
-        return length(attribute) >= VALUE_AT + size;
-    }
-
-    private int length(int attribute) {
-        return attribute == ABSENT ? 0 : HOST.getUnsignedShort(bytes, attribute);
+    private int valueBytes(int attribute) {
+        return attribute == ABSENT ? 0 : HOST.first(words[attribute]) - Netlink.ATTRIBUTE_HEADER_BYTES;
     }
 }

@@ -1,8 +1,9 @@
 package io.quorumlb.linux.conntrack;
 
+import static io.quorumlb.linux.netlink.WordOrder.HOST;
+
 import io.quorumlb.linux.conntrack.ConntrackEntry.TcpState;
 import io.quorumlb.linux.conntrack.ConntrackRequest.Bits;
-import io.quorumlb.linux.netlink.ArrayOrder;
 import io.quorumlb.linux.netlink.Netlink;
 import io.quorumlb.linux.netlink.NetlinkBatch;
 import io.quorumlb.net.IpAddress;
@@ -44,7 +45,8 @@ final class RequestEncoder {
     }
 
     private void select(int type, int flags, int zone, ConntrackTuple tuple) {
-        out.message(type, flags).bytes(Netlink.family(tuple.source()), 0, 0, 0);
+        // The first byte of struct nfgenmsg is the family.
+        out.message(type, flags).number(HOST.network(Netlink.family(tuple.source()) << 24));
         out.networkShortAttribute(Ctnetlink.CTA_ZONE, zone);
         tuple(Ctnetlink.CTA_TUPLE_ORIG, tuple);
     }
@@ -118,8 +120,8 @@ final class RequestEncoder {
                 Ctnetlink.CTA_PROTOINFO_TCP_STATE, closed ? Ctnetlink.TCP_TIME_WAIT : Ctnetlink.TCP_ESTABLISHED);
         out.networkShortAttribute(Ctnetlink.CTA_PROTOINFO_TCP_FLAGS_ORIGINAL, flagsAndMask);
         out.networkShortAttribute(Ctnetlink.CTA_PROTOINFO_TCP_FLAGS_REPLY, flagsAndMask);
-        out.endNested(tcp);
-        out.endNested(protocols);
+        out.endAttribute(tcp);
+        out.endAttribute(protocols);
     }
 
     private void tuple(int type, ConntrackTuple tuple) {
@@ -127,13 +129,13 @@ final class RequestEncoder {
         int addresses = out.startNested(Ctnetlink.CTA_TUPLE_IP);
         address(Ctnetlink.CTA_IP_V4_SRC, Ctnetlink.CTA_IP_V6_SRC, tuple.source());
         address(Ctnetlink.CTA_IP_V4_DST, Ctnetlink.CTA_IP_V6_DST, tuple.destination());
-        out.endNested(addresses);
+        out.endAttribute(addresses);
         int transport = out.startNested(Ctnetlink.CTA_TUPLE_PROTO);
         out.octetAttribute(Ctnetlink.CTA_PROTO_NUM, tuple.protocol());
         out.networkShortAttribute(Ctnetlink.CTA_PROTO_SRC_PORT, tuple.sourcePort());
         out.networkShortAttribute(Ctnetlink.CTA_PROTO_DST_PORT, tuple.destinationPort());
-        out.endNested(transport);
-        out.endNested(start);
+        out.endAttribute(transport);
+        out.endAttribute(start);
     }
 
     private void nat(int type, IpAddress address, int port) {
@@ -142,8 +144,8 @@ final class RequestEncoder {
         int ports = out.startNested(Ctnetlink.CTA_NAT_PROTO);
         out.networkShortAttribute(Ctnetlink.CTA_PROTONAT_PORT_MIN, port);
         out.networkShortAttribute(Ctnetlink.CTA_PROTONAT_PORT_MAX, port);
-        out.endNested(ports);
-        out.endNested(start);
+        out.endAttribute(ports);
+        out.endAttribute(start);
     }
 
     private void address(int ipv4Type, int ipv6Type, IpAddress address) {
@@ -155,9 +157,9 @@ final class RequestEncoder {
     }
 
     private void label(int type, long high, long low) {
-        byte[] label = new byte[2 * Long.BYTES];
-        ArrayOrder.HOST.putLong(label, 0, low);
-        ArrayOrder.HOST.putLong(label, Long.BYTES, high);
-        out.attribute(type, label);
+        int start = out.startAttribute(type);
+        out.number(HOST.firstWord(low)).number(HOST.secondWord(low));
+        out.number(HOST.firstWord(high)).number(HOST.secondWord(high));
+        out.endAttribute(start);
     }
 }

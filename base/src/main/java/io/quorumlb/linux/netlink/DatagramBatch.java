@@ -1,14 +1,15 @@
 package io.quorumlb.linux.netlink;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.quorumlb.linux.Libc;
 import io.quorumlb.linux.LinuxException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.IntBuffer;
 
 /** Receives many small datagrams with one system call (recvmmsg(2)). Not thread-safe. */
 public final class DatagramBatch {
@@ -17,6 +18,8 @@ public final class DatagramBatch {
 
     /** Longer datagrams are truncated. */
     public static final int DATAGRAM_BYTES = 2048;
+
+    public static final int DATAGRAM_WORDS = DATAGRAM_BYTES / Integer.BYTES;
 
     // The layouts of struct mmsghdr and struct iovec on 64-bit Linux.
     private static final int HEADER_BYTES = 64;
@@ -29,10 +32,11 @@ public final class DatagramBatch {
     private final MemorySegment headers = arena.allocate((long) SIZE * HEADER_BYTES, Long.BYTES);
     private final MemorySegment vectors = arena.allocate(SIZE * VECTOR_BYTES, Long.BYTES);
     private final MemorySegment buffers = arena.allocate((long) SIZE * DATAGRAM_BYTES, Long.BYTES);
-    private final ByteBuffer received = buffers.asByteBuffer();
+    private final IntBuffer received =
+            buffers.asByteBuffer().order(ByteOrder.nativeOrder()).asIntBuffer();
 
     /** One copy of all headers costs less than two reads of native memory. */
-    private final byte[] receivedHeaders = new byte[SIZE * HEADER_BYTES];
+    private final int[] receivedHeaders = new int[SIZE * HEADER_BYTES / Integer.BYTES];
 
     /** Allocates the buffers. */
     public DatagramBatch() {
@@ -48,14 +52,14 @@ public final class DatagramBatch {
     /** Receives the queued datagrams without waiting, and returns their number. */
     public int receive(int socket) throws LinuxException {
         int count = Libc.recvmmsgNonBlocking(socket, headers, SIZE);
-        MemorySegment.copy(headers, JAVA_BYTE, 0, receivedHeaders, 0, count * HEADER_BYTES);
+        MemorySegment.copy(headers, JAVA_INT, 0, receivedHeaders, 0, count * HEADER_BYTES / Integer.BYTES);
         return count;
     }
 
-    /** Copies one datagram of the last {@link #receive} to an array of {@link #DATAGRAM_BYTES}, and returns its length. */
-    public int copy(int index, byte[] target) {
-        int length = ArrayOrder.HOST.getInt(receivedHeaders, index * HEADER_BYTES + LENGTH_AT);
-        received.get(index * DATAGRAM_BYTES, target, 0, length);
+    /** Copies one datagram of the last {@link #receive} to an array of {@link #DATAGRAM_WORDS}. Returns its length in words. */
+    public int copy(int index, int[] target) {
+        int length = WordOrder.words(receivedHeaders[(index * HEADER_BYTES + LENGTH_AT) / Integer.BYTES]);
+        received.get(index * DATAGRAM_WORDS, target, 0, length);
         return length;
     }
 }

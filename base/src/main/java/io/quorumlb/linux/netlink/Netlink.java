@@ -19,7 +19,12 @@ public final class Netlink {
     public static final int AF_INET6 = 10;
     public static final int HEADER_BYTES = 16;
     public static final int TYPE_AT = 4;
-    public static final int SEQUENCE_AT = 8;
+
+    // The header as 32-bit words: the length, the type with the flags, the sequence number and the sender.
+    public static final int HEADER_WORDS = 4;
+    public static final int TYPE_WORD = 1;
+    public static final int SEQUENCE_WORD = 2;
+
     public static final int ATTRIBUTE_HEADER_BYTES = 4;
     public static final int MAC_BYTES = 6;
     public static final int NLM_F_DUMP_INTR = 0x10;

@@ -1,8 +1,8 @@
 package io.quorumlb.linux.netlink;
 
-import static io.quorumlb.linux.netlink.ArrayOrder.HOST;
-import static io.quorumlb.linux.netlink.ArrayOrder.NETWORK;
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static io.quorumlb.linux.netlink.WordOrder.HOST;
+import static io.quorumlb.linux.netlink.WordOrder.words;
+import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
 
 import io.quorumlb.linux.Libc;
@@ -25,17 +25,20 @@ public final class NetlinkBatch {
     public static final int NLM_F_CREATE = 0x400;
 
     private static final int INITIAL_BYTES = 512;
-    private static final int FLAGS_AT = 6;
     private static final int NLA_F_NESTED = 0x8000;
 
     /** The sequence number of a change that its sender reads back. The kernel's notification carries it too. */
     public static final int VERIFIED_SEQUENCE = 0x116c_6c62;
 
     /** Invariant: all bytes from {@link #size} on are zero, so padding needs no write. */
-    private byte[] out;
+    private int[] out;
 
+    /** In bytes. */
     private int size;
+
+    /** The index of the last message's first word. */
     private int messageAt;
+
     private int sequence;
     private int acknowledgements;
 
@@ -46,77 +49,77 @@ public final class NetlinkBatch {
 
     /** Creates an empty batch that has room for so many bytes before it must grow. */
     public NetlinkBatch(int expectedBytes) {
-        out = new byte[expectedBytes];
+        out = new int[words(expectedBytes)];
     }
 
     /** Starts the next message; {@link #NLM_F_REQUEST} is added to the flags. Sequence numbers start at 1. */
     public NetlinkBatch message(int type, int flags) {
         finish();
-        messageAt = append(Netlink.HEADER_BYTES);
-        HOST.putShort(out, messageAt + Netlink.TYPE_AT, type);
-        HOST.putShort(out, messageAt + FLAGS_AT, flags | NLM_F_REQUEST);
-        HOST.putInt(out, messageAt + Netlink.SEQUENCE_AT, ++sequence);
+        messageAt = append(Netlink.HEADER_WORDS);
+        out[messageAt + Netlink.TYPE_WORD] = HOST.join(type, flags | NLM_F_REQUEST);
+        out[messageAt + Netlink.SEQUENCE_WORD] = ++sequence;
         acknowledgements += (flags & NLM_F_ACK) == 0 ? 0 : 1;
         return this;
     }
 
     /** Makes the kernel return the object that the last message changes, and sets {@link #VERIFIED_SEQUENCE}. */
     public NetlinkBatch verifiedBySender() {
-        HOST.putShort(out, messageAt + FLAGS_AT, HOST.getUnsignedShort(out, messageAt + FLAGS_AT) | NLM_F_ECHO);
-        HOST.putInt(out, messageAt + Netlink.SEQUENCE_AT, VERIFIED_SEQUENCE);
+        out[messageAt + Netlink.TYPE_WORD] |= HOST.join(0, NLM_F_ECHO);
+        out[messageAt + Netlink.SEQUENCE_WORD] = VERIFIED_SEQUENCE;
         return this;
     }
 
     public NetlinkBatch bytes(int... values) {
-        int at = append(values.length);
         for (int value : values) {
-            out[at++] = (byte) value;
+            appendByte(value);
         }
         return this;
     }
 
+    /** Adds a 32-bit number, aligned as in a C structure. */
     public NetlinkBatch number(int value) {
-        int at = append(Integer.BYTES);
-        HOST.putInt(out, at, value);
+        int at = append(1);
+        out[at] = value;
         return this;
     }
 
     public NetlinkBatch shortNumber(int value) {
-        int at = append(Short.BYTES);
-        HOST.putShort(out, at, value);
-        return this;
+        int inMemory = HOST.network(HOST.join(value & 0xffff, 0));
+        return bytes(inMemory >>> 24, inMemory >>> 16);
     }
 
     public NetlinkBatch attribute(int type, byte[] value) {
-        int at = appendAttribute(type, value.length);
-        System.arraycopy(value, 0, out, at, value.length);
+        int start = startAttribute(type);
+        for (byte next : value) {
+            appendByte(next);
+        }
+        endAttribute(start);
         return this;
     }
 
     public NetlinkBatch attribute(int type, int value) {
-        int at = appendAttribute(type, Integer.BYTES);
-        HOST.putInt(out, at, value);
-        return this;
+        return wordAttribute(type, Integer.BYTES, value);
     }
 
     /** Adds a number in network byte order, as netfilter requires. */
     public NetlinkBatch networkAttribute(int type, int value) {
-        int at = appendAttribute(type, Integer.BYTES);
-        NETWORK.putInt(out, at, value);
-        return this;
+        return wordAttribute(type, Integer.BYTES, HOST.network(value));
     }
 
     /** Adds a 16-bit number in network byte order. */
     public NetlinkBatch networkShortAttribute(int type, int value) {
-        int at = appendAttribute(type, Short.BYTES);
-        NETWORK.putShort(out, at, value);
-        return this;
+        return wordAttribute(type, Short.BYTES, HOST.network(value << 16));
     }
 
     /** Adds an 8-bit number. */
     public NetlinkBatch octetAttribute(int type, int value) {
-        int at = appendAttribute(type, Byte.BYTES);
-        out[at] = (byte) value;
+        return wordAttribute(type, Byte.BYTES, HOST.network(value << 24));
+    }
+
+    private NetlinkBatch wordAttribute(int type, int valueBytes, int word) {
+        int at = append(2);
+        out[at] = HOST.join(Netlink.ATTRIBUTE_HEADER_BYTES + valueBytes, type);
+        out[at + 1] = word;
         return this;
     }
 
@@ -132,71 +135,67 @@ public final class NetlinkBatch {
     public NetlinkBatch nested(int type, Runnable content) {
         int start = startNested(type);
         content.run();
-        endNested(start);
+        endAttribute(start);
         return this;
     }
 
     /**
-     * Starts a nested attribute, and returns the argument for {@link #endNested}. Frequent requests use this pair, because
+     * Starts a nested attribute, and returns the argument for {@link #endAttribute}. Frequent requests use this pair, because
      * code from the C1 compiler calls into the JVM for each lambda that captures a variable.
      */
     public int startNested(int type) {
-        return appendAttribute(type | NLA_F_NESTED, 0) - Netlink.ATTRIBUTE_HEADER_BYTES;
+        return startAttribute(type | NLA_F_NESTED);
     }
 
-    public void endNested(int start) {
-        setAttributeLength(start, size - start);
+    /** Starts an attribute whose value the next calls add, and returns the argument for {@link #endAttribute}. */
+    public int startAttribute(int type) {
+        int at = append(1);
+        out[at] = HOST.join(0, type);
+        return at;
     }
 
-    /** Adds an attribute's header and padding, and returns the offset of its value. */
-    private int appendAttribute(int type, int valueBytes) {
-        int length = Netlink.ATTRIBUTE_HEADER_BYTES + valueBytes;
-        int at = append(length + (-(size + length) & 3));
-        setAttributeLength(at, length);
-        HOST.putShort(out, at + Short.BYTES, type);
-        return at + Netlink.ATTRIBUTE_HEADER_BYTES;
-    }
-
-    private void setAttributeLength(int attribute, int length) {
+    /** Writes an attribute's length, and pads its value. */
+    public void endAttribute(int start) {
+        int length = size - Integer.BYTES * start;
         if (length >>> Short.SIZE != 0) {
-            throw tooLong(length);
+            throw new IllegalArgumentException("a netlink attribute has at most 65535 bytes, got " + length);
         }
-        HOST.putShort(out, attribute, length);
+        out[start] |= HOST.join(length, 0);
+        size = Integer.BYTES * words(size);
     }
 
-    private static IllegalArgumentException tooLong(int length) {
-        return new IllegalArgumentException("a netlink attribute has at most 65535 bytes, got " + length);
+    private void appendByte(int value) {
+        int offset = size % Integer.BYTES;
+        int at = offset == 0 ? append(1) : size / Integer.BYTES;
+        out[at] |= HOST.network(value << 24 >>> (Byte.SIZE * offset));
+        size = Integer.BYTES * at + offset + 1;
     }
 
-    /** Adds zeros, and returns their offset. It may replace {@link #out}. */
-    private int append(int length) {
-        int at = size;
-        size += length;
-        if (size > out.length) {
-            grow();
+    /** Adds zero words after any padding, and returns the index of the first. It may replace {@link #out}. */
+    private int append(int count) {
+        int at = words(size);
+        size = Integer.BYTES * (at + count);
+        if (at + count > out.length) {
+            out = Arrays.copyOf(out, 2 * (at + count));
         }
         return at;
     }
 
-    private void grow() {
-        out = Arrays.copyOf(out, 2 * size);
-    }
-
     private void finish() {
-        if (size > messageAt) {
-            HOST.putInt(out, messageAt, size - messageAt);
+        if (sequence > 0) {
+            out[messageAt] = size - Integer.BYTES * messageAt;
         }
     }
 
     /** Returns the finished datagram. */
     public MemorySegment toDatagram(Arena arena) {
-        return copyTo(arena.allocate(size, 4));
+        return copyTo(arena.allocate(Netlink.aligned(size), Integer.BYTES));
     }
 
     /** Writes the finished datagram to the start of a buffer, and returns that part. */
     public MemorySegment copyTo(MemorySegment buffer) {
         finish();
-        MemorySegment.copy(out, 0, buffer, JAVA_BYTE, 0, size);
+        MemorySegment.copy(out, 0, buffer, JAVA_INT_UNALIGNED, 0, words(size));
         return buffer.asSlice(0, size);
     }
 

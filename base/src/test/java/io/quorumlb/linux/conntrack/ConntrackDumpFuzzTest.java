@@ -13,6 +13,8 @@ import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.testing.FuzzCase;
 import io.quorumlb.testing.FuzzTarget;
 import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -48,7 +50,9 @@ class ConntrackDumpFuzzTest extends FuzzTarget {
 
     private static Optional<ConntrackEntry> parse(byte[] datagram) throws LinuxException {
         List<ConntrackEntry> entries = new ArrayList<>();
-        var _ = ConntrackDump.parse(datagram, datagram.length, ZONE, entries);
+        int[] words = new int[datagram.length / Integer.BYTES];
+        ByteBuffer.wrap(datagram).order(ByteOrder.nativeOrder()).asIntBuffer().get(words);
+        var _ = ConntrackDump.parse(words, words.length, ZONE, entries);
         return entries.stream().findFirst();
     }
 
