@@ -75,6 +75,11 @@ public final class NatContext {
         current.rules().resets().forEach(reset -> stamps.observe(reset.stamp() + 1));
     }
 
+    /** Like {@link #call}, but the result does not make the next step come early. */
+    public void callWithoutWakeUp(String peer, NatPeers.Request request, Consumer<NatPeers.Result> consumer) {
+        peers.send(peer, request, result -> results.add(() -> consumer.accept(result)));
+    }
+
     /** Calls a peer. The consumer runs in a later {@link #deliverResults}. */
     public void call(String peer, NatPeers.Request request, Consumer<NatPeers.Result> consumer) {
         peers.send(peer, request, result -> {

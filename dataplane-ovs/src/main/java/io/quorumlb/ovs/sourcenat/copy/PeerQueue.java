@@ -310,7 +310,14 @@ public final class PeerQueue implements AutoCloseable {
             batch.add(queue.remove());
         }
         inFlight = batch;
-        context.call(name, new NatPeers.Request(batch.stream().map(Queued::copy).toList(), List.of()), this::onResult);
+        var request = new NatPeers.Request(batch.stream().map(Queued::copy).toList(), List.of());
+        if (phase == Phase.STREAMING && queue.isEmpty()) {
+            // An early step would send the few reports since this one, and so would the next: a call every few
+            // milliseconds.
+            context.callWithoutWakeUp(name, request, this::onResult);
+        } else {
+            context.call(name, request, this::onResult);
+        }
     }
 
     private void onResult(NatPeers.Result result) {

@@ -11,6 +11,7 @@ import io.quorumlb.ovs.pipeline.SourceNatRules;
 import io.quorumlb.ovs.sourcenat.context.NatContext;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.sourcenat.peer.NatPeers;
+import io.quorumlb.ovs.sourcenat.table.NatTable;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,6 +31,7 @@ class PeerQueueTest {
     private final List<NatCopy> sent = new ArrayList<>();
     private NatPeers.Result result = DONE;
     private long now;
+    private int wakeUps;
     private final NatContext context = new NatContext(
             UNUSED_SWITCH,
             (_, request, consumer) -> {
@@ -38,7 +40,7 @@ class PeerQueueTest {
             },
             () -> now,
             InstantSource.fixed(Instant.EPOCH),
-            () -> {});
+            () -> wakeUps++);
     private final PeerQueue queue = new PeerQueue("n2", context, 0);
 
     @Test
@@ -51,6 +53,25 @@ class PeerQueueTest {
         queue.add(copy(3), true, true);
         assertEquals(List.of(copy(1), copy(2), copy(3)), call(DONE));
         assertEquals(List.of(), call(DONE));
+    }
+
+    @Test
+    void responseCausesAnEarlyStepOnlyIfCopiesWait() throws DatapathException {
+        Object finished = Proxy.newProxyInstance(
+                NatTable.class.getClassLoader(), new Class<?>[] {NatTable.Listing.class}, (_, _, _) -> true);
+        context.use((NatTable) Proxy.newProxyInstance(
+                NatTable.class.getClassLoader(), new Class<?>[] {NatTable.class}, (_, _, _) -> finished));
+        assertEquals(List.of(), call(DONE));
+        var _ = queue.step(SourceNatRules.Peer.LIVE, true);
+        for (int port = 0; port <= NatPeers.REQUEST_SIZE_MAX; port++) {
+            queue.add(copy(port), true, true);
+        }
+        wakeUps = 0;
+
+        assertEquals(NatPeers.REQUEST_SIZE_MAX, call(DONE).size());
+        assertEquals(1, wakeUps);
+        assertEquals(1, call(DONE).size());
+        assertEquals(1, wakeUps);
     }
 
     /** Steps the queue a second later, and returns the copies that it sends. */
