@@ -127,7 +127,9 @@ final class NatSession implements AutoCloseable {
     private void sendToAll(NatCopy copy, boolean first, boolean own) {
         refresh.onCopy(copy);
         operatorResets.onReported(copy);
-        peers.values().forEach(peer -> peer.add(copy, first, own));
+        for (PeerQueue peer : peers.values()) {
+            peer.add(copy, first, own);
+        }
     }
 
     /** Returns true while connections that a change has ended are being reset. */

@@ -99,7 +99,7 @@ public final class ClientRecorder {
     }
 
     private void report(ClientSide connection, Evidence evidence) {
-        if (connection.is(CARRIED)) {
+        if (connection.is(CARRIED) && !pools.isEmpty()) {
             poolOf(connection)
                     .ifPresent(pool -> pool.report(connection.request().source(), connection.member(), evidence));
         }

@@ -110,8 +110,9 @@ public final class NatScope {
     /** Returns the source NAT listener of a request. */
     public Optional<ServedListener> listener(Tuple request) {
         index();
-        return ListenerSelection.of(listenersByVip.getOrDefault(request.destination(), List.of()), request)
-                .filter(this::translates);
+        Optional<ServedListener> selected =
+                ListenerSelection.of(listenersByVip.getOrDefault(request.destination(), List.of()), request);
+        return selected.isPresent() && translates(selected.get()) ? selected : Optional.empty();
     }
 
     /** Returns the ID of a request's source NAT listener; 0 if it has none. */

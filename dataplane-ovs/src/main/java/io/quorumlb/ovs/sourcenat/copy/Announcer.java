@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -147,14 +148,15 @@ public final class Announcer {
 
     /** Checks the connections that are due. Returns true if there are more. */
     public boolean step() throws DatapathException {
+        List<Tuple> copied = new ArrayList<>();
         List<Tuple> requests = new ArrayList<>();
-        while (requests.size() < CHECKS_PER_STEP / 2 && !due.isEmpty()) {
-            requests.add(due.removeFirst());
-            newFlows.remove(requests.getLast());
+        while (copied.size() + requests.size() < CHECKS_PER_STEP / 2 && !due.isEmpty()) {
+            Tuple request = due.removeFirst();
+            (newFlows.remove(request) == null ? copied : requests).add(request);
         }
         long now = context.now();
         var entries = young.entrySet().iterator();
-        while (requests.size() < CHECKS_PER_STEP && entries.hasNext()) {
+        while (copied.size() + requests.size() < CHECKS_PER_STEP && entries.hasNext()) {
             var oldest = entries.next();
             if (now - oldest.getValue().checkAt() < 0) {
                 break;
@@ -162,15 +164,27 @@ public final class Announcer {
             requests.add(oldest.getKey());
             entries.remove();
         }
-        List<ClientSide> lasting = new ArrayList<>();
+        boolean more = !due.isEmpty() || copied.size() + requests.size() == CHECKS_PER_STEP;
+        if (!copied.isEmpty()) {
+            // These need no stamp, so one read is enough, unless a new connection has taken the ports since the report.
+            List<NatConnection> connections = read(copied);
+            connections.stream()
+                    .map(NatConnection::client)
+                    .filter(client -> client.state() == ConnectionState.YOUNG)
+                    .forEach(client -> requests.add(client.request()));
+            var _ = send(connections, Set.of());
+        }
+        Map<Tuple, ClientSide> lasting = new LinkedHashMap<>();
         for (Optional<ClientSide> found : context.table().clientSides(requests)) {
-            found.filter(client -> client.state().isCopied() || client.state() == ConnectionState.YOUNG)
-                    .ifPresent(lasting::add);
+            if (found.isPresent()
+                    && (found.get().state().isCopied() || found.get().state() == ConnectionState.YOUNG)) {
+                lasting.put(found.get().request(), found.get());
+            }
         }
         if (!lasting.isEmpty()) {
-            var _ = announce(lasting.stream().distinct().toList());
+            var _ = announce(List.copyOf(lasting.values()));
         }
-        return !due.isEmpty() || requests.size() == CHECKS_PER_STEP;
+        return more;
     }
 
     /** Sends the state of connections to all peers, and returns the connections as they are now. */
@@ -184,10 +198,19 @@ public final class Announcer {
         table.update(stamps);
         Set<Tuple> first = stamps.stream().map(stamp -> stamp.after().request()).collect(Collectors.toSet());
         // The report of a FIN before the stamp causes no copy, so the state must be read again.
-        List<NatConnection> connections = table
-                .byRequest(clients.stream().map(ClientSide::request).toList())
-                .stream()
-                .flatMap(Optional::stream)
+        return send(read(clients.stream().map(ClientSide::request).toList()), first);
+    }
+
+    private List<NatConnection> read(List<Tuple> requests) throws DatapathException {
+        return context.table().byRequest(requests).stream()
+                .filter(Optional::isPresent)
+                .map(Optional::get)
+                .toList();
+    }
+
+    /** Queues a copy of each connection that has a stamp, and returns those. */
+    private List<NatConnection> send(List<NatConnection> current, Set<Tuple> first) throws DatapathException {
+        List<NatConnection> connections = current.stream()
                 .filter(connection -> connection.client().state().isCopied()
                         && connection.client().member() != 0)
                 .toList();
@@ -200,7 +223,7 @@ public final class Announcer {
             }
             sink.add(context.scope().copy(connection, true), first.contains(client.request()), client.is(OPENED_HERE));
         }
-        table.update(closed);
+        context.table().update(closed);
         return connections;
     }
 }

@@ -87,14 +87,17 @@ public final class CopyStore {
                 first = index;
                 tuples.clear();
             }
-            tuples.addAll(List.of(copy.request(), copy.reply()));
+            tuples.add(copy.request());
+            tuples.add(copy.reply());
         }
         rejected.addAll(
                 new CopyStore(table, scope, now, onNewer).storeIndependent(copies.subList(first, copies.size())));
         return rejected;
     }
 
-    private List<Tuple> storeIndependent(List<NatCopy> copies) throws DatapathException {
+    private List<Tuple> storeIndependent(List<NatCopy> all) throws DatapathException {
+        storeEnds(all.stream().filter(CopyStore::isFreshTcpEnd).toList());
+        List<NatCopy> copies = all.stream().filter(copy -> !isFreshTcpEnd(copy)).toList();
         List<Optional<NatConnection>> byRequest =
                 table.byRequest(copies.stream().map(NatCopy::request).toList());
         List<NatCopy> others = new ArrayList<>();
@@ -110,10 +113,14 @@ public final class CopyStore {
         List<Optional<NatConnection>> byReply =
                 table.byReply(others.stream().map(NatCopy::reply).toList());
         for (int index = 0; index < others.size(); index++) {
+            Optional<NatConnection> ofRequest = rivals.get(index);
+            Optional<NatConnection> ofReply = byReply.get(index);
             compete(
                     others.get(index),
-                    Stream.concat(rivals.get(index).stream(), byReply.get(index).stream())
-                            .toList());
+                    ofRequest.isEmpty() && ofReply.isEmpty()
+                            ? List.of()
+                            : Stream.concat(ofRequest.stream(), ofReply.stream())
+                                    .toList());
         }
         table.update(changes);
         table.delete(deletions);
@@ -122,6 +129,26 @@ public final class CopyStore {
                 .filter(client -> !client.state().isClosed())
                 .map(ClientSide::request)
                 .toList();
+    }
+
+    private static boolean isFreshTcpEnd(NatCopy copy) {
+        return copy.fresh() && copy.isClosed() && copy.request().protocol() == Tuple.TCP;
+    }
+
+    /**
+     * Such a copy replaces no connection, so the client side decides. A client completes only one handshake from a port at
+     * a time, and the stamp therefore identifies the connection without its source port.
+     */
+    private void storeEnds(List<NatCopy> ends) throws DatapathException {
+        List<Optional<ClientSide>> found =
+                table.clientSides(ends.stream().map(NatCopy::request).toList());
+        for (int index = 0; index < ends.size(); index++) {
+            NatCopy end = ends.get(index);
+            Optional<ClientSide> local = found.get(index);
+            if (local.isPresent() && local.get().member() == end.member()) {
+                var _ = merge(end, new NatConnection(local.get(), end.reply()));
+            }
+        }
     }
 
     /** Applies a copy to the connection that it describes; returns false if that is another one. */
@@ -150,9 +177,11 @@ public final class CopyStore {
     private void compete(NatCopy copy, List<NatConnection> rivals) {
         boolean wins = copy.isClosed()
                 ? !copy.fresh() && rivals.isEmpty()
-                : rivals.stream().allMatch(rival -> yields(rival.client(), copy));
+                : rivals.isEmpty() || rivals.stream().allMatch(rival -> yields(rival.client(), copy));
         if (wins) {
-            rivals.forEach(rival -> deletions.add(rival.client()));
+            for (NatConnection rival : rivals) {
+                deletions.add(rival.client());
+            }
             creations.add(scope.connection(copy));
         } else if (copy.fresh() && !copy.clientFin() && !copy.memberFin()) {
             rivals.stream()

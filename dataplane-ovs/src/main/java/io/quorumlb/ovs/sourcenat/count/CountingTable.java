@@ -28,8 +28,12 @@ public record CountingTable(NatTable table, ConnectionCounts counts) implements 
     public List<Optional<NatConnection>> byRequest(List<Tuple> requests) throws DatapathException {
         List<Optional<NatConnection>> found = table.byRequest(requests);
         for (int index = 0; index < requests.size(); index++) {
-            Tuple request = requests.get(index);
-            found.get(index).ifPresentOrElse(counts::onSeen, () -> counts.onGone(request));
+            Optional<NatConnection> connection = found.get(index);
+            if (connection.isPresent()) {
+                counts.onSeen(connection.get());
+            } else {
+                counts.onGone(requests.get(index));
+            }
         }
         return found;
     }

@@ -96,7 +96,9 @@ public final class KernelNatTable implements NatTable {
         List<Optional<ClientSide>> found = new ArrayList<>(requests.size());
         List<ConntrackEntry> entries = new ArrayList<>();
         for (Optional<ConntrackEntry> entry : get(clientSide, requests)) {
-            entry.ifPresent(entries::add);
+            if (entry.isPresent()) {
+                entries.add(entry.get());
+            }
             found.add(entry.flatMap(ClientSide::of));
         }
         reopenHalfClosed(entries);
@@ -105,35 +107,40 @@ public final class KernelNatTable implements NatTable {
 
     @Override
     public List<Optional<NatConnection>> complete(List<ClientSide> clients) throws DatapathException {
-        Iterator<Optional<ConntrackEntry>> entries = get(
-                        memberSide, clients.stream().map(ClientSide::translated).toList())
-                .iterator();
-        return clients.stream()
-                .map(side -> entries.next()
-                        .filter(ConntrackEntry::isTranslated)
-                        .map(entry -> new NatConnection(side, Tuples.of(entry.reply()))))
-                .toList();
+        List<Optional<ConntrackEntry>> entries =
+                get(memberSide, clients.stream().map(ClientSide::translated).toList());
+        List<Optional<NatConnection>> found = new ArrayList<>(clients.size());
+        for (int index = 0; index < clients.size(); index++) {
+            found.add(join(Optional.of(clients.get(index)), entries.get(index).filter(ConntrackEntry::isTranslated)));
+        }
+        return found;
+    }
+
+    private static Optional<NatConnection> join(Optional<ClientSide> client, Optional<ConntrackEntry> member) {
+        return client.isPresent() && member.isPresent()
+                ? Optional.of(
+                        new NatConnection(client.get(), Tuples.of(member.get().reply())))
+                : Optional.empty();
     }
 
     @Override
     public List<Optional<NatConnection>> byReply(List<Tuple> replies) throws DatapathException {
         List<Optional<ConntrackEntry>> entries = get(memberSide, replies);
         Iterator<Optional<ClientSide>> clients = clientSides(entries.stream()
-                        .flatMap(Optional::stream)
-                        .map(entry -> Tuples.of(entry.original().reversed()))
+                        .filter(Optional::isPresent)
+                        .map(entry -> Tuples.of(entry.get().original().reversed()))
                         .toList())
                 .iterator();
         return entries.stream()
-                .map(found -> found.flatMap(entry ->
-                        clients.next().map(side -> new NatConnection(side, Tuples.of(entry.reply())))))
+                .map(entry -> join(entry.isPresent() ? clients.next() : Optional.empty(), entry))
                 .toList();
     }
 
     @Override
     public List<NatConnection> create(List<NatConnection> connections) throws DatapathException {
-        List<Response> responses = execute(connections.stream()
-                .flatMap(connection -> creation(connection).stream())
-                .toList());
+        List<Create> requests = new ArrayList<>(2 * connections.size());
+        connections.forEach(connection -> requests.addAll(creation(connection)));
+        List<Response> responses = execute(requests);
         List<NatConnection> rejected = new ArrayList<>();
         for (int index = 0; index < connections.size(); index++) {
             if (!areCreated(responses, 2 * index) && !createOverLeftovers(connections.get(index))) {
@@ -254,7 +261,9 @@ public final class KernelNatTable implements NatTable {
     private void reopenHalfClosed(List<ConntrackEntry> entries) throws DatapathException {
         update(entries.stream()
                 .filter(entry -> entry.tcp() == TcpState.CLOSED)
-                .flatMap(entry -> ClientSide.of(entry).stream())
+                .map(ClientSide::of)
+                .filter(Optional::isPresent)
+                .map(Optional::get)
                 .filter(side -> !side.is(CLOSED))
                 .map(side -> new Change(
                         side, side.expiringIn((int) halfClosedTimeout.get().toSeconds())))

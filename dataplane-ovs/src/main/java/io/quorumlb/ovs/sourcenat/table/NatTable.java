@@ -69,9 +69,14 @@ public interface NatTable extends AutoCloseable {
     /** Returns the connections that have these requests. */
     default List<Optional<NatConnection>> byRequest(List<Tuple> requests) throws DatapathException {
         List<Optional<ClientSide>> clients = clientSides(requests);
-        Iterator<Optional<NatConnection>> found =
-                complete(clients.stream().flatMap(Optional::stream).toList()).iterator();
-        return clients.stream().map(client -> client.flatMap(_ -> found.next())).toList();
+        Iterator<Optional<NatConnection>> found = complete(clients.stream()
+                        .filter(Optional::isPresent)
+                        .map(Optional::get)
+                        .toList())
+                .iterator();
+        return clients.stream()
+                .map(client -> client.isPresent() ? found.next() : Optional.<NatConnection>empty())
+                .toList();
     }
 
     /** Returns recently closed connections that the switch still has, but the lookups no longer find. */

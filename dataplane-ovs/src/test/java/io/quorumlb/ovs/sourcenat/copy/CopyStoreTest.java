@@ -184,6 +184,18 @@ class CopyStoreTest {
     }
 
     @Test
+    void endClosesOnlyTheConnectionOfItsMember() throws DatapathException {
+        NatCopy open = open(4711, 80, 2000, 5);
+        NatConnection other = scope.connection(open(4712, 80, 2001, 5));
+        store(open);
+        table.create(List.of(other.with(other.client().marked(MEMBER + 1, MEMBER))));
+
+        store(withFins(open, true, true), withFins(open(4712, 80, 2001, 5), true, true));
+
+        assertEquals(List.of("4711>2000 5 closed", "4712>2001 5"), connections());
+    }
+
+    @Test
     void youngConnectionStaysButAHandshakeYields() throws DatapathException {
         NatConnection young = scope.connection(open(4711, 80, 2000, 0));
         NatConnection handshake = scope.connection(open(4712, 80, 2001, 0));
