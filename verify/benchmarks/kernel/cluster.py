@@ -10,7 +10,7 @@ from pathlib import Path
 
 from kernel.forwarders import NETLINK_NETFILTER, PIPELINES
 from kernel.network import CLONE_NEWNET, LinkEnd, Network, enter_new_namespace
-from kernel.system import LIBC, BenchError, checked, cpu_nanos, run
+from kernel.system import LIBC, BenchError, checked, run
 
 NODES = (1, 2, 3)
 IPCTNL_MSG_CT_DELETE, NLM_F_REQUEST = 0x102, 1
@@ -88,10 +88,9 @@ class Controller:
     def compilers(self) -> list[Path]:
         return [thread for thread in Path(f"/proc/{self.process.pid}/task").iterdir() if _is_compiler(thread)]
 
-    def instructions(self) -> int:
-        """Returns the instructions so far, without the JIT compiler's, whose work ends on a real node."""
-        compiling = sum(int((thread / "schedstat").read_text().split()[0]) for thread in self.compilers())
-        return cpu_nanos(self.process.pid) - compiling
+    def compiling(self) -> int:
+        """Returns the instructions of the JIT compiler so far."""
+        return sum(int((thread / "schedstat").read_text().split()[0]) for thread in self.compilers())
 
     def call(self, command: str) -> int:
         assert self.process.stdin and self.process.stdout

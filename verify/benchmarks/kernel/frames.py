@@ -4,7 +4,7 @@ import socket
 import struct
 from typing import NamedTuple
 
-FIN, SYN, PSH, ACK = 0x01, 0x02, 0x08, 0x10
+FIN, SYN, RST, PSH, ACK = 0x01, 0x02, 0x04, 0x08, 0x10
 HEADERS = struct.Struct("!6s6sH HHHHBBH4s4s HHIIBBHHH")
 UDP_HEADERS = struct.Struct("!6s6sH HHHHBBH4s4s HHHH")
 ETH_P_IP = 0x0800
@@ -74,6 +74,13 @@ def encode(number: int, source: Endpoint, destination: Endpoint, segment: Segmen
         destination.mac, source.mac, ETH_P_IP,
         0x4500, 20 + length, number, 0, ttl, protocol, -ip_sum % 0xffff, source.address, destination.address,
         source.port, destination.port, seq, ack, 0x50, flags, WINDOW, -tcp_sum % 0xffff, 0) + payload
+
+
+def decode(frame: bytes) -> tuple[Endpoint, Endpoint, Segment]:
+    """Returns the source, the destination and the segment of a TCP frame without IP options or padding."""
+    to_mac, from_mac, *_, source, destination, source_port, destination_port, seq, ack, offset, flags = HEADERS.unpack_from(frame)[:-3]
+    return (Endpoint(from_mac, source, source_port), Endpoint(to_mac, destination, destination_port),
+            Segment("received", False, flags, seq, ack, frame[34 + (offset >> 4) * 4:]))
 
 
 def number_of(frame: bytes) -> int:

@@ -86,6 +86,7 @@ def main() -> int:
         run(f"sysctl net.netfilter.nf_conntrack_buckets={stall.BUCKETS_MAX}")
     generator = measure.generator_cost()
     print(f"Linux {platform.release()}, {run('ovs-vswitchd --version').splitlines()[0]}")
+    print(run("haproxy -v").split(" - ")[0])
     print(f"The generator's {generator:,.0f} instructions per packet are subtracted.")
     results, status = {}, 0
     selected = [each for each in arguments.measure or [] if each in TITLES]

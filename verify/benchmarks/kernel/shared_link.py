@@ -1,7 +1,8 @@
-"""Counts what source NAT costs three nodes on a shared link, beside IPVS with and without its sync daemon."""
+"""Counts what source NAT costs three nodes on a shared link, beside HAProxy, and IPVS with and without its sync daemon."""
 
 import collections
 import contextlib
+import re
 import signal
 import socket
 import statistics
@@ -13,27 +14,33 @@ from pathlib import Path
 from typing import NamedTuple
 
 from kernel import forwarders, frames
-from kernel.cluster import Controller, Host, count_conntrack, flush_conntrack, three_hosts
+from kernel.cluster import Controller, Host, flush_conntrack, three_hosts
 from kernel.forwarders import PIPELINES, Mode
 from kernel.frames import Endpoint, Segment
 from kernel.measure import Row
 from kernel.network import DNS_PORT, MEMBER_PORT, MEMBERS, QUIC_PORT, ROUTER_MAC, SEGMENT_MAC, SHARED_VIP, SOURCE_ADDRESS, VIP_PORT, Network
 from kernel.profiler import Profiler
+from kernel.proxy import ProxyTraffic, running_haproxy
 from kernel.switch import SEGMENT_PORT, Switch, running_switch
-from kernel.system import cpu_nanos, print_table, run
-from kernel.traffic import BATCH_SIZE, Traffic, in_batches
+from kernel.system import BenchError, cpu_nanos, print_table, run
+from kernel.traffic import BATCH_SIZE, Traffic, client, in_batches
 
 RATE = 1000
 WARM_UP, MEASURED = 1000, 2000
 COMPILING = range(52_000, 52_400)
 # Enough to reach all of 1,024 slots.
 SLOT_PACKETS = range(53_000, 65_000)
+# The switches keep their megaflows for this long.
 IDLE_SECONDS = 4
+# A controller that has copied connections lists them once in this time.
+LISTING_SECONDS = 11
+# Long enough for a controller that shares the emulated CPU with two others to copy every connection before its end.
+OPEN_SECONDS = 2
 IP_VS_SO_SET_STARTDAEMON, IP_VS_STATE_MASTER, IP_VS_STATE_BACKUP = 0x48b, 1, 2
 
 
 class Workload(NamedTuple):
-    """Connections that send some segments at once, and the others a second later."""
+    """Connections that send some segments at once, and the others after OPEN_SECONDS."""
 
     name: str
     port: int
@@ -57,45 +64,57 @@ class Cluster(NamedTuple):
     switches: list[Switch]
     controllers: list[Controller]
     sync_daemons: list[int]
+    proxies: list[int]
 
     def background(self) -> list[int]:
-        """Returns the instructions so far of the switches with their revalidators, and of the programs that copy connections."""
-        return [sum(cpu_nanos(switch.pid) for switch in self.switches),
-                sum(map(cpu_nanos, self.sync_daemons)) + sum(controller.instructions() for controller in self.controllers)]
+        """Returns the instructions so far of the switches with their revalidators, of the daemons, and of their JIT compilers."""
+        compiling = sum(controller.compiling() for controller in self.controllers)
+        return [sum(cpu_nanos(switch.pid) for switch in self.switches), sum(map(cpu_nanos, self.daemons())) - compiling, compiling]
 
-    def idle(self) -> list[float]:
-        """Returns the background per second without traffic. The quietest second counts, so that no rare task is subtracted."""
+    def idle(self) -> tuple[list[float], float]:
+        """Returns the background of the quietest second without traffic, and the daemons' instructions beyond it in one listing period."""
         times, samples = [], []
-        for _ in range(IDLE_SECONDS + 1):
+        for _ in range((LISTING_SECONDS if self.controllers else IDLE_SECONDS) + 1):
             times.append(time.monotonic())
             samples.append(self.background())
             time.sleep(1)
-        return [min((counts[at + 1] - counts[at]) / (times[at + 1] - times[at]) for at in range(IDLE_SECONDS)) for counts in zip(*samples)]
+        rates = [min((counts[at + 1] - counts[at]) / (times[at + 1] - times[at]) for at in range(IDLE_SECONDS)) for counts in zip(*samples)]
+        return rates, samples[-1][1] - samples[0][1] - rates[1] * (times[-1] - times[0])
+
+    def flush(self) -> None:
+        for host in reversed(self.hosts):
+            host.enter()
+            flush_conntrack()
 
     def settle(self) -> None:
         """Waits for the copies. A controller makes them after half a second, and IPVS collects them for two."""
         time.sleep(3 if self.sync_daemons else 1)
 
-    def copiers(self) -> list[int]:
-        return self.sync_daemons + [controller.process.pid for controller in self.controllers]
+    def daemons(self) -> list[int]:
+        return self.sync_daemons + self.proxies + [controller.process.pid for controller in self.controllers]
 
     def counters(self) -> list[int]:
         return [sum(switch.upcalls() for switch in self.switches), sum(switch.megaflows() for switch in self.switches)]
 
-    def copies(self) -> list[int]:
-        """Returns the number of connections that each of the other hosts has."""
-        counts = []
+    def copies(self, numbers: range, workload: Workload) -> int:
+        """Returns the number of these connections that both other hosts have. A controller must have stored their end too."""
+        copied = {client(number).address for number in numbers}
         for host in self.hosts[1:]:
             host.enter()
-            counts.append(Path("/proc/net/ip_vs_conn").read_text().count("\n") if self.sync_daemons else count_conntrack() // 2)
+            if self.sync_daemons:
+                copied &= set(map(bytes.fromhex, re.findall(r"^TCP (\w{8}) ", Path("/proc/net/ip_vs_conn").read_text(), re.M)))
+            else:
+                # A controller ignores the end of a connection that it lacks, so a closed entry has taken both copies.
+                entries = run("conntrack -L" + (" -p tcp --state TIME_WAIT" if workload.closing else ""))
+                copied &= set(map(socket.inet_aton, re.findall(rf"src=(\S+) dst={SHARED_VIP} sport=\d+ dport={workload.port} ", entries)))
         self.hosts[0].enter()
-        return counts
+        return len(copied)
 
 
 @contextlib.contextmanager
 def quorumlb() -> Iterator[Cluster]:
     with three_hosts() as (hosts, network), contextlib.ExitStack() as running:
-        cluster = Cluster(hosts, network, [], [], [])
+        cluster = Cluster(hosts, network, [], [], [], [])
         for host in hosts:
             host.enter()
             run(f"sysctl -p {PIPELINES}/sysctl.conf")
@@ -128,17 +147,32 @@ def ipvs(states: tuple[int, ...]) -> Iterator[Cluster]:
             with socket.socket() as control:
                 control.setsockopt(socket.IPPROTO_IP, IP_VS_SO_SET_STARTDAEMON, struct.pack("i16si", state, b"peers", 1))  # struct ip_vs_daemon_user
         hosts[0].enter()
-        run("ip -batch -", "\n".join([
-            *(f"address add {address}/32 dev eth0" for address in (SHARED_VIP, SOURCE_ADDRESS)),
-            *(f"neighbour add {address} lladdr {mac} dev eth0" for address, mac in {**MEMBERS, "10.20.0.254": ROUTER_MAC}.items()),
-            "route add default via 10.20.0.254"]))
+        _take_addresses()
         run("nft -f -", f"""table ip source {{ chain out {{ type nat hook postrouting priority 100;
                             ip daddr 10.20.0.0/24 snat to {SOURCE_ADDRESS}; }}; }}""")
-        yield Cluster(hosts, network, [], [], [int(pid) for pid in run("pgrep ^ipvs-[mb]:").split()] if states else [])
+        yield Cluster(hosts, network, [], [], [int(pid) for pid in run("pgrep ^ipvs-[mb]:").split()] if states else [], [])
+
+
+@contextlib.contextmanager
+def haproxy() -> Iterator[Cluster]:
+    """The other two hosts stay idle, as standby hosts of keepalived would."""
+    with three_hosts() as (hosts, network):
+        hosts[0].enter()
+        _take_addresses()
+        with running_haproxy() as pid:
+            yield Cluster(hosts, network, [], [], [], [pid])
+
+
+def _take_addresses() -> None:
+    run("ip -batch -", "\n".join([
+        *(f"address add {address}/32 dev eth0" for address in (SHARED_VIP, SOURCE_ADDRESS)),
+        *(f"neighbour add {address} lladdr {mac} dev eth0" for address, mac in {**MEMBERS, "10.20.0.254": ROUTER_MAC}.items()),
+        "route add default via 10.20.0.254"]))
 
 
 def _traffic(cluster: Cluster, workload: Workload) -> Traffic:
-    return Traffic(Mode.SOURCE_NAT, cluster.network, None, Endpoint.parse(SEGMENT_MAC, SHARED_VIP, workload.port))
+    service = Endpoint.parse(SEGMENT_MAC, SHARED_VIP, workload.port)
+    return ProxyTraffic(cluster.network, service) if cluster.proxies else Traffic(Mode.SOURCE_NAT, cluster.network, None, service)
 
 
 def _reach_all_slots(cluster: Cluster, traffic: Traffic, workload: Workload) -> None:
@@ -148,23 +182,23 @@ def _reach_all_slots(cluster: Cluster, traffic: Traffic, workload: Workload) -> 
             controller.process.send_signal(signal.SIGSTOP)
             paused.callback(controller.process.send_signal, signal.SIGCONT)
             traffic.send_first_packets(SLOT_PACKETS, first=workload.opening[0])
-        for host in reversed(cluster.hosts):
-            host.enter()
-            flush_conntrack()
+        cluster.flush()
     cluster.settle()
 
 
 def _connect(traffic: Traffic, workload: Workload, batches: list[range]) -> float:
     """Opens connections at a constant rate. Returns the instructions that sending one's packets takes."""
     per_second = RATE // BATCH_SIZE
+    open_ticks = OPEN_SECONDS * per_second if workload.closing else 0
     costs = collections.defaultdict(list)
     start = time.monotonic()
-    for tick in range(len(batches) + (per_second if workload.closing else 0)):
+    for tick in range(len(batches) + open_ticks):
         time.sleep(max(0, start + tick / per_second - time.monotonic()))
-        for segments, index in (workload.opening, tick), (workload.closing, tick - per_second):
-            for segment in segments if 0 <= index < len(batches) else ():
+        for segments, index in (workload.opening, tick), (workload.closing, tick - open_ticks):
+            for segment in traffic.in_order(segments) if 0 <= index < len(batches) else ():
                 costs[segment].append(traffic.exchange(batches[index], segment))
-    if time.monotonic() - start > 1.1 * (tick + 1) / per_second:
+    # A proxy's cost depends only on the size of the batches.
+    if time.monotonic() - start > 1.1 * (tick + 1) / per_second and not isinstance(traffic, ProxyTraffic):
         print(f"{workload.name}: reached only {RATE * tick / per_second / (time.monotonic() - start):,.0f} connections per second", file=sys.stderr)
     return sum(statistics.median(each) for each in costs.values())
 
@@ -173,7 +207,9 @@ def measure(cluster: Cluster, workload: Workload, generator: float) -> tuple[Row
     """Returns the instructions per connection, and other figures. The background of an idle cluster is subtracted."""
     first = WORKLOADS.index(workload) * (WARM_UP + MEASURED)
     traffic = _traffic(cluster, workload)
-    cluster.hosts[0].enter()
+    # The controllers stop their listings once one has found no copy of the previous workload.
+    cluster.flush()
+    time.sleep(LISTING_SECONDS if cluster.controllers else 0)
     for controller in cluster.controllers:
         # A collection now keeps the periodic one of an idle JVM out of the measurement.
         controller.call("heap")
@@ -183,23 +219,29 @@ def measure(cluster: Cluster, workload: Workload, generator: float) -> tuple[Row
     with Profiler.of_machine() as profiler:
         _connect(traffic, workload, in_batches(range(first, first + WARM_UP)))
         cluster.settle()
-    copies, counters = cluster.copies(), cluster.counters()
+    measured = range(first + WARM_UP, first + WARM_UP + MEASURED)
+    counters = cluster.counters()
     start, before = time.monotonic(), cluster.background()
-    sending = _connect(traffic, workload, in_batches(range(first + WARM_UP, first + WARM_UP + MEASURED)))
+    sending = _connect(traffic, workload, in_batches(measured))
     cluster.settle()
     seconds, after = time.monotonic() - start, cluster.background()
     upcalls, megaflows = (now - then for now, then in zip(cluster.counters(), counters))
-    idle = cluster.idle()
+    copies = cluster.copies(measured, workload)
+    if copies != (expected := MEASURED if workload.copied and not cluster.proxies else 0):
+        raise BenchError(f"{workload.name}: both peers have {copies:,} of {MEASURED:,} connections; expected {expected:,}")
+    idle, periodic = cluster.idle()
     traffic.check_balance()
     forwarding = sending - generator * len(workload.opening + workload.closing)
-    switches, copying = (max(0, end - begin - rate * seconds) / MEASURED for begin, end, rate in zip(before, after, idle))
+    switches, daemons, compiling = (max(0, end - begin - rate * seconds) / MEASURED for begin, end, rate in zip(before, after, idle))
     compilers = {int(thread.name) for controller in cluster.controllers for thread in controller.compilers()}
-    in_kernel = copying * profiler.kernel_share(cluster.copiers(), compilers)
-    cost = {"Forwarding": forwarding, "Switches": switches, "Copying, kernel": in_kernel, "Copying, user space": copying - in_kernel,
-            "Kernel work": forwarding + switches + in_kernel, "Total": forwarding + switches + copying}
-    other: Row = {"Copies on each peer": min(now - then for now, then in zip(cluster.copies(), copies))}
+    in_kernel = daemons * profiler.kernel_share(cluster.daemons(), compilers)
+    cost = {"Forwarding": forwarding, "Switches": switches, "Daemons, kernel": in_kernel, "Daemons, user space": daemons - in_kernel,
+            "Kernel work": forwarding + switches + in_kernel, "Total": forwarding + switches + daemons}
+    other: Row = {"Copies on each peer": copies}
     if cluster.switches:
-        other |= {"Upcalls": upcalls, "New megaflows": megaflows, "Idle switches, per second": idle[0], "Idle controllers, per second": idle[1]}
+        other |= {"Upcalls": upcalls, "New megaflows": megaflows, "JIT compilers, per connection": compiling,
+                  "Periodic work, per connection": periodic / (WARM_UP + MEASURED),
+                  "Idle switches, per second": idle[0], "Idle controllers, per second": idle[1]}
     return cost, other
 
 
@@ -207,6 +249,7 @@ def report(generator: float) -> None:
     candidates = [
         ("IPVS", ipvs(()), (SHORT, DNS)),
         ("IPVS with sync daemon", ipvs((IP_VS_STATE_MASTER, IP_VS_STATE_BACKUP, IP_VS_STATE_BACKUP)), (LONG,)),
+        ("HAProxy", haproxy(), (SHORT, LONG)),
         ("quorumlb", quorumlb(), WORKLOADS)]
     costs, others = {}, {}
     for name, start, workloads in candidates:
@@ -218,7 +261,7 @@ def report(generator: float) -> None:
     print_table("Instructions per connection on a shared link", dict(sorted(costs.items())))
     print_table(f"In {MEASURED:,} connections", dict(sorted(others.items())))
     ratios = {}
-    for workload, control in (SHORT, "IPVS"), (LONG, "IPVS with sync daemon"), (DNS, "IPVS"):
+    for workload, control in (SHORT, "HAProxy"), (LONG, "HAProxy"), (SHORT, "IPVS"), (LONG, "IPVS with sync daemon"), (DNS, "IPVS"):
         ours, theirs = costs[f"{workload.name}, quorumlb"], costs[f"{workload.name}, {control}"]
         ratios[f"{workload.name}, against {control}"] = {column: ours[column] / theirs["Total"] for column in ("Kernel work", "Total")}
-    print_table("Relative to IPVS", ratios, ".2f")
+    print_table("Relative to the total of the others", ratios, ".2f")

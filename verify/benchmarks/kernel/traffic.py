@@ -3,7 +3,7 @@
 import functools
 import random
 import time
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from kernel import frames
 from kernel.forwarders import Mode
@@ -46,6 +46,10 @@ class Traffic:
         self.members = {member.mac: member for member in members}
         # The client and the member of each connection, as the member sees them.
         self.accepted: dict[int, tuple[Endpoint, Endpoint]] = {}
+
+    def in_order(self, segments: Sequence[Segment]) -> Sequence[Segment]:
+        """Returns a connection's segments in the order in which they can be sent."""
+        return segments
 
     def exchange(self, numbers: range, segment: Segment) -> float:
         """Sends one segment of each connection, compares every byte that arrives, and returns the instructions per packet."""
