@@ -17,6 +17,7 @@ import io.quorumlb.ovs.pipeline.fragment.SharedPathMtuPacketsTest;
 import io.quorumlb.ovs.pipeline.limit.ClientLimitPacketsTest;
 import io.quorumlb.ovs.pipeline.sharedport.ReplyEntryPacketsTest;
 import io.quorumlb.ovs.pipeline.slot.SlotMarkPacketsTest;
+import io.quorumlb.ovs.pipeline.sourcenat.LowPortPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatFailoverPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatPathPacketsTest;
@@ -61,6 +62,7 @@ class KernelDatapathTest {
                 SourceNatFailoverPacketsTest.class,
                 SourceNatPathPacketsTest.class,
                 SourceNatResetPacketsTest.class),
+        SOURCE_PORTS(LowPortPacketsTest.class),
         SLOT_MARK(KernelSlotMarksTest.class, SlotMarkPacketsTest.class),
         ADMISSION(
                 SourceFilterPacketsTest.class,

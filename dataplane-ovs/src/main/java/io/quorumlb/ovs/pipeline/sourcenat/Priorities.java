@@ -107,6 +107,10 @@ final class Priorities {
     static final class SourcePriority {
         static final Priority ZONE_FULL = Priority.of(SOURCE, 200);
         static final Priority RETRY = Priority.of(SOURCE, 150);
+        /** Userspace datapath: the first packet from a port below 1024. */
+        static final Priority LOW_PORT = Priority.of(SOURCE, 145);
+
+        static final Priority KEEP_LOW_PORT = Priority.of(SOURCE, 110);
         static final Priority TRANSLATE = Priority.of(SOURCE, 100);
         static final Priority NO_SOURCE = Priority.of(SOURCE, 10);
 
@@ -116,6 +120,7 @@ final class Priorities {
     /** Table 59. */
     static final class PortCheckPriority {
         static final Priority QUEUED_COPY = Priority.of(PORT_CHECK, 120);
+        static final Priority COPY_WITHOUT_LOW_PORT = Priority.of(PORT_CHECK, 115);
         static final Priority RETRY_WITHOUT_PORT = Priority.of(PORT_CHECK, 110);
         static final Priority COPY_WITH_CLIENT_SIDE = Priority.of(PORT_CHECK, 110);
         static final Priority COPY_WITHOUT_PORT = Priority.of(PORT_CHECK, 110);
@@ -132,6 +137,7 @@ final class Priorities {
         static final Priority FORWARD = Priority.of(TRANSLATED, 200);
         static final Priority INVALID = Priority.of(TRANSLATED, 150);
         static final Priority ICMP = Priority.of(TRANSLATED, 140);
+        static final Priority NO_LOW_PORT = Priority.of(TRANSLATED, 110);
         static final Priority NO_PORT = Priority.of(TRANSLATED, 100);
 
         private TranslatedPriority() {}

@@ -139,6 +139,11 @@ final class SourceNatMemberFlows {
             // Only the change of an existing entry raises the event.
             actions = actions.then(SourceNatState.report(intent, ClientSideLayout.CARRIED, 0));
         }
+        // All NTP clients may use port 123, and 511 low ports would not last.
+        if (!SourceNatState.isSingleExchange(listener)) {
+            actions =
+                    actions.then(Registers.PATH.on(SourceNatState.KEEP_LOW_PORT).set());
+        }
         flows.add(MemberPriority.MEMBER, requests, cookie, actions.apply(), goTo(PipelineTable.SOURCE));
     }
 

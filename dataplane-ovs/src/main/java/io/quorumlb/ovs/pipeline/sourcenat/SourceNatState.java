@@ -42,6 +42,9 @@ final class SourceNatState {
     /** In {@link Registers#PATH}: a UDP flow of this listener is reported only from its second exchange. */
     static final long SINGLE_EXCHANGE = 1 << 11;
 
+    /** In {@link Registers#PATH}: a client's port below 1024 gets a source port below 1024. */
+    static final long KEEP_LOW_PORT = 1 << 16;
+
     /** The number of low slot bits that select a source address. */
     static final int BUCKET_BITS = 6;
 
@@ -69,7 +72,9 @@ final class SourceNatState {
         /** The first packet of a connection since its member began to drain. */
         FIRST_IN_DRAIN(8),
         /** A request that the lookup has left untranslated, after the second attempt. */
-        RETRANSLATED(9);
+        RETRANSLATED(9),
+        /** Userspace datapath: the first packet from a port below 1024. */
+        LOW_PORT(16);
 
         private static final long BITS = 0xff;
 

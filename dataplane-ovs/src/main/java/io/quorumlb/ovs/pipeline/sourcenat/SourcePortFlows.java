@@ -6,6 +6,8 @@ import static io.quorumlb.ovs.pipeline.layout.Registers.PATH;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.KNOWN;
 import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatFlows.COOKIE;
 import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.CHECK;
+import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.KEEP_LOW_PORT;
+import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.SINGLE_EXCHANGE;
 import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.marked;
 
 import io.quorumlb.net.IpAddress;
@@ -27,6 +29,7 @@ import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.layout.Registers;
 import io.quorumlb.ovs.pipeline.match.ConntrackState;
 import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.match.RegisterFlags;
 import io.quorumlb.ovs.pipeline.priority.MemberPriority;
 import io.quorumlb.ovs.pipeline.sourcenat.Priorities.PortCheckPriority;
 import io.quorumlb.ovs.pipeline.sourcenat.Priorities.SourcePriority;
@@ -43,11 +46,13 @@ final class SourcePortFlows {
     private final FlowList flows;
     private final int clientSide;
     private final int memberSide;
+    private final boolean kernel;
 
     private SourcePortFlows(SwitchIntent intent, FlowList flows) {
         this.flows = flows;
         clientSide = intent.zones().clientSide();
         memberSide = intent.zones().memberSide();
+        kernel = intent.datapath() == DatapathType.SYSTEM;
     }
 
     static void add(SwitchIntent intent, boolean severalSources, FlowList flows) {
@@ -58,6 +63,8 @@ final class SourcePortFlows {
             if (intent.datapath() == DatapathType.SYSTEM) {
                 ports.addRetryCheck(family);
                 ports.addFirstDatagramCheck(family, severalSources);
+            } else {
+                ports.addLowPorts(family);
             }
         }
         if (intent.datapath() == DatapathType.NETDEV) {
@@ -110,27 +117,56 @@ final class SourcePortFlows {
         Match toSegment =
                 Headers.ip(family).with(Registers.OUT_PORT, segment.port().number());
         int buckets = sources.size() > 1 ? 1 << SourceNatState.BUCKET_BITS : sources.size();
-        Action clearBucket = new Action.SetField(Field.REG1, 0);
         for (int bucket = 0; bucket < buckets; bucket++) {
             Match packets = buckets == 1 ? toSegment : toSegment.with(Field.REG1, bucket);
             IpAddress source = sources.get(bucket % sources.size());
+            Nat high = Nat.source(source, FIRST_PORT, LAST_PORT);
+            addTranslation(SourcePriority.TRANSLATE, PATH.on(CHECK), packets, memberSide, high);
+            addTranslation(SourcePriority.TRANSLATE, PATH.off(CHECK), packets, memberSide, high);
+            // Without a range, both datapaths keep a low port low, and need no flow that matches the port.
+            Nat sameClass = Nat.source(source, 0, 0);
+            RegisterFlags first = kernel ? PATH.off(CHECK) : PATH.on(CHECK);
+            addTranslation(SourcePriority.KEEP_LOW_PORT, first.on(KEEP_LOW_PORT), packets, memberSide, sameClass);
+        }
+    }
+
+    private void addTranslation(Priority priority, RegisterFlags flags, Match packets, int zone, Nat nat) {
+        Action clearBucket = new Action.SetField(Field.REG1, 0);
+        if ((flags.value() & CHECK) != 0) {
+            add(priority, flags.in(packets), clearBucket, translate(zone, nat, PipelineTable.TRANSLATED.id()));
+        } else {
             add(
-                    SourcePriority.TRANSLATE,
-                    PATH.on(CHECK).in(packets),
+                    priority,
+                    flags.in(packets),
                     clearBucket,
-                    translate(source, PipelineTable.TRANSLATED.id()));
-            add(
-                    SourcePriority.TRANSLATE,
-                    PATH.off(CHECK).in(packets),
-                    clearBucket,
-                    translate(source, Action.Conntrack.NO_RECIRCULATION),
+                    translate(zone, nat, Action.Conntrack.NO_RECIRCULATION),
                     call(PipelineTable.TTL));
         }
     }
 
-    private Action translate(IpAddress source, int next) {
-        return new Action.Conntrack(memberSide, next, true, List.of(SourceNatState.mark(KNOWN, 0)))
-                .with(Nat.source(source, FIRST_PORT, LAST_PORT));
+    private static Action translate(int zone, Nat nat, int next) {
+        return new Action.Conntrack(zone, next, true, List.of(SourceNatState.mark(KNOWN, 0))).with(nat);
+    }
+
+    /** The userspace datapath spreads the other clients over the range. If no low port is free, a high one serves. */
+    private void addLowPorts(IpFamily family) {
+        for (Protocol transport : Protocol.values()) {
+            add(
+                    SourcePriority.LOW_PORT,
+                    Stage.FIRST.flags().off(SINGLE_EXCHANGE).in(fromLowPort(family, transport)),
+                    Stage.LOW_PORT.flags().on(KEEP_LOW_PORT).set(),
+                    call(PipelineTable.SOURCE));
+        }
+        add(
+                TranslatedPriority.NO_LOW_PORT,
+                PATH.on(KEEP_LOW_PORT).in(Headers.ip(family)),
+                PATH.off(KEEP_LOW_PORT).set(),
+                new Action.ConntrackClear(),
+                call(PipelineTable.SOURCE));
+    }
+
+    private static Match fromLowPort(IpFamily family, Protocol transport) {
+        return Headers.transport(family, transport).with(Headers.sourcePort(transport), 0, LAST_PORT & -FIRST_PORT);
     }
 
     /**
@@ -182,6 +218,12 @@ final class SourcePortFlows {
                 withoutEntry(Stage.COPY_CHECKED.of(udp)),
                 COOKIE,
                 goTo(PipelineTable.TRANSLATED));
+        // No low port was free, so the copy takes the original's place, with a high one.
+        add(
+                PortCheckPriority.COPY_WITHOUT_LOW_PORT,
+                withoutEntry(Stage.COPY_CHECKED.flags().off(SINGLE_EXCHANGE).in(fromLowPort(family, Protocol.UDP))),
+                new Action.ConntrackClear(),
+                call(PipelineTable.KNOWN_MEMBER));
         flows.add(PortCheckPriority.OTHER_COPY, udp, COOKIE);
     }
 
