@@ -86,6 +86,15 @@ public enum ConntrackSysctl {
         return isExact() ? value == minimum : value >= minimum;
     }
 
+    /**
+     * Returns the value that the node wants instead of the current one. A longer timeout is the operator's choice and stays,
+     * but Linux's default for finished connections would halve the rate at which source ports return.
+     */
+    public long desired(long value, long minimum) {
+        boolean wastesPorts = this == TCP_TIMEOUT_TIME_WAIT && minimum > 0 && value == linuxDefault;
+        return wastesPorts || !accepts(value, minimum) ? minimum : value;
+    }
+
     /** Returns the value on a node whose pools require nothing, unless an operator has changed it. */
     public long usual() {
         return isExact() ? floor : Math.max(linuxDefault, floor);

@@ -1,5 +1,6 @@
 package io.quorumlb.node.limits;
 
+import io.quorumlb.linux.datapath.ConntrackSysctl;
 import io.quorumlb.ovs.flow.ConntrackTimeouts;
 import java.util.Locale;
 
@@ -13,7 +14,6 @@ import java.util.Locale;
 public record ConntrackCapacity(long entries, long closedSeconds) {
     private static final long ENTRIES_PER_CONNECTION = 2;
     private static final long SOURCE_PORTS = 64_512;
-    private static final long LINUX_TIME_WAIT_SECONDS = 120;
 
     /** Returns this host's capacity, also before the node has started or the module is loaded. */
     public static ConntrackCapacity read() {
@@ -23,14 +23,14 @@ public record ConntrackCapacity(long entries, long closedSeconds) {
     static ConntrackCapacity read(ProcFiles proc) {
         String setting = KernelLimit.CONNTRACK_ENTRIES.setting();
         long current = proc.sysctl(setting).orElse(0);
+        ConntrackSysctl timeWait = ConntrackSysctl.TCP_TIMEOUT_TIME_WAIT;
         return new ConntrackCapacity(
                 current > 0 && proc.isReadOnly(setting)
                         ? current
                         : Math.max(current, LimitSizes.conntrackEntries(proc.memoryBytes())),
-                Math.max(
-                        ConntrackTimeouts.MEMBER_TIME_WAIT.toSeconds(),
-                        proc.sysctl("net.netfilter.nf_conntrack_tcp_timeout_time_wait")
-                                .orElse(LINUX_TIME_WAIT_SECONDS)));
+                timeWait.desired(
+                        proc.sysctl(timeWait.key()).orElse(timeWait.usual()),
+                        ConntrackTimeouts.MEMBER_TIME_WAIT.toSeconds()));
     }
 
     /** Describes the capacity with source NAT, the default mode, in two lines. */
@@ -39,7 +39,7 @@ public record ConntrackCapacity(long entries, long closedSeconds) {
         return String.format(
                 Locale.ROOT,
                 "Capacity with source NAT: %,d connections, counting closed ones for %d s (nf_conntrack_max is %d)%n"
-                        + "  that is at most %,d new TCP connections per second, and %,d per member and source address",
+                        + "  that is at most %,d new TCP connections per second; before Linux 6.5, %,d per member and source address",
                 connections,
                 closedSeconds,
                 entries,

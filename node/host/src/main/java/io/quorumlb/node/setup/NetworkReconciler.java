@@ -248,13 +248,12 @@ public final class NetworkReconciler implements AutoCloseable {
         }
     }
 
-    /** A longer timeout is the operator's choice and stays. */
     private void correct(ConntrackSysctl sysctl, long minimum) {
         ensure(
                 sysctl.key(),
                 () -> {
                     long value = sysctl.read(ConntrackSysctl.ROOT);
-                    return sysctl.accepts(value, minimum)
+                    return sysctl.desired(value, minimum) == value
                             ? ""
                             : "was %d, %s %d".formatted(value, value < minimum ? "below" : "not", minimum);
                 },

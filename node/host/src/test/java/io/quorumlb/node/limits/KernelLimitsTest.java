@@ -150,7 +150,7 @@ class KernelLimitsTest {
         Files.setPosixFilePermissions(file(CONNTRACK_ENTRIES), PosixFilePermissions.fromString("r--r--r--"));
         assertEquals("""
                 Capacity with source NAT: 32,768 connections, counting closed ones for 70 s (nf_conntrack_max is 65536)
-                  that is at most 468 new TCP connections per second, and 468 per member and source address\
+                  that is at most 468 new TCP connections per second; before Linux 6.5, 468 per member and source address\
                 """, ConntrackCapacity.read(new ProcFiles(root)).describe());
     }
 

@@ -96,6 +96,19 @@ class ConntrackSysctlsTest {
                                 .map(name ->
                                         host.run("sysctl", "-n", PREFIX + name).strip())
                                 .toList());
+
+                // Only Linux's default for closed connections is shortened.
+                String timeWait = PREFIX + "tcp_timeout_time_wait";
+                for (String set : List.of("120", "125")) {
+                    host.run("sysctl", "-qw", timeWait + "=" + set);
+                    for (int pass = 0; pass < 2; pass++) {
+                        host.run("sysctl", "-qw", LOOSE + "=0");
+                        await(host, "1", "432000");
+                    }
+                    assertEquals(
+                            set.equals("120") ? "65" : set,
+                            host.run("sysctl", "-n", timeWait).strip());
+                }
             } finally {
                 node.destroy();
             }
