@@ -3,7 +3,7 @@ package io.quorumlb.linux.datapath;
 import io.quorumlb.linux.system.Sysctls;
 import java.io.IOException;
 
-/** Reads the size of the kernel's conntrack table. */
+/** Reads the size and the abilities of the kernel's conntrack table. */
 public final class KernelConntrack {
     private KernelConntrack() {}
 
@@ -12,7 +12,12 @@ public final class KernelConntrack {
         return Sysctls.read(ConntrackSysctl.ROOT, "net.netfilter.nf_conntrack_count");
     }
 
-    /** Returns the limit on that number; 0 if there is none. */
+    /** Returns true if NAT evicts the entry of a closed TCP connection when it finds no free port, as Linux does since 6.5. */
+    public static boolean evictsClosedEntries() {
+        return KernelRelease.isAtLeast(KernelRelease.current(), 6, 5);
+    }
+
+    /** Returns the limit on the number of entries; 0 if there is none. */
     public static long entriesMax() throws IOException {
         return Sysctls.read(ConntrackSysctl.ROOT, "net.netfilter.nf_conntrack_max");
     }

@@ -15,8 +15,6 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** The Open vSwitch kernel datapath, which all bridges of type {@code system} share (linux/openvswitch.h). */
 public final class KernelDatapath {
@@ -35,8 +33,6 @@ public final class KernelDatapath {
     /** Size of the generic netlink header. In datapath messages an interface index follows it. */
     private static final int GENL_HEADER_BYTES = 4;
 
-    private static final Pattern RELEASE = Pattern.compile("(\\d+)\\.(\\d+).*");
-
     private KernelDatapath() {}
 
     /**
@@ -45,7 +41,7 @@ public final class KernelDatapath {
      * Returns false if there is no datapath, or the kernel is too old to report its handlers.
      */
     public static boolean lacksUpcallHandlers() throws LinuxException {
-        if (!reportsUpcallHandlers(System.getProperty("os.version", ""))) {
+        if (!reportsUpcallHandlers(KernelRelease.current())) {
             return false;
         }
         int socket = Netlink.openGeneric();
@@ -96,10 +92,7 @@ public final class KernelDatapath {
 
     /** Returns whether a kernel release reports its upcall handlers, which Linux does since 6.1. */
     static boolean reportsUpcallHandlers(String release) {
-        Matcher number = RELEASE.matcher(release);
-        return number.matches()
-                && (Integer.parseInt(number.group(1)) > 6
-                        || (Integer.parseInt(number.group(1)) == 6 && Integer.parseInt(number.group(2)) >= 1));
+        return KernelRelease.isAtLeast(release, 6, 1);
     }
 
     /** Checks the kernel's description of the datapath. Per-port dispatch always has handlers. */

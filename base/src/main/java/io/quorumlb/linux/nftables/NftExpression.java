@@ -39,6 +39,7 @@ final class NftExpression {
     private static final int NFT_DYNSET_OP_ADD = 0;
     private static final int NFT_DYNSET_OP_UPDATE = 1;
     private static final int NFT_LIMIT_F_INV = 1;
+    private static final int NFT_EXTHDR_OP_TCPOPT = 1;
 
     private final String name;
 
@@ -154,6 +155,13 @@ final class NftExpression {
                 .text(1, set.name())
                 .number(3, operation)
                 .register(4, key);
+    }
+
+    /** Overwrites a TCP option with NOPs, and corrects the checksum. Needs Linux 5.18. */
+    static NftExpression removeTcpOption(int kind) {
+        var expression = new NftExpression("exthdr").number(6, NFT_EXTHDR_OP_TCPOPT);
+        expression.attributes.put(2, new byte[] {(byte) kind});
+        return expression;
     }
 
     /** Ends the chain. The packet still passes the hook's other chains. */

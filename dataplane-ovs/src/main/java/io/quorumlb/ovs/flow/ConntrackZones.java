@@ -36,6 +36,16 @@ public sealed interface ConntrackZones {
         return clientSide() - 1;
     }
 
+    /** Returns the client side's zone for DNS and NTP flows with a short timeout. It lies below the {@link #spare} zones. */
+    default int shortClientSide() {
+        return admitted() - 2 * SHARDS - 1;
+    }
+
+    /** Returns the member side's zone for the same flows. */
+    default int shortMemberSide() {
+        return shortClientSide() - 1;
+    }
+
     /** Returns the zone of the UDP flows that a listener's connection rate limit has admitted. */
     default int admitted() {
         return clientSide() - 2;

@@ -123,7 +123,8 @@ final class ConntrackZoneControl {
     }
 
     private boolean isSourceNat(int zone) {
-        return zone == zones.clientSide() || zone == zones.memberSide();
+        return List.of(zones.clientSide(), zones.memberSide(), zones.shortClientSide(), zones.shortMemberSide())
+                .contains(zone);
     }
 
     /** Without a configured range, a few high pool IDs share their zones with the table. */

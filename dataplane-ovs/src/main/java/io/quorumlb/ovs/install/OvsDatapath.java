@@ -58,8 +58,9 @@ public final class OvsDatapath implements Datapath {
     private final ConntrackZoneControl zoneManager;
     private final ConntrackReader conntrack;
     private final ConnectionTable connections;
-    private final OvsClientTable clients = new OvsClientTable(this::changeClients, this::dump);
+    private final OvsClientTable clients = new OvsClientTable(this::changeTransient, this::dump);
     private final OvsNatSwitch sourceNat;
+    private final SourcePortSwitch sourcePorts;
     private final PrefetchedFingerprint prefetched = new PrefetchedFingerprint();
     private final ReentrantLock callLock = new ReentrantLock(true);
     private volatile @Nullable OpenFlowConnection connection;
@@ -108,6 +109,7 @@ public final class OvsDatapath implements Datapath {
             Supplier<Optional<SwitchIntent>> intent,
             ConntrackSockets kernel) {
         this.sourceNat = new OvsNatSwitch(bridge, this::execute, this::meterDrops, clients);
+        this.sourcePorts = new SourcePortSwitch(bridge, this::changeTransient, this::dump, sourceNat::session);
         this.packetInHandler = new PacketInHandler(owner, sourceNat::onPacketIn, intent);
         this.bridge = bridge;
         this.zoneManager = new ConntrackZoneControl(bridge, zones);
@@ -273,6 +275,11 @@ public final class OvsDatapath implements Datapath {
         return sourceNat;
     }
 
+    /** Returns the switch as the controller of source ports uses it. */
+    public SourcePortSwitch sourcePorts() {
+        return sourcePorts;
+    }
+
     private long meterDrops(int meter) throws DatapathException {
         lock();
         try {
@@ -296,12 +303,12 @@ public final class OvsDatapath implements Datapath {
         }
     }
 
-    private void changeClients(OvsClientTable.Change change) throws DatapathException {
+    private void changeTransient(OvsClientTable.Change change) throws DatapathException {
         lock();
         try {
             change.apply(connect());
         } catch (OpenFlowException failed) {
-            throw failure("update the client entries of", failed);
+            throw failure("update the transient flows of", failed);
         } finally {
             callLock.unlock();
         }
@@ -444,6 +451,7 @@ public final class OvsDatapath implements Datapath {
     /** Marks the ports that the dumped flows require, and returns the dump. */
     private SwitchSnapshot updateMarks(SwitchSnapshot dump) {
         marks.onFlowDump(dump);
+        sourcePorts.onFlowDump(dump);
         return dump;
     }
 

@@ -15,13 +15,12 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Reads and changes the timeout policies of the userspace datapath's conntrack zones: the OVSDB tables {@code
+ * Reads and changes the timeout policies of one datapath's conntrack zones: the OVSDB tables {@code
  * Datapath}, {@code CT_Zone} and {@code CT_Timeout_Policy}. It marks the rows that it creates, and keeps the other
  * columns of a zone, such as an operator's limit. Calls block. Not thread-safe.
  */
 public final class ZonePolicyEditor implements AutoCloseable {
     private static final JsonMapper JSON = JsonMapper.shared();
-    private static final String TYPE = DatapathType.NETDEV.ovsName();
     private static final String DATAPATH = "Datapath";
     private static final String ZONE = "CT_Zone";
     private static final String POLICY = "CT_Timeout_Policy";
@@ -31,6 +30,7 @@ public final class ZonePolicyEditor implements AutoCloseable {
     private static final String MARK = "quorumlb-created";
 
     private final OvsdbTransactor client;
+    private final String type;
 
     /**
      * The timeout policy of a zone.
@@ -43,8 +43,9 @@ public final class ZonePolicyEditor implements AutoCloseable {
     /** The UUID of the datapath, if it has a row; the rows of its zones by zone; and all policies by UUID. */
     private record Rows(Optional<String> datapath, Map<Integer, JsonNode> zones, Map<String, JsonNode> policies) {}
 
-    private ZonePolicyEditor(OvsdbTransactor client) {
+    private ZonePolicyEditor(OvsdbTransactor client, DatapathType datapath) {
         this.client = client;
+        type = datapath.ovsName();
     }
 
     /**
@@ -52,8 +53,8 @@ public final class ZonePolicyEditor implements AutoCloseable {
      *
      * @param timeout timeout of each call
      */
-    public static ZonePolicyEditor open(Path socket, Duration timeout) throws IOException {
-        return new ZonePolicyEditor(OvsdbTransactor.open(socket, timeout));
+    public static ZonePolicyEditor open(Path socket, DatapathType datapath, Duration timeout) throws IOException {
+        return new ZonePolicyEditor(OvsdbTransactor.open(socket, timeout), datapath);
     }
 
     /** Returns the policy of each zone that has one. */
@@ -100,7 +101,7 @@ public final class ZonePolicyEditor implements AutoCloseable {
                     "datapaths",
                     "insert",
                     map(JSON.createArrayNode()
-                            .add(JSON.createArrayNode().add(TYPE).add(datapath))));
+                            .add(JSON.createArrayNode().add(type).add(datapath))));
         }
         client.apply(transaction);
     }
@@ -142,7 +143,7 @@ public final class ZonePolicyEditor implements AutoCloseable {
                 .operations());
         Optional<String> datapath = pairs(results.path(0).path("rows").path(0), "datapaths")
                 .valueStream()
-                .filter(pair -> pair.path(0).asString("").equals(TYPE))
+                .filter(pair -> pair.path(0).asString("").equals(type))
                 .map(pair -> pair.path(1).path(1).asString(""))
                 .findFirst();
         Map<String, JsonNode> zoneRows = OvsdbValues.byId(results.path(2));

@@ -18,6 +18,7 @@ import io.quorumlb.ovs.pipeline.limit.ClientLimitPacketsTest;
 import io.quorumlb.ovs.pipeline.sharedport.ReplyEntryPacketsTest;
 import io.quorumlb.ovs.pipeline.slot.SlotMarkPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.LowPortPacketsTest;
+import io.quorumlb.ovs.pipeline.sourcenat.PortReusePacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatFailoverPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatPathPacketsTest;
@@ -62,7 +63,7 @@ class KernelDatapathTest {
                 SourceNatFailoverPacketsTest.class,
                 SourceNatPathPacketsTest.class,
                 SourceNatResetPacketsTest.class),
-        SOURCE_PORTS(LowPortPacketsTest.class),
+        SOURCE_PORTS(LowPortPacketsTest.class, PortReusePacketsTest.class),
         SLOT_MARK(KernelSlotMarksTest.class, SlotMarkPacketsTest.class),
         ADMISSION(
                 SourceFilterPacketsTest.class,

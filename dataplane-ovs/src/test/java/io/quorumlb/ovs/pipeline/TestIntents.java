@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.function.UnaryOperator;
 
 /** Builds intents with defaults, so that a test specifies only the relevant fields. */
 public final class TestIntents {
@@ -68,22 +67,34 @@ public final class TestIntents {
 
     /** Returns the flows with the port range of source NAT, which is too large to fill in a test, set to one port. */
     public static List<Flow> withSourcePort(List<Flow> flows, int port) {
-        UnaryOperator<Action> narrow = action -> action instanceof Action.Conntrack track
-                ? track.nat()
-                        .filter(nat -> nat.side() == Nat.Side.SOURCE)
-                        .map(nat -> track.with(Nat.source(nat.address().orElseThrow(), port, port)))
-                        .orElse(track)
-                : action;
+        return withSourcePorts(flows, port, port);
+    }
+
+    /** Returns the flows with another port range of source NAT. */
+    public static List<Flow> withSourcePorts(List<Flow> flows, int first, int last) {
         return flows.stream()
                 .map(flow -> new Flow(
                         flow.key(),
                         flow.cookie(),
                         flow.instructions().stream()
                                 .map(instruction -> instruction instanceof Instruction.ApplyActions(var actions)
-                                        ? new Instruction.ApplyActions(
-                                                actions.stream().map(narrow).toList())
+                                        ? new Instruction.ApplyActions(withSourcePorts(first, last, actions))
                                         : instruction)
                                 .toList()))
+                .toList();
+    }
+
+    private static List<Action> withSourcePorts(int first, int last, List<Action> actions) {
+        return actions.stream()
+                .map(action -> switch (action) {
+                    case Action.Clone(var inner) -> new Action.Clone(withSourcePorts(first, last, inner));
+                    case Action.Conntrack track ->
+                        track.nat()
+                                .filter(nat -> nat.side() == Nat.Side.SOURCE)
+                                .map(nat -> track.with(Nat.source(nat.address().orElseThrow(), first, last)))
+                                .orElse(track);
+                    default -> action;
+                })
                 .toList();
     }
 }

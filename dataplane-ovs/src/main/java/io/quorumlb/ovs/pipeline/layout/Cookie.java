@@ -166,7 +166,9 @@ public final class Cookie {
         /** Looks up, grants or times the lease for single-primary pools. */
         LEASE(0x68),
         /** A counted drop: the node has no lease for the primary. */
-        NO_LEASE(0x69);
+        NO_LEASE(0x69),
+        /** Marks the packets of a listener whose source ports run short. */
+        PORT_REUSE(0x78);
 
         private final int code;
 

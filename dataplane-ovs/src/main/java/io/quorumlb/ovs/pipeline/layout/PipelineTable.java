@@ -75,6 +75,10 @@ public enum PipelineTable {
     PORT_CHECK(59, Feature.SOURCE_NAT),
     /** Source NAT: passes only translated packets. */
     TRANSLATED(60, Feature.SOURCE_NAT),
+    /** Subroutine: marks the packets of listeners whose source ports run short. None of its flows is part of the intent. */
+    PORT_REUSE(FlowKey.PORT_REUSE_TABLE, Feature.SOURCE_NAT),
+    /** Source NAT: looks a datagram or an ICMP error up in one of two pairs of zones, on the kernel datapath. */
+    ZONE(62, Feature.SOURCE_NAT),
     /** Source NAT: counts replies. */
     CLIENT_REPLY(63, Feature.SOURCE_NAT),
     /** Source NAT: sends a reply to the client or its router. */

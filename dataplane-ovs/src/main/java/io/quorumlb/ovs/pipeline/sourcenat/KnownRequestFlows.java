@@ -124,9 +124,15 @@ final class KnownRequestFlows {
                 Action lookUp = new Action.Conntrack(zone, PipelineTable.CONNECTION.id());
                 // Table 60 no longer has the sender's address.
                 boolean repaired = listener.vip().family() == IpFamily.IPV6 && intent.datapath() == DatapathType.NETDEV;
-                Action limited = repaired
-                        ? ControllerLimit.ICMPV6_REPAIRS.bySource().then(lookUp).cloned()
-                        : lookUp;
+                var limited = intent.datapath() == DatapathType.SYSTEM
+                        ? new ActionList(ShortZoneFlows.lookUp())
+                        : new ActionList(
+                                repaired
+                                        ? ControllerLimit.ICMPV6_REPAIRS
+                                                .bySource()
+                                                .then(lookUp)
+                                                .cloned()
+                                        : lookUp);
                 for (Match error : ResponderFlows.errors(listener.vip().family())) {
                     flows.addForVip(
                             listener.vip(),
@@ -134,8 +140,8 @@ final class KnownRequestFlows {
                                     EchoPriority.SOURCE_NAT_ERROR,
                                     Stage.NONE.of(Headers.to(error, listener.vip())),
                                     COOKIE,
-                                    Instruction.ApplyActions.of(
-                                            limited, Stage.LOOKED_UP.set(), call(PipelineTable.ECHO))));
+                                    limited.then(Stage.LOOKED_UP.set(), call(PipelineTable.ECHO))
+                                            .apply()));
                 }
             }
         }

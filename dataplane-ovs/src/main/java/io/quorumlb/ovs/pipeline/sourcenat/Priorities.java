@@ -4,6 +4,7 @@ import static io.quorumlb.ovs.pipeline.layout.PipelineTable.CLIENT_REPLY;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.CONNECTION;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.KNOWN_MEMBER;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.PORT_CHECK;
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.PORT_REUSE;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.RELAY_COUNT;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.REPLY_UPKEEP;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.REPORT;
@@ -11,6 +12,7 @@ import static io.quorumlb.ovs.pipeline.layout.PipelineTable.SENDER;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.SOURCE;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.TRANSLATED;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.UPKEEP;
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.ZONE;
 
 import io.quorumlb.ovs.pipeline.layout.Priority;
 
@@ -22,14 +24,19 @@ final class Priorities {
     static final class ConnectionPriority {
         static final Priority EXPIRED = Priority.of(CONNECTION, 300);
 
+        static final Priority SHORT_LIVED_ICMP = Priority.of(CONNECTION, 221);
+
         /** An ICMP error about a known connection. */
         static final Priority ICMP = Priority.of(CONNECTION, 220);
+
+        static final Priority SHORT_LIVED_UNTRANSLATED = Priority.of(CONNECTION, 211);
 
         /** The lookup has found the connection, but not translated the packet. */
         static final Priority UNTRANSLATED = Priority.of(CONNECTION, 210);
 
         static final Priority UNANSWERED = Priority.of(CONNECTION, 200);
         static final Priority ANSWERED = Priority.of(CONNECTION, 200);
+        static final Priority NOT_SHORT_LIVED = Priority.of(CONNECTION, 20);
         static final Priority UNKNOWN = Priority.of(CONNECTION, 10);
 
         private ConnectionPriority() {}
@@ -40,6 +47,8 @@ final class Priorities {
 
         /** A peer's MAC address is not the client's. */
         static final Priority RELAYED = Priority.of(SENDER, 300);
+
+        static final Priority SHORT_LIVED_UPDATE = Priority.of(SENDER, 201);
 
         /** The second pass of a packet from another sender. */
         static final Priority UPDATE = Priority.of(SENDER, 200);
@@ -84,6 +93,7 @@ final class Priorities {
 
     /** Table 57. */
     static final class UpkeepPriority {
+        static final Priority SHORT_LIVED = Priority.of(UPKEEP, 250);
 
         /** A retransmitted SYN. */
         static final Priority RETRY = Priority.of(UPKEEP, 200);
@@ -110,6 +120,8 @@ final class Priorities {
         /** Userspace datapath: the first packet from a port below 1024. */
         static final Priority LOW_PORT = Priority.of(SOURCE, 145);
 
+        static final Priority ANCHOR = Priority.of(SOURCE, 130);
+        static final Priority SHORT_LIVED = Priority.of(SOURCE, 120);
         static final Priority KEEP_LOW_PORT = Priority.of(SOURCE, 110);
         static final Priority TRANSLATE = Priority.of(SOURCE, 100);
         static final Priority NO_SOURCE = Priority.of(SOURCE, 10);
@@ -143,12 +155,28 @@ final class Priorities {
         private TranslatedPriority() {}
     }
 
+    /** Table 61. */
+    static final class PortReusePriority {
+        static final Priority LISTENER = Priority.of(PORT_REUSE, 100);
+
+        private PortReusePriority() {}
+    }
+
+    /** Table 62. */
+    static final class ZonePriority {
+        static final Priority LOOKUP = Priority.of(ZONE, 100);
+
+        private ZonePriority() {}
+    }
+
     /** Table 63. */
     static final class ClientReplyPriority {
         static final Priority ICMP_ERROR = Priority.of(CLIENT_REPLY, 8500);
         static final Priority SINGLE_PORT = Priority.of(CLIENT_REPLY, 8000);
         static final Priority PORT_RANGE = Priority.of(CLIENT_REPLY, 1000);
         static final Priority ALL_PORTS = Priority.of(CLIENT_REPLY, 200);
+
+        static final Priority NOT_SHORT_LIVED = Priority.of(CLIENT_REPLY, 70);
 
         /** An untranslated TCP packet to an address for which this node responds. */
         static final Priority UNKNOWN = Priority.of(CLIENT_REPLY, 60);

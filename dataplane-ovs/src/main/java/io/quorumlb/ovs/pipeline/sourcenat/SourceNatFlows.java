@@ -3,6 +3,7 @@ package io.quorumlb.ovs.pipeline.sourcenat;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.flow.Nat;
@@ -62,6 +63,10 @@ public final class SourceNatFlows {
         List<Action> actions = new ArrayList<>(List.of(new Action.SetField(SourceNatState.NEXT_TABLE, next.id())));
         if (SourceNatState.isSingleExchange(listener)) {
             actions.add(Registers.PATH.on(SourceNatState.SINGLE_EXCHANGE).set());
+            if (intent.datapath() == DatapathType.SYSTEM) {
+                actions.addAll(ShortZoneFlows.lookUp());
+                return actions;
+            }
         }
         actions.add(
                 new Action.Conntrack(intent.zones().clientSide(), PipelineTable.CONNECTION.id()).with(Nat.EXISTING));
@@ -115,6 +120,9 @@ public final class SourceNatFlows {
         UnknownRequestFlows.add(intent, flows);
         SourcePortFlows.add(intent, severalSources, flows);
         SourceNatReplyFlows.addShared(intent, flows);
+        if (intent.datapath() == DatapathType.SYSTEM) {
+            ShortZoneFlows.add(intent, flows);
+        }
     }
 
     /** Adds the flows between a pool's members and the listeners that reach it. */

@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.pipeline.sourcenat;
 
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.call;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
 
 import io.quorumlb.net.IpFamily;
@@ -133,18 +134,34 @@ final class SourceNatMemberFlows {
             flows.add(MemberPriority.MEMBER, requests, cookie, actions.apply());
             return;
         }
+        Instruction next = goTo(PipelineTable.SOURCE);
+        if (SourceNatState.isSingleExchange(listener)) {
+            // These keep no low port: all NTP clients may use port 123, and 511 ports would not last.
+            for (ZonePair pair : ZonePair.all(intent)) {
+                Action commit = new Action.Conntrack(pair.clientSide(), Action.Conntrack.NO_RECIRCULATION, true, record)
+                        .with(toMember);
+                Match selected = pair.select(Registers.PATH).in(requests);
+                flows.add(
+                        MemberPriority.MEMBER,
+                        selected,
+                        cookie,
+                        actions.then(commit).apply(),
+                        next);
+            }
+            return;
+        }
         actions = actions.then(
-                new Action.Conntrack(zone, Action.Conntrack.NO_RECIRCULATION, true, record).with(toMember));
-        if (listener.matchesUdp() && !SourceNatState.isSingleExchange(listener)) {
-            // Only the change of an existing entry raises the event.
-            actions = actions.then(SourceNatState.report(intent, ClientSideLayout.CARRIED, 0));
-        }
-        // All NTP clients may use port 123, and 511 low ports would not last.
-        if (!SourceNatState.isSingleExchange(listener)) {
-            actions =
-                    actions.then(Registers.PATH.on(SourceNatState.KEEP_LOW_PORT).set());
-        }
-        flows.add(MemberPriority.MEMBER, requests, cookie, actions.apply(), goTo(PipelineTable.SOURCE));
+                new Action.Conntrack(zone, Action.Conntrack.NO_RECIRCULATION, true, record).with(toMember),
+                // Only the change of an existing entry raises the event.
+                listener.matchesUdp()
+                        ? SourceNatState.report(intent, ClientSideLayout.CARRIED, 0)
+                        : call(PipelineTable.PORT_REUSE),
+                // Table 61 may still have a flow from a time when the listener had UDP.
+                Registers.PATH
+                        .on(SourceNatState.KEEP_LOW_PORT)
+                        .off(SourceNatState.SHORT_LIVED)
+                        .set());
+        flows.add(MemberPriority.MEMBER, requests, cookie, actions.apply(), next);
     }
 
     /** Adds the flows that do not depend on a listener. */

@@ -142,13 +142,14 @@ public final class SourceNatReplyFlows {
     private static void addLookUps(
             SwitchIntent intent, Port port, IpAddress source, Priority priority, FlowList flows) {
         List<Match> kinds = new ArrayList<>(ResponderFlows.errors(source.family()));
-        for (Protocol transport : Protocol.values()) {
-            kinds.add(Headers.transport(source.family(), transport));
-        }
+        kinds.add(Headers.transport(source.family(), Protocol.UDP));
         var untranslate = new ActionList(
                 new Action.Conntrack(intent.zones().memberSide(), Action.Conntrack.NO_RECIRCULATION).with(Nat.EXISTING),
                 new Action.Conntrack(intent.zones().clientSide(), PipelineTable.CLIENT_REPLY.id()).with(Nat.EXISTING));
-        kinds.forEach(kind -> add(priority, Stage.NONE.of(toNode(kind, port, source)), untranslate, flows));
+        Match tcp = Headers.transport(source.family(), Protocol.TCP);
+        add(priority, Stage.NONE.of(toNode(tcp, port, source)), untranslate, flows);
+        ActionList inEitherPair = intent.datapath() == DatapathType.SYSTEM ? ShortZoneFlows.lookUpReply() : untranslate;
+        kinds.forEach(kind -> add(priority, Stage.NONE.of(toNode(kind, port, source)), inEitherPair, flows));
     }
 
     private static Match toNode(Match packets, Port port, IpAddress source) {

@@ -45,6 +45,15 @@ final class SourceNatState {
     /** In {@link Registers#PATH}: a client's port below 1024 gets a source port below 1024. */
     static final long KEEP_LOW_PORT = 1 << 16;
 
+    /** In {@link Registers#PATH}: the packet uses the zones with the short timeout; see {@link ShortZoneFlows}. */
+    static final long SHORT_LIVED = 1 << 17;
+
+    /** In {@link Registers#PATH}: table 62 looks up a packet to a source address. */
+    static final long TO_SOURCE = 1 << 18;
+
+    /** In {@link Registers#PATH}: the SYN needs an {@linkplain PortReuse#ANCHORS anchor}. */
+    static final long ANCHOR = 1 << 19;
+
     /** The number of low slot bits that select a source address. */
     static final int BUCKET_BITS = 6;
 
@@ -101,8 +110,11 @@ final class SourceNatState {
 
     /** Returns true if most flows of a listener are one request and one response, which no copy would help. */
     static boolean isSingleExchange(ServedListener listener) {
-        return listener.matchesUdp()
-                && SINGLE_EXCHANGE_PORTS.contains(listener.singlePort().orElse(0));
+        return listener.matchesUdp() && isSingleExchange(listener.singlePort().orElse(0));
+    }
+
+    static boolean isSingleExchange(int port) {
+        return SINGLE_EXCHANGE_PORTS.contains(port);
     }
 
     /** Restricts a match to the packets of a connection whose mark has some bits set and others clear. */

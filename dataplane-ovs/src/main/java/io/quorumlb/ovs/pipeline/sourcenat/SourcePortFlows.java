@@ -5,8 +5,10 @@ import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
 import static io.quorumlb.ovs.pipeline.layout.Registers.PATH;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.KNOWN;
 import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatFlows.COOKIE;
+import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.ANCHOR;
 import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.CHECK;
 import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.KEEP_LOW_PORT;
+import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.SHORT_LIVED;
 import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.SINGLE_EXCHANGE;
 import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.marked;
 
@@ -27,6 +29,7 @@ import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.layout.Registers;
+import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.ConntrackState;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.RegisterFlags;
@@ -44,14 +47,14 @@ final class SourcePortFlows {
     private static final int LAST_PORT = 65_535;
 
     private final FlowList flows;
-    private final int clientSide;
     private final int memberSide;
+    private final int shortMemberSide;
     private final boolean kernel;
 
     private SourcePortFlows(SwitchIntent intent, FlowList flows) {
         this.flows = flows;
-        clientSide = intent.zones().clientSide();
         memberSide = intent.zones().memberSide();
+        shortMemberSide = intent.zones().shortMemberSide();
         kernel = intent.datapath() == DatapathType.SYSTEM;
     }
 
@@ -62,7 +65,8 @@ final class SourcePortFlows {
             intent.segments().values().forEach(segment -> ports.addSources(segment, family));
             if (intent.datapath() == DatapathType.SYSTEM) {
                 ports.addRetryCheck(family);
-                ports.addFirstDatagramCheck(family, severalSources);
+                ZonePair.all(intent).forEach(pair -> ports.addFirstDatagramCheck(family, pair, severalSources));
+                ports.addCopyResults(family);
             } else {
                 ports.addLowPorts(family);
             }
@@ -127,6 +131,12 @@ final class SourcePortFlows {
             Nat sameClass = Nat.source(source, 0, 0);
             RegisterFlags first = kernel ? PATH.off(CHECK) : PATH.on(CHECK);
             addTranslation(SourcePriority.KEEP_LOW_PORT, first.on(KEEP_LOW_PORT), packets, memberSide, sameClass);
+            if (kernel) {
+                for (RegisterFlags flags : List.of(PATH.on(CHECK), PATH.off(CHECK))) {
+                    addTranslation(SourcePriority.SHORT_LIVED, flags.on(SHORT_LIVED), packets, shortMemberSide, high);
+                }
+                addAnchor(packets, sameClass);
+            }
         }
     }
 
@@ -146,6 +156,22 @@ final class SourcePortFlows {
 
     private static Action translate(int zone, Nat nat, int next) {
         return new Action.Conntrack(zone, next, true, List.of(SourceNatState.mark(KNOWN, 0))).with(nat);
+    }
+
+    /**
+     * The anchor comes first, because the SYN deletes the entry from which it inherits the port. The switch copies the
+     * packet only if the clone itself has the {@code ct} action.
+     */
+    private void addAnchor(Match packets, Nat nat) {
+        add(
+                SourcePriority.ANCHOR,
+                PATH.on(ANCHOR).in(packets.with(Field.IP_PROTO, Protocol.TCP.number())),
+                new ActionList(
+                                new Action.SetField(Field.TCP_DST, PortReuseFlows.ANCHOR_PORT),
+                                SourceNatState.commit(memberSide).with(nat))
+                        .cloned(),
+                PATH.off(ANCHOR).set(),
+                call(PipelineTable.SOURCE));
     }
 
     /** The userspace datapath spreads the other clients over the range. If no low port is free, a high one serves. */
@@ -175,7 +201,7 @@ final class SourcePortFlows {
      */
     private void addRetryCheck(IpFamily family) {
         Match tcp = Headers.transport(family, Protocol.TCP);
-        add(SourcePriority.RETRY, Stage.RETRY.of(tcp), Stage.RETRY_CHECKED.set(), checkMemberSide());
+        add(SourcePriority.RETRY, Stage.RETRY.of(tcp), Stage.RETRY_CHECKED.set(), check(memberSide));
         Action again = call(PipelineTable.SOURCE);
         add(
                 PortCheckPriority.RETRY_WITHOUT_PORT,
@@ -191,28 +217,32 @@ final class SourcePortFlows {
      * in one action list; a client-side entry without a member-side one therefore proves the drop. A copy that overtakes
      * the original finds neither.
      */
-    private void addFirstDatagramCheck(IpFamily family, boolean severalSources) {
+    private void addFirstDatagramCheck(IpFamily family, ZonePair pair, boolean severalSources) {
         Match udp = Headers.transport(family, Protocol.UDP);
         add(
                 MemberPriority.FIRST_DATAGRAM,
-                Stage.FIRST.of(udp),
+                pair.select(Stage.FIRST.flags()).in(udp),
                 Stage.FORKED.set(),
                 SourceNatState.slotToBucket(severalSources),
-                new Action.Conntrack(clientSide, PipelineTable.MEMBER.id()),
+                new Action.Conntrack(pair.clientSide(), PipelineTable.MEMBER.id()),
                 Stage.COPY_QUEUED.set(),
                 // Linux repeats the previous result unless a lookup in another zone comes between.
-                checkMemberSide());
+                check(pair.memberSide()));
         add(
                 PortCheckPriority.QUEUED_COPY,
-                Stage.COPY_QUEUED.of(udp),
+                pair.select(Stage.COPY_QUEUED.flags()).in(udp),
                 Stage.FORKED.set(),
-                new Action.Conntrack(clientSide, PipelineTable.PORT_CHECK.id()));
+                new Action.Conntrack(pair.clientSide(), PipelineTable.PORT_CHECK.id()));
         add(
                 PortCheckPriority.COPY_WITH_CLIENT_SIDE,
-                marked(Stage.FORKED.of(udp), 0, 0),
+                marked(pair.select(Stage.FORKED.flags()).in(udp), 0, 0),
                 Stage.COPY_CHECKED.set(),
-                SourceNatState.commit(clientSide).with(new Nat(Nat.Side.DESTINATION, Optional.empty(), 0, 0)),
-                checkMemberSide());
+                SourceNatState.commit(pair.clientSide()).with(new Nat(Nat.Side.DESTINATION, Optional.empty(), 0, 0)),
+                check(pair.memberSide()));
+    }
+
+    private void addCopyResults(IpFamily family) {
+        Match udp = Headers.transport(family, Protocol.UDP);
         flows.add(
                 PortCheckPriority.COPY_WITHOUT_PORT,
                 withoutEntry(Stage.COPY_CHECKED.of(udp)),
@@ -227,8 +257,8 @@ final class SourcePortFlows {
         flows.add(PortCheckPriority.OTHER_COPY, udp, COOKIE);
     }
 
-    private Action checkMemberSide() {
-        return new Action.Conntrack(memberSide, PipelineTable.PORT_CHECK.id());
+    private static Action check(int zone) {
+        return new Action.Conntrack(zone, PipelineTable.PORT_CHECK.id());
     }
 
     private static Match withoutEntry(Match packets) {

@@ -4,6 +4,7 @@ import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.OPENED_HERE;
 
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
@@ -12,14 +13,17 @@ import io.quorumlb.ovs.openflow.OutgoingFrame;
 import io.quorumlb.ovs.openflow.PacketInResponse;
 import io.quorumlb.ovs.packet.TcpHeader;
 import io.quorumlb.ovs.pipeline.fragment.FragmentFlows;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.sourcenat.ShortZoneFlows;
 import io.quorumlb.ovs.sourcenat.context.NatContext;
 import io.quorumlb.ovs.sourcenat.context.NatScope;
 import io.quorumlb.ovs.sourcenat.copy.Announcer;
 import io.quorumlb.ovs.sourcenat.reset.Ending.End;
 import io.quorumlb.ovs.sourcenat.reset.Ending.Phase;
 import io.quorumlb.ovs.sourcenat.table.ClientSide;
+import io.quorumlb.ovs.sourcenat.table.EntryPackets;
 import io.quorumlb.ovs.sourcenat.table.Fins;
 import io.quorumlb.ovs.sourcenat.table.Hop;
 import io.quorumlb.ovs.sourcenat.table.NatConnection;
@@ -33,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Ends connections so that both ends of a TCP connection learn it at once. An end accepts only a reset with the exact
@@ -157,6 +162,7 @@ public final class Resets {
                 deletions.add(client);
             }
             if (!client.isTcp() || packet.tcp().has(TcpHeader.SYN)) {
+                output.addAll(deleteShortLived(client));
                 output.add(reopen(packet, client.request()));
             } else if (!replaced) {
                 connections
@@ -181,6 +187,18 @@ public final class Resets {
             index(ending);
             schedule(ending);
         }
+    }
+
+    /** The table does not have the entries of the short zones, and each datagram would renew them. */
+    private List<PacketInResponse> deleteShortLived(ClientSide client) {
+        SwitchIntent intent = context.scope().rules().intent();
+        if (intent.datapath() != DatapathType.SYSTEM || !ShortZoneFlows.mayHold(client.request())) {
+            return List.of();
+        }
+        return Stream.concat(
+                        EntryPackets.delete(intent.zones().shortClientSide(), client.request()).stream(),
+                        EntryPackets.delete(intent.zones().shortMemberSide(), client.translated()).stream())
+                .toList();
     }
 
     /** Returns the packet as the client has sent it. Its falling TTL ends the cycle if the entry survives. */

@@ -19,7 +19,7 @@ import java.util.List;
  * The packet-outs and deletions that write the entries of the userspace datapath. Each packet's own {@code ct} actions name
  * the translation, so no flow is involved.
  */
-record EntryPackets(ConntrackZones zones) {
+public record EntryPackets(ConntrackZones zones) {
     private static final MacAddress NO_ADDRESS = new MacAddress(0);
 
     /** Conntrack gives a connection its long timeout only after packets in both directions. */
@@ -79,7 +79,7 @@ record EntryPackets(ConntrackZones zones) {
     }
 
     /** The switch takes port 0 for a wildcard. Such an entry is left to its timeout. */
-    private static List<PacketInResponse> delete(int zone, Tuple tuple) {
+    public static List<PacketInResponse> delete(int zone, Tuple tuple) {
         return tuple.sourcePort() == 0 || tuple.destinationPort() == 0
                 ? List.of()
                 : List.of(new PacketInResponse.FlushConnection(

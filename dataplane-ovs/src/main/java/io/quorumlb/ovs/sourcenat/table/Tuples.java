@@ -9,7 +9,7 @@ import io.quorumlb.ovs.packet.TransportFrame;
 public final class Tuples {
     private Tuples() {}
 
-    static Tuple of(ConntrackTuple tuple) {
+    public static Tuple of(ConntrackTuple tuple) {
         return new Tuple(
                 tuple.source(), tuple.destination(), tuple.protocol(), tuple.sourcePort(), tuple.destinationPort());
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.ovs.flow.ConntrackTimeouts;
 import io.quorumlb.ovs.flow.ConntrackZones;
+import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.ovsdb.ZonePolicyEditor;
 import io.quorumlb.ovs.testbed.Conditions;
@@ -34,7 +35,8 @@ class HoldingTimePacketsTest extends ThreeNodeFixture {
     static void setPolicy() throws IOException {
         List<Integer> zones = List.of(ZONES.clientSide(), ZONES.memberSide());
         for (FlatNode node : net.nodes()) {
-            try (var database = ZonePolicyEditor.open(node.ovs().directory().resolve("db.sock"), Await.HANG)) {
+            try (var database =
+                    ZonePolicyEditor.open(node.ovs().directory().resolve("db.sock"), DatapathType.NETDEV, Await.HANG)) {
                 // From 3.3, the switch ignores the first policy that it reads for a zone.
                 database.set(zones, new TreeMap<>());
                 database.set(zones, TIMEOUTS.userspacePolicy());

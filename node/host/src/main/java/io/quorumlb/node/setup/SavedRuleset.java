@@ -28,7 +28,7 @@ public record SavedRuleset(String text, List<Copy> copies) {
     private static final Path INCLUDE_DIRECTORY = Path.of("/etc");
 
     private static final Pattern OWN_TABLE =
-            Pattern.compile("\\s*table\\s+netdev\\s+(quorumlb_(?:slots|guard|clients|lease|fingerprint))\\s*\\{");
+            Pattern.compile("\\s*table\\s+netdev\\s+(quorumlb_(?:slots|guard|clients|lease|timestamps|fingerprint))\\s*\\{");
     private static final Pattern INCLUDE = Pattern.compile("\\s*include\\s+\"([^\"\\x00]+)\"\\s*;?\\s*(?:#.*)?");
     private static final Pattern STRING_OR_COMMENT = Pattern.compile("\"[^\"]*\"|#.*");
 

@@ -9,6 +9,7 @@ import io.quorumlb.linux.network.Routes;
 import io.quorumlb.linux.nftables.IngressGuard;
 import io.quorumlb.linux.nftables.ListenerBlock;
 import io.quorumlb.linux.nftables.SlotMarkRule;
+import io.quorumlb.linux.nftables.TimestampRemoval;
 import io.quorumlb.linux.redirect.SharedInterface;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.ovs.flow.DatapathType;
@@ -54,6 +55,10 @@ final class UndoTasks {
                     SlotMarkRule::remove));
             tasks.add(new SetupTask(
                     "the lease's nftables table is removed", () -> !ListenerBlock.isLoaded(), ListenerBlock::remove));
+            tasks.add(new SetupTask(
+                    "the nftables table for TCP timestamps is removed",
+                    () -> !TimestampRemoval.isLoaded(),
+                    TimestampRemoval::remove));
         }
         ZoneTimeouts.undo(settings).ifPresent(tasks::add);
         SwitchLayout layout = configuration.layout();

@@ -215,6 +215,6 @@ final class ZoneTimeouts {
     }
 
     private static ZonePolicyEditor open(NetworkSettings settings) throws IOException {
-        return ZonePolicyEditor.open(settings.rundir().resolve("db.sock"), TIMEOUT);
+        return ZonePolicyEditor.open(settings.rundir().resolve("db.sock"), settings.datapathType(), TIMEOUT);
     }
 }

@@ -18,6 +18,7 @@ import io.quorumlb.node.core.forwarding.TunnelIntents;
 import io.quorumlb.node.core.health.state.ProbeAttempt;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.query.RequiredTimeouts;
+import io.quorumlb.node.core.sourcenat.NodeSourceNatRules;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
@@ -26,6 +27,7 @@ import io.quorumlb.node.doctor.Doctor;
 import io.quorumlb.node.doctor.KernelLimitFindings;
 import io.quorumlb.node.doctor.MembershipFindings;
 import io.quorumlb.node.doctor.NftablesFindings;
+import io.quorumlb.node.doctor.SourcePortFindings;
 import io.quorumlb.node.limits.KernelLimits;
 import io.quorumlb.node.peer.SourceNatTable;
 import io.quorumlb.node.peer.TableReceiver;
@@ -54,6 +56,8 @@ import io.quorumlb.ovs.ovsdb.DatabaseClient;
 import io.quorumlb.ovs.ovsdb.DatabaseWatcher;
 import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.sourcenat.port.PortSupply;
+import io.quorumlb.ovs.sourcenat.port.SourcePortThread;
 import io.quorumlb.proto.v1.Examination;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -123,6 +127,11 @@ final class Forwarder {
                 var sweep = SweepThread.start(datapath.connections(), controller::state);
                 var _ = LeaseGuard.start(configuration.dataplane().datapathType(), controller::state);
                 var sourceNat = new SourceNatController(controller, datapath.sourceNat(), cluster.links);
+                var ports = SourcePortThread.start(
+                        datapath.sourcePorts(),
+                        () -> NodeSourceNatRules.of(controller.state()),
+                        sourceNat::openConnections,
+                        PortSupply::read);
                 var doctor = Doctor.start(
                         controller::state,
                         DoctorInputs.of(node, credentials, reconciler),
@@ -135,6 +144,7 @@ final class Forwarder {
                     cluster,
                     datapath,
                     sourceNat,
+                    ports,
                     new PacketTracer(bridge),
                     () -> examineHost(doctor, limits, clientRates),
                     limits,
@@ -147,6 +157,7 @@ final class Forwarder {
             ClusterConnection cluster,
             OvsDatapath datapath,
             SourceNatController sourceNat,
+            SourcePortThread sourcePorts,
             PacketTracer tracer,
             Supplier<Examination> host,
             KernelLimits limits,
@@ -161,7 +172,8 @@ final class Forwarder {
                                 configuration.data(),
                                 new Controller.AdapterCounters(
                                         datapath::rejections, datapath::errorsForwarded, tracked, cluster::figures))
-                        .withKernelLimits(limits::statuses);
+                        .withKernelLimits(limits::statuses)
+                        .withSourcePorts(() -> sourcePorts.status().usage());
                 var neighbours = NeighbourResolver.start(
                         interfaces,
                         updates -> controller.deliver(new NodeEvent.NeighbourUpdates(updates)),
@@ -169,7 +181,7 @@ final class Forwarder {
                         kernel::logWatchState)) {
             RatisLog log = cluster.awaitLog();
             Supplier<Examination> examiner = () -> ConnectionTableFindings.extend(
-                    MembershipFindings.extend(host.get(), controller.state(), log.members(), controller.now()),
+                    MembershipFindings.extend(SourcePortFindings.extend(host.get(), sourcePorts.status()), controller.state(), log.members(), controller.now()),
                     tracked.get().fullest());
             var fenced = new FencedLog(log, controller::state);
             Controller.Endpoints endpoints = controller.endpoints(

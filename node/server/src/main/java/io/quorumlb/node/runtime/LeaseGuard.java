@@ -4,6 +4,7 @@ import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.nftables.ListenerBlock;
+import io.quorumlb.linux.nftables.ListenerRule;
 import io.quorumlb.linux.system.BootTime;
 import io.quorumlb.net.TunnelType;
 import io.quorumlb.node.core.query.LapsedPrimaries;
@@ -97,14 +98,14 @@ final class LeaseGuard implements AutoCloseable {
         blocked = Optional.of(pools);
     }
 
-    private static List<ListenerBlock.Rule> rules(Model model, SortedSet<Integer> pools) {
+    private static List<ListenerRule> rules(Model model, SortedSet<Integer> pools) {
         return pools.stream()
                 .flatMap(pool -> model.listenersReaching(pool).stream())
                 .map(Listener::vip)
                 .distinct()
                 .flatMap(vip -> model.listenersOn(vip).stream())
                 .map(listener ->
-                        new ListenerBlock.Rule(listener.vip(), listener.traffic(), pools.contains(listener.poolId())))
+                        new ListenerRule(listener.vip(), listener.traffic(), pools.contains(listener.poolId())))
                 .toList();
     }
 

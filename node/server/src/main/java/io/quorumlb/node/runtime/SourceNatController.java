@@ -45,6 +45,11 @@ public final class SourceNatController implements AutoCloseable {
     }
 
     /** Never blocks. */
+    Optional<OpenConnections> openConnections() {
+        return thread.replicator().openConnections();
+    }
+
+    /** Never blocks. */
     void onNeighbourMoved(NeighbourMove move) {
         thread.replicator().onNeighbourMoved(move.address(), move.mac(), move.previous());
     }

@@ -27,6 +27,7 @@ import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -132,6 +133,15 @@ public final class NodeMeters implements AutoCloseable {
     /** Adds the metrics of the open source NAT connections. */
     public synchronized NodeMeters withOpenConnections(Supplier<Optional<OpenConnections>> open) {
         openConnections = open;
+        return this;
+    }
+
+    /** Adds the metric of the source ports. */
+    public NodeMeters withSourcePorts(Supplier<OptionalDouble> usage) {
+        Gauge.builder("quorumlb.source.port.usage.ratio", () -> usage.get().orElse(Double.NaN))
+                .description("Estimated share of the source NAT ports that no new connection can take, for the fullest"
+                        + " member; NaN while it is unknown")
+                .register(registry);
         return this;
     }
 

@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -114,6 +115,7 @@ class MetricsReferenceTest {
             return node.meters
                     .withAdmission(new Admission(new Admission.Signals(() -> false, () -> false, () -> true), () -> 0))
                     .withKernelLimits(() -> List.of(limit))
+                    .withSourcePorts(() -> OptionalDouble.of(0))
                     .withSourceNat(() -> Optional.of(NatStatus.NONE))
                     .withOpenConnections(() -> Optional.of(OpenConnections.NONE))
                     .withSimulatedTraffic()

@@ -298,6 +298,7 @@ final class PackageTable {
         sourceNat("affinity", "context", "table", "peer", "copy");
         sourceNat("copy", "context", "table", "peer");
         sourceNat("count", "context", "table", "copy");
+        sourceNat("port", "context", "table");
         sourceNat("query", "context", "table", "copy");
         sourceNat("reset", "context", "table", "peer", "copy", "query");
         sourceNat("upkeep", "context", "table", "peer", "affinity", "copy", "count");

@@ -445,6 +445,14 @@ public enum FindingCode {
                     + " and the node cannot raise it.",
             "Raise the limit in the message, and make a sysctl permanent in /etc/sysctl.d. For a node in a container,"
                     + " do that on the container's host."),
+    SOURCE_PORTS_LOW(
+            "source-ports-low",
+            Severity.WARNING,
+            "At least 65 % of a member's [source ports](../configuration/source-ports.md) were taken, and the node cannot"
+                    + " reuse them sooner.",
+            "Add source addresses with 'lbctl segment set SEGMENT --add-source NODE=ADDRESS', or follow the message's other"
+                    + " remedy. On Debian 12, the package linux-image-6.12-amd64 has a newer kernel. The finding clears one hour"
+                    + " after the peak."),
     SOURCE_PORTS_EXHAUSTED(
             "source-ports-exhausted",
             Severity.WARNING,
