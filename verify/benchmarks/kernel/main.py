@@ -6,7 +6,7 @@ import platform
 import sys
 import time
 
-from kernel import fill, measure, shared_link, stall
+from kernel import fill, measure, ports, shared_link, stall
 from kernel.forwarders import FORWARDERS, Forwarder, Mode
 from kernel.measure import Row
 from kernel.network import through_forwarder
@@ -14,7 +14,7 @@ from kernel.stand_in import stand_in
 from kernel.system import BenchError, check_clock, print_table, run
 from kernel.traffic import Traffic
 
-CLUSTER_MEASUREMENTS = ("shared-link", "fill", "stall")
+CLUSTER_MEASUREMENTS = ("shared-link", "fill", "stall", "ports")
 TITLES = {
     "cost": "Instructions",
     "profile": "Instructions per request by kernel function",
@@ -106,6 +106,8 @@ def main() -> int:
     if "stall" in of_cluster:
         with stand_in() as cluster:
             stall.report(cluster, "million instructions")
+    if "ports" in of_cluster:
+        ports.report()
     return status
 
 

@@ -71,7 +71,7 @@ public final class KernelBenchIntent {
                         ipv4(MacAddress.parse("02:00:00:00:aa:01")),
                         new TreeMap<>(Map.of(SEGMENT, segment)),
                         List.of(listener.with(mode)),
-                        List.of(pool(mode)),
+                        List.of(pool(mode, MEMBERS)),
                         addresses("10.10.0.1"),
                         DatapathType.SYSTEM)
                 .with(new Replication(TrackingFixture.TAG, paths, paths, false));
@@ -108,6 +108,12 @@ public final class KernelBenchIntent {
                 .with(new Replication(TrackingFixture.TAG, paths, paths, false));
     }
 
+    /** Returns the intent of the first node on the shared link, with one member and one UDP listener. */
+    static SwitchIntent withOneMember() {
+        SwitchIntent intent = onSharedLink(1);
+        return intent.with(intent.listeners().subList(0, 2), List.of(pool(Forwarding.SOURCE_NAT, 1)));
+    }
+
     /** Returns a node's source address. */
     public static IpAddress source(int node) {
         return IpAddress.parse("10.20.0.25" + node);
@@ -117,9 +123,9 @@ public final class KernelBenchIntent {
         return MacAddress.parse("02:00:00:00:14:0" + node);
     }
 
-    private static ServedPool pool(Forwarding mode) {
+    private static ServedPool pool(Forwarding mode, int size) {
         int port = mode == Forwarding.DIRECT ? VIP_PORT : MEMBER_PORT;
-        List<ServedMember> members = IntStream.rangeClosed(1, MEMBERS)
+        List<ServedMember> members = IntStream.rangeClosed(1, size)
                 .mapToObj(id -> new ServedMember(
                         id,
                         IpAddress.parse("10.20.0." + id),
