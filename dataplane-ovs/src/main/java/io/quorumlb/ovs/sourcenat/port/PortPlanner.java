@@ -151,7 +151,8 @@ final class PortPlanner {
         /** Anchors start at a rate that would crowd the ports, because each port that is freed early makes a later SYN fail. */
         void planTcp(Destination destination, PortHistory history, long lasting) {
             double rate = history.rate(now);
-            long used = Math.max(lasting, history.opened() + history.older(lasting));
+            // A client that reuses its port replaces its closed connection, so a few clients open more than they hold.
+            long used = Math.min(supply.connectionsMax(), Math.max(lasting, history.opened() + history.older(lasting)));
             boolean turnsOver = history.opened() >= EVICTABLE_MIN * ports(destination);
             boolean crowded = turnsOver && isCrowded(destination, used + LOOKAHEAD_SECONDS * rate);
             if (crowded && supply.evicts()) {

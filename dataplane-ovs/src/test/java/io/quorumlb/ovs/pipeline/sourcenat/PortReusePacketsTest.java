@@ -101,10 +101,10 @@ public class PortReusePacketsTest extends ThreeNodeFixture {
                 .host()
                 .namespace()
                 .call(() -> SourcePortThread.start(
-                        net.node(1).datapath().sourcePorts(), () -> rules, Optional::empty, type -> {
-                            PortSupply real = PortSupply.read(type);
-                            return new PortSupply(FEW_PORTS, real.closedTcp(), real.evicts());
-                        }));
+                        net.node(1).datapath().sourcePorts(),
+                        () -> rules,
+                        Optional::empty,
+                        type -> PortSupply.read(type).withPorts(FEW_PORTS)));
         Conditions.await(() -> ports.status().usage().isPresent());
     }
 

@@ -45,7 +45,7 @@ class PortPlannerTest {
     private final PortPlanner planner = new PortPlanner();
     private final List<ServedListener> listeners =
             new ArrayList<>(List.of(listener(WEB, Protocol.TCP, 80), listener(DNS, Protocol.UDP, 53)));
-    private PortSupply supply = new PortSupply(PORTS, HOLD, true);
+    private PortSupply supply = new PortSupply(PORTS, HOLD, true, Long.MAX_VALUE);
     private DatapathType datapath = DatapathType.SYSTEM;
     private int sources = 1;
     private long lasting;
@@ -124,7 +124,7 @@ class PortPlannerTest {
 
     @Test
     void oldKernelKeepsTimestampsAndWarnsBeforeThePortsRunOut() {
-        supply = new PortSupply(PORTS, HOLD, false);
+        supply = new PortSupply(PORTS, HOLD, false, Long.MAX_VALUE);
         assertEquals(Map.of(WEB, PortReuse.ANCHORS), run(WEB, 700, 200));
         assertEquals(List.of(Remedy.NEWER_KERNEL), remedies());
         assertEquals(700.0 * HOLD.toSeconds() / PORTS, planner.usage(), 0.02);
@@ -136,8 +136,17 @@ class PortPlannerTest {
     }
 
     @Test
+    void oneClientThatReusesItsPortsKeepsItsTimestampsAndCausesNoWarning() {
+        for (boolean evicts : List.of(true, false)) {
+            supply = new PortSupply(PORTS, HOLD, evicts, 14_000);
+            assertEquals(Map.of(WEB, PortReuse.ANCHORS), run(WEB, 5000, 100));
+            assertEquals(List.of(), remedies());
+        }
+    }
+
+    @Test
     void secondSourceAddressEndsTheShortage() {
-        supply = new PortSupply(PORTS, HOLD, false);
+        supply = new PortSupply(PORTS, HOLD, false, Long.MAX_VALUE);
         var _ = run(WEB, 900, 100);
         sources = 2;
         assertEquals(Map.of(), run(WEB, 900, 100));

@@ -27,8 +27,8 @@ public record SavedRuleset(String text, List<Copy> copies) {
     /** The directory in which nft looks for an included file with a relative path. */
     private static final Path INCLUDE_DIRECTORY = Path.of("/etc");
 
-    private static final Pattern OWN_TABLE =
-            Pattern.compile("\\s*table\\s+netdev\\s+(quorumlb_(?:slots|guard|clients|lease|timestamps|fingerprint))\\s*\\{");
+    private static final Pattern OWN_TABLE = Pattern.compile(
+            "\\s*table\\s+netdev\\s+(quorumlb_(?:slots|guard|clients|lease|timestamps|fingerprint))\\s*\\{");
     private static final Pattern INCLUDE = Pattern.compile("\\s*include\\s+\"([^\"\\x00]+)\"\\s*;?\\s*(?:#.*)?");
     private static final Pattern STRING_OR_COMMENT = Pattern.compile("\"[^\"]*\"|#.*");
 

@@ -181,7 +181,11 @@ final class Forwarder {
                         kernel::logWatchState)) {
             RatisLog log = cluster.awaitLog();
             Supplier<Examination> examiner = () -> ConnectionTableFindings.extend(
-                    MembershipFindings.extend(SourcePortFindings.extend(host.get(), sourcePorts.status()), controller.state(), log.members(), controller.now()),
+                    MembershipFindings.extend(
+                            SourcePortFindings.extend(host.get(), sourcePorts.status()),
+                            controller.state(),
+                            log.members(),
+                            controller.now()),
                     tracked.get().fullest());
             var fenced = new FencedLog(log, controller::state);
             Controller.Endpoints endpoints = controller.endpoints(

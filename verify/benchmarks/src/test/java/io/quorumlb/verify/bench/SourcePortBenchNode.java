@@ -109,9 +109,9 @@ public final class SourcePortBenchNode {
 
     private void reuse(int count) {
         ports = Optional.of(SourcePortThread.start(
-                datapath.sourcePorts(), () -> rules, copies.orElseThrow().replicator()::openConnections, type -> {
-                    PortSupply real = PortSupply.read(type);
-                    return new PortSupply(count, real.closedTcp(), real.evicts());
-                }));
+                datapath.sourcePorts(),
+                () -> rules,
+                copies.orElseThrow().replicator()::openConnections,
+                type -> PortSupply.read(type).withPorts(count)));
     }
 }
