@@ -107,6 +107,7 @@ public enum DropCause {
                     REASSEMBLE,
                     REFRAGMENT,
                     CLIENT_LIMIT,
+                    PORT_REUSE,
                     LEASE,
                     FINGERPRINT,
                     MARKER -> Optional.empty();
@@ -201,6 +202,8 @@ public enum DropCause {
                             PREFIXES,
                             FRAGMENT_DROP,
                             CLIENT_LIMIT,
+                            PORT_REUSE,
+                            ZONE,
                             LEASE,
                             FINGERPRINT,
                             MARKER -> DEFECT;

@@ -178,6 +178,7 @@ public final class TraceReader {
             case OVERFLOW -> "overflow from a sender that the VIP does not accept, or that would overflow again";
             case MISS -> "no flow in the table matches";
             case INGRESS,
+                    PORT_REUSE,
                     LEASE,
                     LISTENER,
                     SLOT,
