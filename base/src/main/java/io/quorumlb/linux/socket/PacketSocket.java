@@ -75,7 +75,9 @@ public final class PacketSocket implements Pollable, AutoCloseable {
         /** IPv4 frames whose destination starts with {@link #MARK_PROBE_PREFIX}. */
         MARK_PROBE(0x0800),
         /** The same for IPv6. */
-        MARK_PROBE_V6(0x86dd);
+        MARK_PROBE_V6(0x86dd),
+        /** IPv4 SYN-ACKs and ICMP parameter problems, without IP options. */
+        WINDOW_PROBE(0x0800);
 
         private final int etherType;
 
@@ -152,6 +154,12 @@ public final class PacketSocket implements Pollable, AutoCloseable {
             case ECHO_REPLY_V6 -> List.of(unless(20, 58), unless(54, 129));
             case MARK_PROBE, MARK_PROBE_V6 ->
                 List.of(unless(0, MARK_PROBE_PREFIX >>> 8), unless(1, MARK_PROBE_PREFIX & 0xff));
+            case WINDOW_PROBE ->
+                List.of(
+                        List.of(unless(23, 1).getFirst(), unless(47, 0x12).getFirst()),
+                        List.of(
+                                new Condition(LOAD_BYTE, 23, 1, true),
+                                unless(34, 12).getFirst()));
         };
     }
 

@@ -25,6 +25,7 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.doctor.ConnectionTableFindings;
 import io.quorumlb.node.doctor.Doctor;
 import io.quorumlb.node.doctor.KernelLimitFindings;
+import io.quorumlb.node.doctor.LinkFirewallCheck;
 import io.quorumlb.node.doctor.MembershipFindings;
 import io.quorumlb.node.doctor.NftablesFindings;
 import io.quorumlb.node.doctor.SourcePortFindings;
@@ -180,9 +181,14 @@ final class Forwarder {
                         sourceNat::onNeighbourMoved,
                         kernel::logWatchState)) {
             RatisLog log = cluster.awaitLog();
+            var linkFirewall = new LinkFirewallCheck(configuration.sharedLinks());
             Supplier<Examination> examiner = () -> ConnectionTableFindings.extend(
                     MembershipFindings.extend(
-                            SourcePortFindings.extend(host.get(), sourcePorts.status()),
+                            linkFirewall.extend(
+                                    SourcePortFindings.extend(host.get(), sourcePorts.status()),
+                                    controller.state(),
+                                    configuration.peerAddresses(
+                                            controller.state().settings().membership())),
                             controller.state(),
                             log.members(),
                             controller.now()),

@@ -395,6 +395,7 @@ final class PackageTable {
                         "node.doctor",
                         "node.announce",
                         "node.limits",
+                        "ovs.neighbour",
                         "node.setup",
                         "node.core",
                         "consensus.log",

@@ -482,6 +482,11 @@ public enum FindingCode {
             Severity.WARNING,
             "A listener exceeded its limit on new connections per second on this node in the last 10 minutes.",
             "If the clients are legitimate, raise the limit with 'lbctl listener set LISTENER --connection-rate N'. 'lbctl node drops' shows the current rate of drops."),
+    LINK_FIREWALL(
+            "link-firewall",
+            Severity.WARNING,
+            "A stateful firewall on a shared link, usually on the hypervisor of one of the two nodes, checks TCP windows. After a VIP move or maintenance it sees only a part of each connection, and drops the rest.",
+            "On the hypervisor of every node, run 'sysctl net.netfilter.nf_conntrack_tcp_be_liberal=1' and add that setting to /etc/sysctl.d. Or turn the hypervisor's firewall off."),
     CLIENT_CONNECTION_RATE(
             "client-connection-rate",
             Severity.WARNING,
