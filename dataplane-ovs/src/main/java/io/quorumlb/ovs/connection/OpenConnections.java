@@ -8,7 +8,7 @@ import java.util.TreeMap;
 
 /**
  * The open source NAT connections that one switch has. A TCP connection is open from its handshake until both ends have
- * closed it, and a UDP flow until it expires.
+ * closed it, or the member has and the client is silent. A UDP flow is open until it expires.
  *
  * @param counts without the keys that have no connection
  */

@@ -7,6 +7,7 @@ import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.openflow.IncomingFrame;
 import io.quorumlb.ovs.pipeline.SourceNatRules;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.sourcenat.SourceNatFlows;
 import io.quorumlb.ovs.sourcenat.affinity.ActivityScan;
 import io.quorumlb.ovs.sourcenat.affinity.ClientRecorder;
 import io.quorumlb.ovs.sourcenat.context.NatContext;
@@ -19,12 +20,14 @@ import io.quorumlb.ovs.sourcenat.count.ConnectionCounts;
 import io.quorumlb.ovs.sourcenat.count.CountingTable;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.sourcenat.peer.NatPeers;
+import io.quorumlb.ovs.sourcenat.probe.SocketProbes;
 import io.quorumlb.ovs.sourcenat.query.ConnectionQueries;
 import io.quorumlb.ovs.sourcenat.query.ConnectionQuery;
 import io.quorumlb.ovs.sourcenat.reset.EvictionScan;
 import io.quorumlb.ovs.sourcenat.reset.ResetScan;
 import io.quorumlb.ovs.sourcenat.reset.Resets;
 import io.quorumlb.ovs.sourcenat.reset.UnknownPackets;
+import io.quorumlb.ovs.sourcenat.table.ClientSide;
 import io.quorumlb.ovs.sourcenat.table.NatConnection;
 import io.quorumlb.ovs.sourcenat.table.NatTable;
 import io.quorumlb.ovs.sourcenat.table.ReportedPacket;
@@ -55,6 +58,7 @@ final class NatSession implements AutoCloseable {
     private final NatTable table;
     private final SortedMap<String, PeerQueue> peers = new TreeMap<>();
     private final Announcer announcer;
+    private final SocketProbes probes;
     private final Resets resets;
     private final UnknownPackets unknown;
     private final BacklogScan backlog;
@@ -77,9 +81,10 @@ final class NatSession implements AutoCloseable {
     NatSession(NatContext context, NatTable opened, BlockingQueue<NeighbourScan.Move> moves) {
         this.context = context;
         counts = new ConnectionCounts(context);
-        table = new CountingTable(opened, counts);
-        context.use(table);
         announcer = new Announcer(context, this::sendToAll);
+        probes = new SocketProbes(context, announcer, this::sendToAll, counts);
+        table = new CountingTable(opened, counts, probes::onCreated);
+        context.use(table);
         resets = new Resets(context, this::sendToAll);
         unknown = new UnknownPackets(context, resets);
         clients = new ClientRecorder(context);
@@ -126,6 +131,7 @@ final class NatSession implements AutoCloseable {
 
     private void sendToAll(NatCopy copy, boolean first, boolean own) {
         refresh.onCopy(copy);
+        probes.onCopy(copy);
         operatorResets.onReported(copy);
         for (PeerQueue peer : peers.values()) {
             peer.add(copy, first, own);
@@ -139,7 +145,7 @@ final class NatSession implements AutoCloseable {
 
     /** Returns true if something waits for a time. */
     boolean isWaiting() {
-        return isEnding() || announcer.waiting() > 0 || !unknown.isIdle();
+        return !evictions.isIdle() || !resets.isIdle() || announcer.waiting() > 0 || !unknown.isIdle();
     }
 
     /** Does a bounded amount of work. Returns the pause before more, if there is more. */
@@ -151,6 +157,7 @@ final class NatSession implements AutoCloseable {
             backlog.hurry(context.now() - copyingFrom);
         }
         unknown.step();
+        probes.step();
         long start = context.now();
         boolean mayList = start - listAt >= 0;
         boolean listed = false;
@@ -178,7 +185,7 @@ final class NatSession implements AutoCloseable {
     }
 
     private List<Scan> scans() {
-        return List.of(evictions, operatorResets, backlog, recovery, neighbours, refresh, activity);
+        return List.of(evictions, operatorResets, backlog, recovery, neighbours, refresh, activity, probes.scan());
     }
 
     /** Leaves the clients of the selected pools to the switch, and gives it those that it lacks. */
@@ -191,11 +198,16 @@ final class NatSession implements AutoCloseable {
     /** Returns true if more packets are queued. */
     private boolean readReports() throws DatapathException {
         boolean more = readPackets();
-        if (!announcer.poll(clients::onReport)) {
+        if (!announcer.poll(this::onReport)) {
             backlog.onLoss();
             recovery.onLoss();
         }
         return more;
+    }
+
+    private void onReport(ClientSide client) {
+        clients.onReport(client);
+        probes.onReport(client);
     }
 
     private boolean readPackets() throws DatapathException {
@@ -206,7 +218,9 @@ final class NatSession implements AutoCloseable {
             if (next.isEmpty()) {
                 break;
             }
-            if (Cookie.isKind(next.get().cookie(), Cookie.Kind.REPORT)) {
+            if (SourceNatFlows.concernsDoubt(next.get().cookie())) {
+                ReportedPacket.of(next.get()).ifPresent(probes::onPacket);
+            } else if (Cookie.isKind(next.get().cookie(), Cookie.Kind.REPORT)) {
                 table.onReport(next.get());
             } else {
                 ReportedPacket.of(next.get()).ifPresent(packet -> {
@@ -231,6 +245,10 @@ final class NatSession implements AutoCloseable {
         // A connection that the index lacks would lose against any copy.
         var _ = readPackets();
         request.copies().forEach(refresh::onCopy);
+        request.copies().forEach(probes::onCopy);
+        if (request.isEmpty()) {
+            probes.onPeerReturned();
+        }
         List<Tuple> rejected = CopyStore.store(
                 context, request.copies().stream().map(this::corrected).toList(), announcer::checkNow);
         clients.receive(request.clients());

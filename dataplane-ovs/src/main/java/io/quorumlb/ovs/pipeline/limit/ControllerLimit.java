@@ -31,7 +31,7 @@ public enum ControllerLimit {
     PATH_MTU(0x5158, 500, 200),
     /** The ICMPv6 errors of source NAT, which the userspace datapath damages. */
     ICMPV6_REPAIRS(0x5159, 500, 200),
-    /** The packets of ended source NAT connections, and the unknown ones of members. Each causes a reset. */
+    /** The packets of source NAT connections that are ended or in doubt, and the unknown ones of members. */
     RELEASES(0x5160, 10_000, 2000),
     /** The unknown source NAT packets of clients. Anyone can send those, so they must displace no others. */
     UNKNOWN_PACKETS(0x5164, 2000, 1000),

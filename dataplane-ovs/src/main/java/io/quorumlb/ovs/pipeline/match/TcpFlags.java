@@ -11,6 +11,7 @@ public final class TcpFlags {
     private static final int FIN = 0x01;
     private static final int SYN = 0x02;
     private static final int RST = 0x04;
+    private static final int PSH = 0x08;
     private static final int ACK = 0x10;
 
     private TcpFlags() {}
@@ -28,6 +29,11 @@ public final class TcpFlags {
     /** Matches the packets of an established connection, with or without data. */
     public static Match plainAck(IpFamily family) {
         return tcp(family, ACK, FIN | SYN | RST | ACK);
+    }
+
+    /** Matches the packets that end a write, except the last one of a connection. */
+    public static Match data(IpFamily family) {
+        return tcp(family, PSH | ACK, FIN | SYN | RST | PSH | ACK);
     }
 
     /** Matches the packets to which a reset can respond with the exact sequence number. */

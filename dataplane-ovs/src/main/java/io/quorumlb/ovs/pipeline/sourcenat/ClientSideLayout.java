@@ -20,8 +20,11 @@ public final class ClientSideLayout {
     /** The entry translates a connection. The member side's mark has only this bit. */
     public static final int KNOWN = 1 << 27;
 
-    /** This switch has counted the connection for its draining member. */
+    /** Without {@link #CLIENT_FIN}: this switch has counted the connection for its draining member. */
     public static final int COUNTED = 1 << 28;
+
+    /** With both FIN bits: a reset has passed this switch. No drain counts a closed connection, so the bit is free. */
+    public static final int RESET = COUNTED;
 
     /** A packet has passed since the controller last cleared this bit. Setting it reports the connection. */
     public static final int CARRIED = 1 << 29;
@@ -40,6 +43,9 @@ public final class ClientSideLayout {
 
     /** The lowest of the 48 label bits with the MAC address from which the client's packets arrive. */
     public static final int LABEL_MAC = 64;
+
+    /** In the label's high half: the member's next ACK goes to the controller too, and clears this bit. */
+    public static final long LABEL_HIGH_PROBED = 1L << 48;
 
     private ClientSideLayout() {}
 }

@@ -11,6 +11,7 @@ import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COUNTED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.MEMBER_FIN;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.RESET;
 import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatFlows.COOKIE;
 import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.CHECK;
 import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.inState;
@@ -72,11 +73,12 @@ final class KnownRequestFlows {
             addRelease(family);
             addSyn(family);
             addReports(family);
+            addContradictions(family);
             // The member takes new connections again.
             var uncount = new ActionList(SourceNatState.commit(zone, SourceNatState.mark(0, COUNTED)));
             add(
                     DrainPriority.UNCOUNT,
-                    marked(Headers.ip(family), COUNTED, 0),
+                    marked(Headers.ip(family), COUNTED, CLIENT_FIN),
                     new ActionList(uncount.cloned()),
                     PipelineTable.KNOWN_MEMBER);
         }
@@ -172,13 +174,17 @@ final class KnownRequestFlows {
 
     /**
      * A SYN for an answered entry is a duplicate, or the client has lost the connection and reuses its port. It passes
-     * at once, and the entry counts as a new connection from then on.
+     * at once. The copies of an open connection are right either way; any other entry counts as a new connection.
      */
     private void addSyn(IpFamily family) {
         Match syn = marked(TcpFlags.syn(family), 0, 0);
         if (intent.datapath() == DatapathType.SYSTEM) {
             upkeep(UpkeepPriority.RETRY, inState(syn, NEW, 0), Stage.RETRY.set());
         }
+        upkeep(
+                UpkeepPriority.DUPLICATE_SYN,
+                inState(marked(TcpFlags.syn(family), COPIED, CLOSED), 0, NEW),
+                PATH.on(CHECK).set());
         upkeep(
                 UpkeepPriority.REUSED_PORT,
                 inState(syn, 0, NEW),
@@ -188,7 +194,7 @@ final class KnownRequestFlows {
 
     private void addReports(IpFamily family) {
         for (int missing : List.of(CLIENT_FIN, MEMBER_FIN)) {
-            upkeep(UpkeepPriority.RESET, marked(TcpFlags.rst(family), 0, missing), report(CLOSED));
+            upkeep(UpkeepPriority.RESET, marked(TcpFlags.rst(family), 0, missing), report(CLOSED | RESET));
         }
         Match fin = TcpFlags.fin(family);
         firstReport(UpkeepPriority.FIRST_FIN, marked(fin, 0, CLIENT_FIN | CARRIED), CLIENT_FIN);
@@ -216,8 +222,28 @@ final class KnownRequestFlows {
         }
     }
 
+    /** Setting the client's FIN bit changes the meaning of {@code COUNTED}. */
     private Action report(int bits) {
-        return SourceNatState.report(intent, bits, 0);
+        return SourceNatState.report(intent, bits, (bits & CLOSED) == CLIENT_FIN ? COUNTED : 0);
+    }
+
+    private void addContradictions(IpFamily family) {
+        var show = new ActionList(SourceNatFlows.showController());
+        long cookie = SourceNatFlows.doubtCookie(PipelineTable.UPKEEP);
+        flows.add(
+                UpkeepPriority.LATE_DATA,
+                SourceNatState.lateData(family),
+                cookie,
+                show.apply(),
+                goTo(PipelineTable.SOURCE));
+        if (intent.datapath() == DatapathType.SYSTEM) {
+            flows.add(
+                    UpkeepPriority.REPEATED_FIN,
+                    marked(TcpFlags.fin(family), COPIED | CLIENT_FIN, MEMBER_FIN),
+                    cookie,
+                    show.apply(),
+                    goTo(PipelineTable.SOURCE));
+        }
     }
 
     private void upkeep(Priority priority, Match match, Action... actions) {

@@ -95,6 +95,9 @@ final class Priorities {
     static final class UpkeepPriority {
         static final Priority SHORT_LIVED = Priority.of(UPKEEP, 250);
 
+        /** A SYN for a copied connection without a FIN. */
+        static final Priority DUPLICATE_SYN = Priority.of(UPKEEP, 210);
+
         /** A retransmitted SYN. */
         static final Priority RETRY = Priority.of(UPKEEP, 200);
 
@@ -107,6 +110,11 @@ final class Priorities {
         static final Priority FIRST_FIN = Priority.of(UPKEEP, 171);
 
         static final Priority FIN = Priority.of(UPKEEP, 170);
+        static final Priority REPEATED_FIN = Priority.of(UPKEEP, 160);
+
+        /** Data after both FINs. */
+        static final Priority LATE_DATA = Priority.of(UPKEEP, 160);
+
         static final Priority CARRIED = Priority.of(UPKEEP, 150);
         static final Priority OTHER = Priority.of(UPKEEP, 10);
 
@@ -189,6 +197,14 @@ final class Priorities {
 
     /** Table 65. */
     static final class ReplyUpkeepPriority {
+        /** The first ACK after a probe. */
+        static final Priority RESPONSE = Priority.of(REPLY_UPKEEP, 120);
+
+        static final Priority REPEATED_FIN = Priority.of(REPLY_UPKEEP, 110);
+
+        /** Data after both FINs. */
+        static final Priority LATE_DATA = Priority.of(REPLY_UPKEEP, 110);
+
         static final Priority RESET = Priority.of(REPLY_UPKEEP, 110);
         static final Priority FIN = Priority.of(REPLY_UPKEEP, 110);
         static final Priority CARRIED = Priority.of(REPLY_UPKEEP, 110);

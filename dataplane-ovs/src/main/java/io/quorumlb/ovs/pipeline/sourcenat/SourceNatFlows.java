@@ -102,6 +102,22 @@ public final class SourceNatFlows {
         return Cookie.object(cookie) == PipelineTable.TRANSLATED.id();
     }
 
+    /** Returns true for a packet-in that contradicts its connection's state, or responds to a probe. */
+    public static boolean concernsDoubt(long cookie) {
+        return Cookie.isKind(cookie, Cookie.Kind.REPORT)
+                && (Cookie.object(cookie) == PipelineTable.UPKEEP.id()
+                        || Cookie.object(cookie) == PipelineTable.REPLY_UPKEEP.id());
+    }
+
+    static long doubtCookie(PipelineTable table) {
+        return Cookie.of(Cookie.Kind.REPORT, 0, table.id());
+    }
+
+    /** Returns the action that sends the headers of a packet in doubt to the controller. The packet continues. */
+    static Action showController() {
+        return toController(ControllerLimit.RELEASES).cloned();
+    }
+
     /** Returns the actions that send a packet's headers to the controller. */
     static ActionList toController(Meter meter) {
         return new ActionList(new Action.ToMeter(meter.id()), new Action.Controller(HEADER_BYTES));

@@ -6,7 +6,9 @@ import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLIENT_FIN;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.LABEL_HIGH_PROBED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.MEMBER_FIN;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.RESET;
 import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.marked;
 
 import io.quorumlb.net.IpAddress;
@@ -63,6 +65,7 @@ public final class SourceNatReplyFlows {
         for (IpFamily family : IpFamily.values()) {
             addErrors(intent, family, flows);
             addUpkeep(intent, family, flows);
+            addDoubts(intent, family, flows);
             EgressFlows.dropExpired(ClientHopPriority.EXPIRED, Headers.ip(family), flows);
             addClientHops(intent, family, flows);
         }
@@ -161,11 +164,40 @@ public final class SourceNatReplyFlows {
     /** A TCP client acknowledges what it receives, so only a UDP reply needs to mark its connection as carried. */
     private static void addUpkeep(SwitchIntent intent, IpFamily family, FlowList flows) {
         for (int missing : List.of(CLIENT_FIN, MEMBER_FIN)) {
-            report(intent, ReplyUpkeepPriority.RESET, marked(TcpFlags.rst(family), 0, missing), CLOSED, flows);
+            report(intent, ReplyUpkeepPriority.RESET, marked(TcpFlags.rst(family), 0, missing), CLOSED | RESET, flows);
         }
         report(intent, ReplyUpkeepPriority.FIN, marked(TcpFlags.fin(family), 0, MEMBER_FIN), MEMBER_FIN, flows);
         Match udp = Headers.transport(family, Protocol.UDP);
         report(intent, ReplyUpkeepPriority.CARRIED, marked(udp, COPIED, CARRIED), CARRIED, flows);
+    }
+
+    private static void addDoubts(SwitchIntent intent, IpFamily family, FlowList flows) {
+        long cookie = SourceNatFlows.doubtCookie(PipelineTable.REPLY_UPKEEP);
+        ActionList show = new ActionList(SourceNatFlows.showController()).then(SourceNatState.toClient());
+        Action toClient = call(PipelineTable.CLIENT_HOP);
+        flows.add(
+                ReplyUpkeepPriority.RESPONSE,
+                marked(TcpFlags.plainAck(family), 0, 0)
+                        .with(new Match.Term(Field.CT_LABEL, LABEL_HIGH_PROBED, 0, LABEL_HIGH_PROBED, 0)),
+                cookie,
+                show.then(
+                                SourceNatState.commit(
+                                        intent.zones().clientSide(),
+                                        new Action.SetField(Field.CT_LABEL, 0, 0, LABEL_HIGH_PROBED, 0)),
+                                toClient)
+                        .apply());
+        flows.add(
+                ReplyUpkeepPriority.LATE_DATA,
+                SourceNatState.lateData(family),
+                cookie,
+                show.then(toClient).apply());
+        if (intent.datapath() == DatapathType.SYSTEM) {
+            flows.add(
+                    ReplyUpkeepPriority.REPEATED_FIN,
+                    marked(TcpFlags.fin(family), COPIED | MEMBER_FIN, CLIENT_FIN),
+                    cookie,
+                    show.then(toClient).apply());
+        }
     }
 
     private static void report(SwitchIntent intent, Priority priority, Match match, int bits, FlowList flows) {

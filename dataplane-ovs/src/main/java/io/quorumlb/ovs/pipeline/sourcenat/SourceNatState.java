@@ -20,6 +20,7 @@ import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.ConntrackState;
 import io.quorumlb.ovs.pipeline.match.RegisterFlags;
+import io.quorumlb.ovs.pipeline.match.TcpFlags;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
@@ -121,6 +122,11 @@ final class SourceNatState {
     static Match marked(Match packets, int set, int clear) {
         int ones = ClientSideLayout.KNOWN | set;
         return packets.with(Field.CT_MARK, Integer.toUnsignedLong(ones), Integer.toUnsignedLong(ones | clear));
+    }
+
+    /** Matches data after both FINs of a copied connection, one of which may have been stray. */
+    static Match lateData(IpFamily family) {
+        return marked(TcpFlags.data(family), ClientSideLayout.COPIED | ClientSideLayout.CLOSED, ClientSideLayout.RESET);
     }
 
     /** Restricts a match to valid packets with some conntrack state bits set and others clear. */

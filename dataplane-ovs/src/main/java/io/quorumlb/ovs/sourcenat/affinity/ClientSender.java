@@ -123,6 +123,10 @@ final class ClientSender {
     }
 
     private void call(Batch batch) {
+        if (batch.copies.isEmpty()) {
+            // The peers would take an empty request for this controller's return.
+            return;
+        }
         sent.add(batch);
         var request = new NatPeers.Request(List.of(), List.of(), batch.copies);
         context.scope().rules().peers().forEach((name, state) -> {

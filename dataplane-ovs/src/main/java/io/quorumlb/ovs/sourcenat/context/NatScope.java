@@ -12,6 +12,7 @@ import io.quorumlb.net.ConnectionReset;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.hash.Tuple;
+import io.quorumlb.ovs.openflow.OutgoingFrame;
 import io.quorumlb.ovs.pipeline.SourceNatRules;
 import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
@@ -233,6 +234,12 @@ public final class NatScope {
                                         segment.port().number(), segment.port().mac(), mac))));
     }
 
+    /** Returns a {@linkplain Hop#probe probe} for a connection's member; empty if there is no way to it. */
+    public Optional<OutgoingFrame> probeMember(NatConnection connection, int flags) {
+        return toMember(connection.client().member())
+                .map(hop -> hop.probe(connection.reply().reversed(), flags));
+    }
+
     public Hop toClient(ClientSide client) {
         Port port = port(link(client.port()));
         return new Hop(port.number(), port.mac(), client.sender());
@@ -253,7 +260,8 @@ public final class NatScope {
                 client.sender(),
                 link(client.port()),
                 Math.max(1, fresh || client.is(CARRIED) ? lifetime : Math.min(lifetime, client.secondsLeft())),
-                fresh);
+                fresh,
+                client.wasReset());
     }
 
     /** Returns the entries that this switch needs for another node's connection. */

@@ -83,7 +83,8 @@ public final class Announcer {
                         }
                     } else if (client.state().isClosed()) {
                         young.remove(client.request());
-                    } else if (client.is(CARRIED) && hasRoom()) {
+                    } else if ((client.is(CARRIED) || (client.isTcp() && client.fins() == Fins.NONE)) && hasRoom()) {
+                        // A SYN that has cleared the mark may be a duplicate, which no other packet follows.
                         // A client that reuses its port starts the time again, but a FIN does not.
                         if (client.fins() == Fins.NONE || !young.containsKey(client.request())) {
                             young.putLast(client.request(), new Young(checkAt, client.member()));

@@ -163,6 +163,8 @@ public final class CopyStore {
             // Each half of the end may have passed another node.
             if (!local.state().isClosed()) {
                 changes.add(new Change(local, merged.expiringIn(scope.closedSeconds(copy.reply()))));
+            } else if (!copy.fresh() && !copy.isClosed()) {
+                onNewer.accept(local.request());
             }
         } else if (copy.fresh()) {
             changes.add(new Change(

@@ -38,7 +38,8 @@ final class MissedEnds {
                             closed.sender(),
                             closed.link(),
                             closed.seconds(),
-                            false));
+                            false,
+                            closed.reset()));
         }
     }
 

@@ -11,11 +11,14 @@ import io.quorumlb.ovs.sourcenat.count.ConnectionLedger.Group;
 import io.quorumlb.ovs.sourcenat.table.ClientSide;
 import io.quorumlb.ovs.sourcenat.table.NatConnection;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ObjIntConsumer;
 
 /**
  * Counts the open connections without listing them. The copied ones are followed through {@link CountingTable}, and
@@ -27,6 +30,10 @@ public final class ConnectionCounts {
 
     private final NatContext context;
     private final ConnectionLedger ledger;
+
+    /** The requests of the lasting connections that do not count. The ledger may have dropped some already. */
+    private final Set<Tuple> leftOut = new HashSet<>();
+
     private Optional<OpenConnections> open = Optional.empty();
     private boolean listed;
     private boolean outdated = true;
@@ -54,6 +61,16 @@ public final class ConnectionCounts {
 
     void onGone(Tuple request) {
         ledger.remove(request);
+    }
+
+    /** Stops counting a connection although its entries stay. */
+    public void leaveOut(Tuple request) {
+        outdated |= leftOut.add(request);
+    }
+
+    /** Undoes {@link #leaveOut}. */
+    public void include(Tuple request) {
+        outdated |= leftOut.remove(request);
     }
 
     /** Notes new rules, which may attribute the connections to other nodes. */
@@ -101,10 +118,13 @@ public final class ConnectionCounts {
     private OpenConnections count(Announcer announcer) {
         NatScope scope = context.scope();
         SortedMap<OpenConnections.Key, Count> counts = new TreeMap<>();
-        ledger.forEach((group, connections) -> counts.merge(
+        ObjIntConsumer<Group> add = (group, connections) -> counts.merge(
                 new OpenConnections.Key(group.member(), group.listener()),
                 new Count(connections, scope.respondsFor(group.source()) ? connections : 0, 0),
-                Count::plus));
+                Count::plus);
+        ledger.forEach(add);
+        leftOut.forEach(request -> ledger.groupOf(request).ifPresent(group -> add.accept(group, -1)));
+        counts.values().removeIf(Count.ZERO::equals);
         announcer.forEachYoung((request, member) -> {
             int listener = scope.listenerId(request);
             // A peer's query makes a connection lasting before its time.

@@ -13,7 +13,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** A table that shows {@link ConnectionCounts} every copied connection that is read, written or reported as closed. */
-public record CountingTable(NatTable table, ConnectionCounts counts) implements NatTable {
+public record CountingTable(NatTable table, ConnectionCounts counts, Consumer<NatConnection> onCreated)
+        implements NatTable {
     @Override
     public boolean poll(Consumer<ClientSide> changed) throws DatapathException {
         return table.poll(client -> {
@@ -42,6 +43,7 @@ public record CountingTable(NatTable table, ConnectionCounts counts) implements 
     public List<NatConnection> create(List<NatConnection> connections) throws DatapathException {
         List<NatConnection> rejected = table.create(connections);
         connections.forEach(counts::onSeen);
+        connections.forEach(onCreated);
         rejected.forEach(connection -> counts.onGone(connection.client().request()));
         return rejected;
     }
@@ -59,6 +61,11 @@ public record CountingTable(NatTable table, ConnectionCounts counts) implements 
     public void delete(List<ClientSide> clients) throws DatapathException {
         table.delete(clients);
         clients.forEach(client -> counts.onGone(client.request()));
+    }
+
+    @Override
+    public void awaitResponses(List<NatConnection> connections) throws DatapathException {
+        table.awaitResponses(connections);
     }
 
     @Override

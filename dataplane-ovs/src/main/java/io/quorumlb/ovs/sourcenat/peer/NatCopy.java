@@ -18,6 +18,7 @@ import io.quorumlb.ovs.pipeline.match.ConntrackMark;
  * @param seconds the time for which the receiver keeps the connection without a packet
  * @param fresh true if a packet has just caused the copy; it then overrules all but a recent connection. Otherwise it comes from
  *     a listing, and only replaces older connections
+ * @param reset whether a reset has closed the connection in the sender's switch
  */
 public record NatCopy(
         Tuple request,
@@ -29,7 +30,8 @@ public record NatCopy(
         MacAddress sender,
         String link,
         int seconds,
-        boolean fresh) {
+        boolean fresh,
+        boolean reset) {
     /** Checks that conntrack can store the connection. */
     public NatCopy {
         if (request.protocol() != reply.protocol()
@@ -42,6 +44,21 @@ public record NatCopy(
             throw new IllegalArgumentException("member must be 1..%d and seconds positive, got %d and %d"
                     .formatted(ConntrackMark.MEMBER, member, seconds));
         }
+    }
+
+    /** Creates the copy of a connection without a reset. */
+    public NatCopy(
+            Tuple request,
+            Tuple reply,
+            int member,
+            int stamp,
+            boolean clientFin,
+            boolean memberFin,
+            MacAddress sender,
+            String link,
+            int seconds,
+            boolean fresh) {
+        this(request, reply, member, stamp, clientFin, memberFin, sender, link, seconds, fresh, false);
     }
 
     public boolean isClosed() {

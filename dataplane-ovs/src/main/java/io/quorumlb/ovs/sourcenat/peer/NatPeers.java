@@ -28,6 +28,11 @@ public interface NatPeers {
         public Request(List<NatCopy> copies, List<Tuple> wanted) {
             this(copies, wanted, List.of());
         }
+
+        /** Returns true for the first request of a controller that has restarted, or has been cut off from the receiver. */
+        public boolean isEmpty() {
+            return copies.isEmpty() && wanted.isEmpty() && clients.isEmpty();
+        }
     }
 
     /** The outcome of a call. */

@@ -3,9 +3,11 @@ package io.quorumlb.ovs.sourcenat.table;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLIENT_FIN;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COUNTED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.KNOWN;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.MEMBER_FIN;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.REPORTING;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.RESET;
 
 import io.quorumlb.linux.conntrack.ConntrackEntry;
 import io.quorumlb.linux.conntrack.ConntrackEntry.TcpState;
@@ -90,6 +92,11 @@ public record ClientSide(
         return ConnectionState.of((mark & COPIED) != 0, established, fins());
     }
 
+    /** Returns true if a reset in this switch has closed the connection. */
+    public boolean wasReset() {
+        return is(CLOSED | RESET);
+    }
+
     public Fins fins() {
         return Fins.of(mark);
     }
@@ -118,7 +125,8 @@ public record ClientSide(
 
     /** Returns the connection with further FINs. */
     public ClientSide with(Fins more) {
-        return marked(more.bits(), 0);
+        boolean addsClient = more.contains(Fins.CLIENT) && !fins().contains(Fins.CLIENT);
+        return marked(more.bits(), addsClient ? COUNTED : 0);
     }
 
     /** Returns the connection with its stamp, which it gets only once. */

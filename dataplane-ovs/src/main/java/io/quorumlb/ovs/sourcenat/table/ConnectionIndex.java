@@ -37,6 +37,10 @@ final class ConnectionIndex {
             this.tracked = tracked;
         }
 
+        ConnectionState state() {
+            return connection.client().state();
+        }
+
         Entries entries() {
             return entries;
         }

@@ -1,6 +1,7 @@
 package io.quorumlb.ovs.sourcenat.table;
 
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.KNOWN;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.LABEL_HIGH_PROBED;
 
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.Action;
@@ -34,12 +35,26 @@ public record EntryPackets(ConntrackZones zones) {
     /** Writes the label and some bits of the mark, and restarts the timeout. */
     OutgoingFrame write(NatConnection connection, int value, int mask) {
         ClientSide client = connection.client();
+        return commit(
+                connection,
+                List.of(
+                        new Action.SetField(Field.CT_MARK, Integer.toUnsignedLong(value), Integer.toUnsignedLong(mask)),
+                        Action.SetField.wide(Field.CT_LABEL, client.labelHigh(), client.labelLow())));
+    }
+
+    /** See {@link NatTable#awaitResponses}. */
+    OutgoingFrame awaitResponse(NatConnection connection) {
+        return commit(
+                connection,
+                List.of(
+                        new Action.SetField(Field.CT_MARK, KNOWN, KNOWN),
+                        new Action.SetField(Field.CT_LABEL, LABEL_HIGH_PROBED, 0, LABEL_HIGH_PROBED, 0)));
+    }
+
+    private OutgoingFrame commit(NatConnection connection, List<Action> state) {
         Tuple reply = connection.reply();
-        List<Action> state = List.of(
-                new Action.SetField(Field.CT_MARK, Integer.toUnsignedLong(value), Integer.toUnsignedLong(mask)),
-                Action.SetField.wide(Field.CT_LABEL, client.labelHigh(), client.labelLow()));
         return packet(
-                client.request(),
+                connection.client().request(),
                 TcpHeader.ACK,
                 new Action.Conntrack(zones.clientSide(), Action.Conntrack.NO_RECIRCULATION, true, state)
                         .with(Nat.destination(reply.source(), reply.sourcePort())),

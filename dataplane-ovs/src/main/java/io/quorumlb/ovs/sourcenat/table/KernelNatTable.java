@@ -1,8 +1,8 @@
 package io.quorumlb.ovs.sourcenat.table;
 
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.KNOWN;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.LABEL_HIGH_PROBED;
 
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.conntrack.ConntrackClient;
@@ -88,7 +88,7 @@ public final class KernelNatTable implements NatTable {
      * such an event contains the label. A copy for it could replace the next connection from the same client port.
      */
     private static boolean isReport(ClientSide event) {
-        return !event.is(COPIED) || (event.labelHigh() == 0 && event.labelLow() == 0);
+        return event.state().awaitsStamp() || (event.labelHigh() == 0 && event.labelLow() == 0);
     }
 
     @Override
@@ -237,6 +237,20 @@ public final class KernelNatTable implements NatTable {
             }
         }
         var _ = execute(updates);
+    }
+
+    @Override
+    public void awaitResponses(List<NatConnection> connections) throws DatapathException {
+        var _ = execute(connections.stream()
+                .map(connection -> new Update(
+                        clientSide,
+                        Tuples.toConntrack(connection.client().request()),
+                        Bits.NONE,
+                        new Bits(LABEL_HIGH_PROBED, LABEL_HIGH_PROBED),
+                        Bits.NONE,
+                        OptionalInt.empty(),
+                        Optional.empty()))
+                .toList());
     }
 
     @Override

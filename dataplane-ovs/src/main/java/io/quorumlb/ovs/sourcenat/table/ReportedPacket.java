@@ -48,7 +48,7 @@ public record ReportedPacket(IncomingFrame frame, TransportFrame headers, Tuple 
     }
 
     /** Returns the original direction of the entry that the packet has passed last. */
-    Tuple original() {
+    public Tuple original() {
         return new Tuple(
                 address(Field.CT_IPV4_SRC, Field.CT_IPV6_SRC),
                 address(Field.CT_IPV4_DST, Field.CT_IPV6_DST),

@@ -5,6 +5,7 @@ import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.KNOWN;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.REPORTING;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.RESET;
 
 import io.quorumlb.linux.conntrack.ConntrackEntry;
 import io.quorumlb.ovs.flow.ConntrackTimeouts;
@@ -57,6 +58,9 @@ public final class UserspaceNatTable implements NatTable {
     /** About 5 MB of heap. */
     private static final int CLOSED_MAX = 1 << 14;
 
+    /** Enough for the checks of a few seconds, unless many short connections end with a reset. */
+    private static final int RESET_MAX = 1 << 10;
+
     private static final int LISTED_AT_ONCE = 256;
 
     /** A flow change waits for one batch at most. */
@@ -80,6 +84,9 @@ public final class UserspaceNatTable implements NatTable {
 
     /** The latest connections that have closed without a copy, for an operator's lookup. */
     private final ArrayDeque<Closed> closed = new ArrayDeque<>();
+
+    /** The latest of them that a reset has closed. Invariant: no other connection of the index is closed and young. */
+    private final ArrayDeque<Known> reset = new ArrayDeque<>();
 
     /** The reports that await the one of the other side. */
     private final LinkedHashMap<PacketKey, ReportedPacket> unpaired = new LinkedHashMap<>();
@@ -120,6 +127,7 @@ public final class UserspaceNatTable implements NatTable {
         lossesCheckedAt = start;
         lossPending = false;
         index.clear();
+        reset.clear();
         Map<Tuple, ClientSide> clients = new HashMap<>();
         bridge.list(
                 zones.clientSide(),
@@ -167,7 +175,7 @@ public final class UserspaceNatTable implements NatTable {
                 pair(packet.original(), packet);
                 return;
             }
-            Optional<Known> known = index.byRequest(packet.original());
+            Optional<Known> known = current(packet.original());
             if (EntryPackets.isOwn(packet)) {
                 known.ifPresent(found -> onStored(found, packet.tuple()));
                 return;
@@ -178,6 +186,11 @@ public final class UserspaceNatTable implements NatTable {
                 pair(packet.tuple(), packet);
             }
         });
+    }
+
+    /** A closed young connection gets no further reports, so those for its request concern the next one. */
+    private Optional<Known> current(Tuple request) {
+        return index.byRequest(request).filter(known -> known.state() != ConnectionState.CLOSED_YOUNG);
     }
 
     /** If the switch has chosen another inner port, a member side that has lost its client side may have had that one. */
@@ -201,7 +214,8 @@ public final class UserspaceNatTable implements NatTable {
         }
         ClientSide seen = packet.clientSide(before.translated(), lifetime(before));
         known.track(packet.fins());
-        ClientSide after = before.marked(seen.mark() & (CARRIED | CLOSED), 0)
+        ClientSide after = before.marked(seen.mark() & (CARRIED | CLOSED), RESET)
+                .marked(seen.wasReset() ? RESET : 0, 0)
                 .sentBy(seen.sender(), seen.port())
                 .expiringIn(known.isClosedInConntrack() ? CLOSED_POLICY_SECONDS : seen.secondsLeft());
         if (after.state() == ConnectionState.CLOSED_YOUNG) {
@@ -209,7 +223,13 @@ public final class UserspaceNatTable implements NatTable {
             if (closed.size() > CLOSED_MAX) {
                 closed.remove();
             }
-            index.remove(known);
+            if (after.wasReset()) {
+                index.set(known, after);
+                reset.add(known);
+                index.remove(reset.size() > RESET_MAX ? reset.remove() : null);
+            } else {
+                index.remove(known);
+            }
             changed.add(after);
             return;
         }
@@ -234,7 +254,7 @@ public final class UserspaceNatTable implements NatTable {
         ClientSide seen = (memberSide ? other : packet).clientSide(translated, 0);
         ClientSide client = seen.marked(REPORTING, 0).expiringIn(lifetime(seen));
         if (!client.state().isClosed()) {
-            boolean reused = index.byRequest(client.request())
+            boolean reused = current(client.request())
                     .filter(known -> known.entries() == Entries.INHERITED
                             || index.read(known).client().fins() != Fins.NONE)
                     .isPresent();
@@ -382,6 +402,13 @@ public final class UserspaceNatTable implements NatTable {
             requests.add(packets.write(connection, after.mark(), mask));
             index.set(known, after);
         }
+    }
+
+    @Override
+    public void awaitResponses(List<NatConnection> connections) throws DatapathException {
+        execute(connections.stream()
+                .<PacketInResponse>map(packets::awaitResponse)
+                .toList());
     }
 
     @Override

@@ -106,6 +106,7 @@ public final class SourceNatCodec {
                 .setSegment(copy.link())
                 .setTimeoutSeconds(Math.min(copy.seconds(), SECONDS_MAX))
                 .setFresh(copy.fresh())
+                .setReset(copy.reset())
                 .build();
     }
 
@@ -121,7 +122,8 @@ public final class SourceNatCodec {
                 new MacAddress(message.getSenderMac()),
                 message.getSegment(),
                 WireField.number("timeout_seconds", message.getTimeoutSeconds(), 1, SECONDS_MAX),
-                message.getFresh());
+                message.getFresh(),
+                message.getReset());
     }
 
     static ByteString toWire(Tuple tuple) {

@@ -299,6 +299,7 @@ final class PackageTable {
         sourceNat("copy", "context", "table", "peer");
         sourceNat("count", "context", "table", "copy");
         sourceNat("port", "context", "table");
+        sourceNat("probe", "context", "table", "peer", "copy", "count");
         sourceNat("query", "context", "table", "copy");
         sourceNat("reset", "context", "table", "peer", "copy", "query");
         sourceNat("upkeep", "context", "table", "peer", "affinity", "copy", "count");
