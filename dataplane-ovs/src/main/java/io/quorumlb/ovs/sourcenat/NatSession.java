@@ -140,7 +140,7 @@ final class NatSession implements AutoCloseable {
 
     /** Returns true while connections that a change has ended are being reset. */
     boolean isEnding() {
-        return !evictions.isIdle() || !resets.isIdle();
+        return !evictions.isIdle() || !resets.isIdle() || resets.repeatsSoon();
     }
 
     /** Returns true if something waits for a time. */
@@ -248,6 +248,7 @@ final class NatSession implements AutoCloseable {
         request.copies().forEach(probes::onCopy);
         if (request.isEmpty()) {
             probes.onPeerReturned();
+            resets.onPeerReturned();
         }
         List<Tuple> rejected = CopyStore.store(
                 context, request.copies().stream().map(this::corrected).toList(), announcer::checkNow);

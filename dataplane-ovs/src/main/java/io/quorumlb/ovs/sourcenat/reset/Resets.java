@@ -70,12 +70,14 @@ public final class Resets {
     /** The hops to members that the rules may no longer have. */
     private final LinkedHashMap<Integer, Hop> formerMembers = new LinkedHashMap<>();
 
+    private final Reminders reminders;
     private final List<PacketInResponse> output = new ArrayList<>();
     private long resumeAt;
 
     public Resets(NatContext context, Announcer.Sink peers) {
         this.context = context;
         this.peers = peers;
+        reminders = new Reminders(context, this::hop);
         resumeAt = context.now();
     }
 
@@ -94,6 +96,16 @@ public final class Resets {
         return endings.isEmpty();
     }
 
+    /** Returns true during the first reminders of an ended connection. */
+    public boolean repeatsSoon() {
+        return reminders.hasRecent();
+    }
+
+    /** See {@link Reminders#takeOver}. */
+    public void onPeerReturned() {
+        reminders.takeOver();
+    }
+
     /** Ends listed connections. */
     void end(List<ClientSide> clients) throws DatapathException {
         List<Optional<NatConnection>> connections = context.table().complete(clients);
@@ -109,7 +121,7 @@ public final class Resets {
             if (context.scope().listener(client.request()).isPresent()
                     && !context.scope().keeps(client)) {
                 // The client's ACK then passes the release meter, which unknown clients' packets do not use.
-                probeClient(ending, TcpHeader.SYN | TcpHeader.ACK);
+                probe(ending, End.CLIENT, TcpHeader.SYN | TcpHeader.ACK);
             } else {
                 deletions.add(client);
                 probeBoth(ending);
@@ -233,7 +245,9 @@ public final class Resets {
      */
     void reset(ReportedPacket packet, Tuple tuple) {
         TcpHeader tcp = packet.tcp();
-        Ending ending = deleted.get(tuple);
+        Ending ending = deleted.containsKey(tuple)
+                ? deleted.get(tuple)
+                : reminders.find(tuple).orElse(null);
         boolean fromMember = ending == null
                 ? context.scope().sources().contains(tuple.destination())
                 : tuple.equals(ending.connection().reply());
@@ -246,15 +260,17 @@ public final class Resets {
         if (ending == null || tcp.has(TcpHeader.SYN)) {
             return;
         }
-        ClientSide client = ending.connection().client();
-        if (fromMember && ending.isSilent(End.CLIENT)) {
-            output.add(context.scope().toClient(client).reset(client.request().reversed(), tcp.sequence()));
-        } else if (!fromMember && ending.isSilent(End.MEMBER)) {
-            toMember(client)
-                    .ifPresent(hop ->
-                            output.add(hop.reset(ending.connection().reply().reversed(), tcp.sequence())));
+        End sender = fromMember ? End.MEMBER : End.CLIENT;
+        End other = fromMember ? End.CLIENT : End.MEMBER;
+        if (ending.isSilent(other)) {
+            ending.expect(other, tcp.sequence());
+            hop(ending, other)
+                    .ifPresent(hop -> output.add(hop.reset(ending.sentBy(other).reversed(), tcp.sequence())));
         }
-        ending.onReset(fromMember ? End.MEMBER : End.CLIENT);
+        if (tcp.has(TcpHeader.ACK) && !tcp.has(TcpHeader.RST)) {
+            ending.expect(sender, tcp.acknowledgement());
+        }
+        ending.onReset(sender);
     }
 
     /** Sends the probes that are due, and the resets so far. */
@@ -269,12 +285,15 @@ public final class Resets {
                 case REPEATED -> {
                     deleted.remove(ending.connection().client().request(), ending);
                     deleted.remove(ending.connection().reply(), ending);
+                    reminders.add(ending);
                 }
+                case REMINDING -> throw new AssertionError(ending.connection());
             }
         }
         if (!undeleted.isEmpty()) {
             deleteSilent(undeleted);
         }
+        output.addAll(reminders.takeDue());
         List<PacketInResponse> requests = List.copyOf(output);
         output.clear();
         context.bridge().execute(requests);
@@ -297,6 +316,8 @@ public final class Resets {
                             deletions.add(client);
                             probeBoth(ending);
                             schedule(ending);
+                        } else {
+                            reminders.add(ending);
                         }
                     });
         }
@@ -305,36 +326,32 @@ public final class Resets {
 
     private void probeBoth(Ending ending) {
         index(ending);
-        probeClient(ending, TcpHeader.SYN | TcpHeader.ACK);
-        probeMember(ending, TcpHeader.SYN);
+        probe(ending, End.CLIENT, TcpHeader.SYN | TcpHeader.ACK);
+        probe(ending, End.MEMBER, TcpHeader.SYN);
     }
 
     private void repeat(Ending ending) {
-        if (ending.isSilent(End.CLIENT)) {
-            probeClient(ending, TcpHeader.ACK);
-        }
-        if (ending.isSilent(End.MEMBER)) {
-            probeMember(ending, TcpHeader.ACK);
+        for (End end : End.values()) {
+            if (ending.isSilent(end)) {
+                probe(ending, end, TcpHeader.ACK);
+            }
         }
         ending.advance(Phase.REPEATED);
         schedule(ending);
     }
 
-    private void probeClient(Ending ending, int flags) {
+    private void probe(Ending ending, End end, int flags) {
+        hop(ending, end)
+                .ifPresent(hop -> output.add(hop.probe(ending.sentBy(end).reversed(), flags)));
+    }
+
+    private Optional<Hop> hop(Ending ending, End end) {
         ClientSide client = ending.connection().client();
-        output.add(context.scope().toClient(client).probe(client.request().reversed(), flags));
-    }
-
-    private void probeMember(Ending ending, int flags) {
-        toMember(ending.connection().client())
-                .ifPresent(
-                        hop -> output.add(hop.probe(ending.connection().reply().reversed(), flags)));
-    }
-
-    private Optional<Hop> toMember(ClientSide client) {
-        return context.scope()
-                .toMember(client.member())
-                .or(() -> Optional.ofNullable(formerMembers.get(client.member())));
+        return end == End.CLIENT
+                ? Optional.of(context.scope().toClient(client))
+                : context.scope()
+                        .toMember(client.member())
+                        .or(() -> Optional.ofNullable(formerMembers.get(client.member())));
     }
 
     private void index(Ending ending) {
