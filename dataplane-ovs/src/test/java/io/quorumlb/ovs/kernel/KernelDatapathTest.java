@@ -19,10 +19,12 @@ import io.quorumlb.ovs.pipeline.sharedport.ReplyEntryPacketsTest;
 import io.quorumlb.ovs.pipeline.slot.SlotMarkPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.LowPortPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.PortReusePacketsTest;
+import io.quorumlb.ovs.pipeline.sourcenat.RandomSocketsPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatFailoverPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatPathPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatResetPacketsTest;
+import io.quorumlb.ovs.pipeline.sourcenat.SourceNatSocketsPacketsTest;
 import io.quorumlb.ovs.pipeline.tracking.ConnectionTablePacketsTest;
 import io.quorumlb.ovs.pipeline.tracking.SweepPacketsTest;
 import io.quorumlb.testing.Repository;
@@ -64,6 +66,7 @@ class KernelDatapathTest {
                 SourceNatPathPacketsTest.class,
                 SourceNatResetPacketsTest.class),
         SOURCE_PORTS(LowPortPacketsTest.class, PortReusePacketsTest.class),
+        SOURCE_NAT_SOCKETS(SourceNatSocketsPacketsTest.class, RandomSocketsPacketsTest.class),
         SLOT_MARK(KernelSlotMarksTest.class, SlotMarkPacketsTest.class),
         ADMISSION(
                 SourceFilterPacketsTest.class,

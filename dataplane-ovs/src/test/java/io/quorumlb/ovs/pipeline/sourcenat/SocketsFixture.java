@@ -6,12 +6,15 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.connection.OpenConnections.Count;
 import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.packet.TcpHeader;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.testbed.Conditions;
 import io.quorumlb.ovs.testbed.FlatFixture;
 import io.quorumlb.ovs.testbed.FlatHost;
 import io.quorumlb.ovs.testbed.FlatHost.Greeting;
+import io.quorumlb.ovs.testbed.FlatNetwork;
 import io.quorumlb.ovs.testbed.FlatNode;
 import io.quorumlb.ovs.testbed.FlatSocket;
 import io.quorumlb.ovs.testbed.TrackingFixture;
@@ -20,6 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 
@@ -28,9 +33,6 @@ import org.junit.jupiter.api.AfterEach;
  * whose source address they have.
  */
 abstract class SocketsFixture extends ThreeNodeFixture {
-    /** Longer than the time between two routine probes of a connection. */
-    static final Duration PROBE_PERIOD = Duration.ofMinutes(12);
-
     private static final int TCP_LISTENER = 1;
     private static int nextMemberPort = 9000;
 
@@ -104,6 +106,17 @@ abstract class SocketsFixture extends ThreeNodeFixture {
         return pair;
     }
 
+    /** Sends a stray reset, and waits until all nodes have closed the connection and opened it again. */
+    static void surviveStrayReset(Pair pair, FlatSocket sender, int sequence) {
+        Optional<Integer> before = net.nodes().stream()
+                .flatMap(node -> node.nat().copy(pair.port()).stream())
+                .map(NatCopy::stamp)
+                .max(Integer::compare);
+        sender.sendStray(TcpHeader.RST, sequence);
+        awaitEverywhere(
+                pair.port(), copy -> !copy.isClosed() && before.stream().allMatch(stamp -> copy.stamp() - stamp > 0));
+    }
+
     /** Returns the number of connections that each node counts; -1 for a node without counts. */
     static List<Long> counts() {
         return net.nodes().stream()
@@ -124,6 +137,28 @@ abstract class SocketsFixture extends ThreeNodeFixture {
 
     static void skip(Duration time) {
         net.nodes().forEach(node -> node.nat().skip(time));
+    }
+
+    /**
+     * Waits for a state that may need a probe, and meanwhile advances the controllers' clocks. The steps are further apart
+     * than the rounds of one check.
+     */
+    static void awaitSkipping(Callable<Boolean> condition, Callable<String> state) {
+        var skipAt = new AtomicLong(System.nanoTime());
+        Conditions.await(
+                () -> {
+                    if (condition.call()) {
+                        return true;
+                    }
+                    if (System.nanoTime() - skipAt.get() >= 0) {
+                        skip(Duration.ofSeconds(160));
+                        skipAt.set(System.nanoTime()
+                                + Duration.ofSeconds(FlatNetwork.SLOWNESS == 1 ? 3 : 6)
+                                        .toNanos());
+                    }
+                    return false;
+                },
+                state);
     }
 
     /** Returns the member's sockets, without those in TIME_WAIT. */

@@ -1,9 +1,23 @@
 package io.quorumlb.ovs.pipeline.sourcenat;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.packet.TcpHeader;
+import io.quorumlb.ovs.sourcenat.peer.NatCopy;
+import io.quorumlb.ovs.testbed.Conditions;
+import io.quorumlb.ovs.testbed.FlatHost;
+import io.quorumlb.ovs.testbed.FlatNode;
+import io.quorumlb.ovs.testbed.FlatSocket;
+import io.quorumlb.ovs.testbed.TrackingFixture;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The state of a source NAT connection follows its two sockets, although packets are lost, repeated or stray. */
 public class SourceNatSocketsPacketsTest extends SocketsFixture {
@@ -21,5 +35,181 @@ public class SourceNatSocketsPacketsTest extends SocketsFixture {
             moveVip(node);
             pair.assertWorks(5_000_000);
         }
+    }
+
+    @Test
+    void connectionThatTheMemberHasClosedCountsOnlyWhileItsClientSends() throws DatapathException {
+        serveFrom(net.member(1));
+        Pair uploading = open(net.client());
+        Pair lingering = open(net.client());
+        Pair unreachable = openCopied(net.farClient());
+        moveVip(2);
+
+        uploading.member().shutDown();
+        lingering.member().close();
+        unreachable.client().startLosing();
+        unreachable.member().close();
+
+        Conditions.await(
+                () -> {
+                    assertEquals(FlatHost.OK, uploading.client().transferTo(uploading.member(), 10));
+                    return counts().equals(List.of(1L, 1L, 1L));
+                },
+                () -> counts().toString());
+        awaitCounted(0);
+        assertEquals(FlatHost.OK, uploading.client().transferTo(uploading.member(), 10));
+        awaitCounted(1);
+    }
+
+    @Test
+    void socketThatOutlivesAStrayFinOfTheMemberCountsAgain() throws DatapathException {
+        serveFrom(net.member(1));
+        Pair pair = openCopied(net.client());
+        pair.member().sendStray(TcpHeader.FIN | TcpHeader.ACK, STRAY_SEQUENCE);
+        awaitEverywhere(pair.port(), NatCopy::memberFin);
+
+        awaitSkipping(
+                () -> net.node(3)
+                        .nat()
+                        .copy(pair.port())
+                        .filter(copy -> !copy.memberFin())
+                        .isPresent(),
+                () -> "the FIN stays");
+
+        awaitCounted(1);
+        pair.assertWorks(100);
+    }
+
+    @Test
+    void dataReopensAConnectionThatStrayFinsHaveClosed() throws DatapathException {
+        serveFrom(net.member(1));
+        Pair pair = openCopied(net.client());
+        pair.client().sendStray(TcpHeader.FIN | TcpHeader.ACK, STRAY_SEQUENCE);
+        pair.member().sendStray(TcpHeader.FIN | TcpHeader.ACK, STRAY_SEQUENCE);
+        awaitCounted(0);
+
+        pair.assertWorks(100);
+
+        awaitCounted(1);
+    }
+
+    /** The entries of a closed connection expire while the controller is away. A recent one gets another kind of probe. */
+    @ParameterizedTest
+    @CsvSource({"1, 150", "1, 0", "2, 150"})
+    void endsThatAControllerHasMissedLeaveTheCounts(int away, int seconds) throws DatapathException {
+        serveFrom(net.member(1));
+        Pair kept = open(net.client());
+        Pair finished = open(net.client());
+        Pair reset = openCopied(net.farClient());
+        moveVip(away);
+        skip(Duration.ofSeconds(seconds));
+        // The routine probes of this age must not find the ends.
+        Pair later = openCopied(net.client());
+        FlatNode node = net.node(away);
+        node.stopController();
+        finished.client().close();
+        assertEquals("EOFError", finished.member().read(1));
+        finished.member().close();
+        reset.client().reset();
+        Conditions.await(
+                () -> memberSockets().size() == 2, () -> memberSockets().toString());
+        node.ovs().appctl("dpctl/flush-conntrack");
+
+        install(node);
+
+        awaitCounted(2);
+        List.of(kept, later).forEach(pair -> pair.assertWorks(100));
+    }
+
+    @Test
+    void socketsThatVanishLeaveTheCounts() throws DatapathException {
+        serveFrom(net.member(1));
+        Pair kept = open(net.client());
+        Pair rebooted = open(net.client());
+        Pair abandoned = openCopied(net.farClient());
+        awaitCounted(3);
+
+        rebooted.member().vanish();
+        abandoned.client().vanish();
+
+        awaitSkipping(() -> counts().equals(List.of(1L, 1L, 1L)), () -> counts().toString());
+        assertEquals(1, memberSockets().size());
+        kept.assertWorks(100);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"IPV4, true, 1", "IPV6, true, 2", "IPV4, false, 2"})
+    void idleConnectionSurvivesAStrayReset(IpFamily tested, boolean fromClient, int node) throws DatapathException {
+        family = tested;
+        serveFrom(net.member(1));
+        Pair pair = openCopied(net.farClient());
+        moveVip(node);
+
+        surviveStrayReset(pair, fromClient ? pair.client() : pair.member(), STRAY_SEQUENCE);
+
+        awaitCounted(1);
+        moveVip(3);
+        pair.assertWorks(100);
+    }
+
+    @Test
+    void youngConnectionSurvivesAStrayReset() throws DatapathException {
+        serveFrom(net.member(1));
+        awaitCounted(0);
+        Pair pair = open(net.client());
+
+        pair.client().sendStray(TcpHeader.RST, STRAY_SEQUENCE);
+
+        awaitEverywhere(pair.port(), copy -> !copy.isClosed());
+        awaitCounted(1);
+    }
+
+    @Test
+    void memberThatHasMissedAResetGetsAnother() throws DatapathException {
+        serveFrom(net.member(1));
+        Pair pair = openCopied(net.client());
+
+        pair.client().sendStray(TcpHeader.RST, STRAY_SEQUENCE);
+        pair.client().vanish();
+
+        Conditions.await(() -> memberSockets().isEmpty(), () -> memberSockets().toString());
+        awaitCounted(0);
+    }
+
+    @Test
+    void duplicateSynLeavesTheStampSoThatThePeersLearnTheEnd() throws DatapathException {
+        serveFrom(net.member(1));
+        Pair pair = openCopied(net.client());
+        int stamp = net.node(1).nat().await(pair.port(), _ -> true).stamp();
+
+        pair.client().sendStray(TcpHeader.SYN, STRAY_SEQUENCE);
+        pair.assertWorks(100);
+        pair.client().reset();
+
+        awaitEverywhere(pair.port(), copy -> copy.isClosed() && copy.stamp() == stamp);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void endsThatWereUnreachableAreResetLater(boolean restart) throws DatapathException, InterruptedException {
+        serveFrom(net.member(1));
+        Pair pair = openCopied(net.client());
+        List<FlatSocket> ends = List.of(pair.client(), pair.member());
+        ends.forEach(FlatSocket::startLosing);
+        served = TrackingFixture.losing(served, List.of(MEMBER_1), List.of(MEMBER_1));
+        for (FlatNode node : net.nodes()) {
+            install(node);
+        }
+        awaitClosed(pair.port());
+        // Outlasts the first three probes.
+        Thread.sleep(Duration.ofSeconds(2));
+        if (restart) {
+            net.node(1).stopController();
+            install(net.node(1));
+        }
+
+        ends.forEach(FlatSocket::stopLosing);
+
+        ends.forEach(end -> assertEquals(RESET, end.read(1)));
     }
 }

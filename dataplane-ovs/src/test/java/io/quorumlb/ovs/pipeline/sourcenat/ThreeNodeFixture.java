@@ -90,6 +90,7 @@ abstract class ThreeNodeFixture {
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
         net = new FlatNetwork(directory, 3);
+        nextVip = 0;
         net.members().forEach(member -> member.serve(PORT));
     }
 
