@@ -19,6 +19,7 @@ import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.pipeline.SourceNatRules;
+import io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout;
 import io.quorumlb.ovs.sourcenat.context.NatScope;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.sourcenat.table.ClientSide;
@@ -217,6 +218,36 @@ class CopyStoreTest {
         store(open(4712, 80, 2000, 6), open(4711, 80, 2001, 7));
 
         assertEquals(List.of("4711>2001 7", "4712>2000 6"), connections());
+    }
+
+    @Test
+    void probedBitLeavesTheRestOfTheLabel() throws DatapathException, LinuxException {
+        NatCopy copy = open(4711, 80, 2000, 5);
+        store(copy);
+
+        table.awaitResponses(List.of(scope.connection(copy)));
+
+        try (var kernel = new ConntrackClient(() -> namespace.call(ConntrackSockets.LOCAL::open))) {
+            ConntrackEntry entry = kernel.execute(
+                            List.of(new ConntrackRequest.Get(ZONES.clientSide(), Tuples.toConntrack(copy.request()))))
+                    .getFirst()
+                    .entry()
+                    .orElseThrow();
+            assertEquals(ClientSideLayout.LABEL_HIGH_PROBED | copy.sender().value(), entry.labelHigh());
+        }
+        assertEquals(copy.sender(), clientSide(copy).sender());
+        assertEquals(List.of("4711>2000 5"), connections());
+    }
+
+    @Test
+    void peerThatListsAClosedConnectionAsOpenGetsItsEndAgain() throws DatapathException {
+        NatCopy open = open(4711, 80, 2000, 5);
+        store(open, withFins(open, true, true));
+        List<Tuple> repeated = new ArrayList<>();
+
+        var _ = CopyStore.store(table, scope, NOW, List.of(listed(open)), repeated::add);
+
+        assertEquals(List.of(open.request()), repeated);
     }
 
     @Test
