@@ -6,15 +6,14 @@ import platform
 import sys
 import time
 
-from kernel import fill, measure, ports, shared_link, stall
+from kernel import fill, measure, ports, shared_link
 from kernel.forwarders import FORWARDERS, Forwarder, Mode
 from kernel.measure import Row
 from kernel.network import through_forwarder
-from kernel.stand_in import stand_in
 from kernel.system import BenchError, check_clock, print_table, run
 from kernel.traffic import Traffic
 
-CLUSTER_MEASUREMENTS = ("shared-link", "fill", "stall", "ports")
+CLUSTER_MEASUREMENTS = ("shared-link", "fill", "ports")
 TITLES = {
     "cost": "Instructions",
     "profile": "Instructions per request by kernel function",
@@ -82,8 +81,6 @@ def main() -> int:
     if "fill" in (arguments.measure or []):
         # As 'lbnode setup' does. The limit is writable only in the initial network namespace, which the next step leaves.
         run(f"sysctl net.netfilter.nf_conntrack_max={1 << 20}")
-    if "stall" in (arguments.measure or []):
-        run(f"sysctl net.netfilter.nf_conntrack_buckets={stall.BUCKETS_MAX}")
     generator = measure.generator_cost()
     print(f"Linux {platform.release()}, {run('ovs-vswitchd --version').splitlines()[0]}")
     print(run("haproxy -v").split(" - ")[0])
@@ -103,9 +100,6 @@ def main() -> int:
         shared_link.report(generator)
     if "fill" in of_cluster:
         fill.report(fill.SIZES)
-    if "stall" in of_cluster:
-        with stand_in() as cluster:
-            stall.report(cluster, "million instructions")
     if "ports" in of_cluster:
         ports.report()
     return status

@@ -44,7 +44,7 @@ def _measure(cluster: StandIn, slow: Controller, misses_burst: bool) -> Row:
         time.sleep(RUNNING_SECONDS)
         before, reported, after = _lacking(cluster), owner.call("unprotected"), _lacking(cluster)
         if after >= BACKLOG_MIN and time.monotonic() > start + AGE_SECONDS:
-            # While the number is unknown, the controller responds with the complement of its lower bound.
+            # The response is negative while the number is unknown.
             if reported < 0:
                 unknown += 1
             else:
@@ -65,5 +65,5 @@ def report(cluster: StandIn) -> None:
 
 if __name__ == "__main__":
     with stand_in() as running:
-        stall.report(running, "ms")
+        stall.report(running)
         report(running)

@@ -3,7 +3,6 @@
 import ctypes
 import os
 import signal
-import statistics
 import sys
 import time
 from pathlib import Path
@@ -16,11 +15,11 @@ from kernel.system import LIBC, BenchError, checked, print_table
 
 COPIED = 20
 ENTRIES = 240_000
-# A node with 64 GiB sets this many.
-BUCKETS_MAX = 1 << 22
-# The period of the listings, with a margin.
-PERIOD_SECONDS = 11
-PERIODS = 3
+LISTINGS = 3
+# Shorter than the timeout of the entries. A slow listing lengthens the period.
+TRACE_SECONDS_MAX = 90
+# The numbers of the system calls on x86-64 with which a listing starts, reads and ends.
+SOCKET, RECVFROM, CLOSE = 41, 45, 3
 PTRACE_DETACH, PTRACE_SYSCALL, PTRACE_SEIZE, PTRACE_INTERRUPT, PTRACE_O_TRACESYSGOOD = 17, 24, 0x4206, 0x4207, 1
 WAIT_FOR_THREADS = 0x40000000
 SYSTEM_CALL_STOP = signal.SIGTRAP | 0x80
@@ -30,24 +29,35 @@ def _ptrace(request: int, thread: int, data: int = 0) -> None:
     checked(LIBC.ptrace(request, thread, None, ctypes.c_void_p(data)))
 
 
-def _system_calls(controller: Controller, seconds: float) -> list[int]:
-    """Returns the CPU time of each system call of the source NAT thread, in nanoseconds. Waiting for a CPU does not count."""
+def _longest_calls(controller: Controller) -> list[float]:
+    """Returns the longest system call of each listing, in milliseconds of CPU time. Waiting for a CPU does not count."""
     task = next(task for task in Path(f"/proc/{controller.process.pid}/task").iterdir() if (task / "comm").read_text() == "source-nat\n")
-    thread, stops, end = int(task.name), [], time.monotonic() + seconds
+    thread, end = int(task.name), time.monotonic() + TRACE_SECONDS_MAX
+    longest: list[float] = []
+    entered: int | None = None
+    listing: list[int] = []
+    dump_socket = -1
     _ptrace(PTRACE_SEIZE, thread, PTRACE_O_TRACESYSGOOD)
     _ptrace(PTRACE_INTERRUPT, thread)
     while True:
-        status = os.waitpid(thread, WAIT_FOR_THREADS)[1]
-        received = os.WSTOPSIG(status)
+        received = os.WSTOPSIG(os.waitpid(thread, WAIT_FOR_THREADS)[1])
         if received == SYSTEM_CALL_STOP:
             # The first file waits until the thread has left its CPU, which makes the second exact.
-            (task / "syscall").read_text()
-            stops.append(int((task / "schedstat").read_text().split()[0]))
+            number, argument = (int(field, 0) for field in (task / "syscall").read_text().split()[:2])
+            nanos = int((task / "schedstat").read_text().split()[0])
+            if entered is not None and (listing or number == SOCKET):
+                listing.append(nanos - entered)
+                if number == RECVFROM:
+                    dump_socket = argument
+                elif number == CLOSE and argument == dump_socket:
+                    longest.append(max(listing) / 1e6)
+                    listing, dump_socket = [], -1
+            entered = nanos if entered is None else None
         # The JVM needs its signals.
         forwarded = 0 if received & ~0x80 == signal.SIGTRAP else received
-        if time.monotonic() > end:
+        if len(longest) == LISTINGS or time.monotonic() > end:
             _ptrace(PTRACE_DETACH, thread, forwarded)
-            return [leaving - entering for entering, leaving in zip(stops[::2], stops[1::2])]
+            return longest
         _ptrace(PTRACE_SYSCALL, thread, forwarded)
 
 
@@ -57,13 +67,14 @@ def _measure(cluster: StandIn, entries: int) -> Row:
     cluster.send(batches(range(COPIED), HANDSHAKE))
     # A SYN alone raises no event, and its entries last for two minutes.
     cluster.send(batches(range(COPIED, entries // 2), (frames.FIRST,)))
-    longest = [max(_system_calls(cluster.controllers[0], PERIOD_SECONDS)) / 1e6 for _ in range(PERIODS)]
+    if len(longest := _longest_calls(cluster.controllers[0])) < LISTINGS:
+        raise BenchError(f"the controller made {len(longest)} listings in {TRACE_SECONDS_MAX} s")
     if (counts := cluster.entries())[0] < entries or min(counts) < 2 * COPIED:
         raise BenchError(f"the nodes have {counts} conntrack entries; expected {entries} on the first and {2 * COPIED} on the others")
-    return {"Median": statistics.median(longest), "Maximum": max(longest)}
+    return {"Lowest, ms": min(longest), "Highest, ms": max(longest)}
 
 
-def report(cluster: StandIn, unit: str) -> None:
+def report(cluster: StandIn) -> None:
     buckets = int(Path("/proc/sys/net/netfilter/nf_conntrack_buckets").read_text())
     rows = {f"{entries:,} entries": _measure(cluster, entries) for entries in (2 * COPIED, ENTRIES)}
-    print_table(f"Longest system call of {PERIODS} periods, {unit}; {buckets:,} buckets, {COPIED} copied connections", rows, ".1f")
+    print_table(f"Longest system call of {LISTINGS} listings; {buckets:,} buckets, {COPIED} copied connections", rows, ".1f")

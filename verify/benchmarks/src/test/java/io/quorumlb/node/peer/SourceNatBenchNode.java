@@ -182,7 +182,7 @@ public final class SourceNatBenchNode {
             }
             case "unprotected" -> {
                 NatStatus status = replicator.status();
-                return status.unknown().isPresent() ? -1 - status.unprotected() : status.unprotected();
+                return status.unknown().isPresent() ? -1 : status.unprotected();
             }
             case "peak-heap" -> {
                 return peakHeap.get();
