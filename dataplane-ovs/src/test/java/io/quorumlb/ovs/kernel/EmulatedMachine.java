@@ -30,6 +30,8 @@ public final class EmulatedMachine {
         Prerequisites.program("ovs-vswitchd");
         String java = System.getProperty("java.home");
         var command = new ArrayList<>(List.of(
+                "--cpus",
+                System.getenv().getOrDefault("QUORUMLB_MACHINE_CPUS", "1"),
                 "--show",
                 java,
                 "--show",
