@@ -37,7 +37,7 @@ class Case(NamedTuple):
     seconds: int = 40
 
     def __str__(self) -> str:
-        return (f"{self.rate:,} {'DNS' if self.udp else 'TCP'}/s, {'many' if self.clients == MANY else self.clients} clients"
+        return (f"{self.rate:,} {'DNS' if self.udp else 'TCP'}/s, clients: {'many' if self.clients == MANY else self.clients}"
                 f"{', tcp_rfc1337' * self.strict}{', without reuse' * (not self.reuse)}, 1:{self.scale}")
 
 

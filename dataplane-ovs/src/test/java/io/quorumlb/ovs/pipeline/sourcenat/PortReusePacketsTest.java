@@ -140,7 +140,7 @@ public class PortReusePacketsTest extends ThreeNodeFixture {
 
     private static boolean hasTimestamps(Connection connection) {
         String filter = "dport = :" + connection.greeting().clientPort();
-        return connection.server().namespace().run("ss", "-Htni", filter).matches("(?s).*\\sts\\s.*");
+        return connection.server().namespace().run("ss", "-Htnio", filter).matches("(?s).*\\sts\\s.*");
     }
 
     @Test
