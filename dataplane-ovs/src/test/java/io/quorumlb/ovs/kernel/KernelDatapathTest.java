@@ -66,7 +66,8 @@ class KernelDatapathTest {
                 SourceNatPathPacketsTest.class,
                 SourceNatResetPacketsTest.class),
         SOURCE_PORTS(LowPortPacketsTest.class, PortReusePacketsTest.class),
-        SOURCE_NAT_SOCKETS(SourceNatSocketsPacketsTest.class, RandomSocketsPacketsTest.class),
+        SOCKETS(SourceNatSocketsPacketsTest.class),
+        RANDOM_SOCKETS(RandomSocketsPacketsTest.class),
         SLOT_MARK(KernelSlotMarksTest.class, SlotMarkPacketsTest.class),
         ADMISSION(
                 SourceFilterPacketsTest.class,
