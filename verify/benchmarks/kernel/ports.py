@@ -95,7 +95,8 @@ def _measure(case: Case, wire: Host, node: Host, controller: Controller) -> dict
         _ip(f"address add {MEMBER}/24 dev eth0", f"neighbour add {SOURCE_ADDRESS} lladdr {SEGMENT_MAC} dev eth0")
         run(f"sysctl net.ipv4.tcp_rfc1337={case.strict:d}")
         with _attached(wire, "clients", ROUTER_MAC) as clients:
-            _ip("address add 10.20.0.254/24 dev eth0", "route add local 100.64.0.0/10 dev lo", f"neighbour add {SHARED_VIP} lladdr {SEGMENT_MAC} dev eth0")
+            _ip("address add 10.20.0.254/24 dev eth0", "route add local 100.64.0.0/10 dev lo",
+                f"neighbour add {SHARED_VIP} lladdr {SEGMENT_MAC} dev eth0")
             first, last = (FIRST_PORT + (port - FIRST_PORT) // case.scale for port in CLIENT_PORTS)
             run("sysctl -p -", f"net.ipv4.ip_local_port_range={first} {last}")
             time.sleep(3)

@@ -8,9 +8,13 @@ import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.pipeline.TestIntents;
+import io.quorumlb.ovs.testbed.Conditions;
 import io.quorumlb.ovs.testbed.FlatHost;
 import io.quorumlb.ovs.testbed.FlatNetwork;
+import io.quorumlb.ovs.testbed.PrivateSwitch;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -43,16 +47,22 @@ public class LowPortPacketsTest extends ThreeNodeFixture {
     @Test
     void clientGetsAHighPortIfNoLowOneIsFree() throws DatapathException {
         serve(pool(2));
+        if (PrivateSwitch.onKernel()) {
+            net.node(1).host().namespace().run("sysctl", "-qw", "net.netfilter.nf_conntrack_udp_timeout=1800");
+        }
         // Both datapaths give the ports below 512 only each other.
         for (int port = 1; port < 512; port++) {
             assertTrue(sourcePort(datagram(port)) < LOW_PORTS);
         }
 
-        String[] reply = net.client()
-                .result("udp", vip(), 80, 10, 20 * FlatNetwork.SLOWNESS, 500)
-                .split(" ", -1);
-        assertEquals(5, reply.length, reply[0]);
-        assertTrue(Integer.parseInt(reply[4]) >= LOW_PORTS, reply[4]);
+        // On the kernel datapath, a first datagram is lost if its copy overtakes it in an upcall.
+        var clientPort = new AtomicInteger();
+        var reply = new AtomicReference<>(FlatHost.TIMEOUT);
+        Conditions.await(() -> {
+            reply.set(net.client().result("udp", vip(), 80, 10, FlatNetwork.SLOWNESS, clientPort.incrementAndGet()));
+            return !FlatHost.TIMEOUT.equals(reply.get());
+        });
+        assertTrue(Integer.parseInt(String.valueOf(reply.get()).split(" ", -1)[4]) >= LOW_PORTS, reply.get());
     }
 
     @Test
