@@ -161,7 +161,7 @@ final class PortPlanner {
                     || isCrowded(destination, rate * hold(destination).toSeconds())) {
                 choose(destinations.listeners(destination), PortReuse.ANCHORS);
             }
-            if (supply.evicts() || isCrowded(destination, lasting)) {
+            if (supply.evicts() || isCrowded(destination, (double) lasting)) {
                 observe(destination, supply.evicts() ? lasting : used, Remedy.MORE_MEMBERS);
             } else {
                 observe(destination, used, kernel ? Remedy.NEWER_KERNEL : Remedy.KERNEL_DATAPATH);
@@ -205,7 +205,7 @@ final class PortPlanner {
                 // The operator has changed the source addresses.
                 peaks.remove(destination);
             }
-            if (isCrowded(destination, used)) {
+            if (isCrowded(destination, (double) used)) {
                 peaks.merge(
                         destination,
                         new Peak(current, now),
