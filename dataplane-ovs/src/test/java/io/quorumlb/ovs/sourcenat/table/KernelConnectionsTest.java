@@ -234,7 +234,7 @@ class KernelConnectionsTest {
             }
         }
 
-        long stored = sent - rejected.size();
+        long stored = (long) sent - rejected.size();
         assertEquals(2 * stored, namespace.call(KernelConntrack::entries));
         run(Duration.ofSeconds(1));
         assertEquals(stored, count(1).lasting());
