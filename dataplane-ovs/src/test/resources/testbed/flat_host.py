@@ -165,12 +165,14 @@ def echo(number, size, seconds):
         except OSError as failure:
             failures.append(failure)
 
-    background(send)
+    sender = threading.Thread(target=send, daemon=True)
+    sender.start()
     try:
         while left:
             left -= len(receive(sock, min(left, 65536)))
     except EOFError:
         # The sending thread may have consumed the connection's error.
+        sender.join(float(seconds))
         raise (failures[0] if failures else EOFError()) from None
 
 

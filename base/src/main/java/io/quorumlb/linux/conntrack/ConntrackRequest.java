@@ -30,6 +30,12 @@ public sealed interface ConntrackRequest {
             Optional<ConntrackEntry.TcpState> tcp)
             implements ConntrackRequest {}
 
+    /**
+     * Lets a SYN replace a TCP entry that a reset has closed. Otherwise Linux does that only if the entry's last packet was
+     * a reset from the SYN's sender. It has no effect on an open entry. Fails with ENOENT if there is none.
+     */
+    record AllowReopening(int zone, ConntrackTuple tuple) implements ConntrackRequest {}
+
     /** Deletes an entry. Fails with ENOENT if there is none. */
     record Delete(int zone, ConntrackTuple tuple) implements ConntrackRequest {}
 

@@ -29,6 +29,7 @@ final class RequestEncoder {
             case ConntrackRequest.Get get -> select(Ctnetlink.MSG_GET, 0, get.zone(), get.tuple());
             case ConntrackRequest.Create create -> create(create.entry());
             case ConntrackRequest.Update update -> update(update);
+            case ConntrackRequest.AllowReopening allowed -> allowReopening(allowed);
             case ConntrackRequest.Delete delete -> select(Ctnetlink.MSG_DELETE, 0, delete.zone(), delete.tuple());
         }
     }
@@ -101,6 +102,17 @@ final class RequestEncoder {
         if (update.tcp().isPresent()) {
             tcpState(update.tcp().get() == TcpState.CLOSED);
         }
+    }
+
+    private void allowReopening(ConntrackRequest.AllowReopening allowed) {
+        select(Ctnetlink.MSG_NEW, 0, allowed.zone(), allowed.tuple());
+        int protocols = out.startNested(Ctnetlink.CTA_PROTOINFO);
+        int tcp = out.startNested(Ctnetlink.CTA_PROTOINFO_TCP);
+        out.networkShortAttribute(
+                Ctnetlink.CTA_PROTOINFO_TCP_FLAGS_REPLY,
+                Ctnetlink.TCP_FLAG_CLOSE_INIT << Byte.SIZE | Ctnetlink.TCP_FLAG_CLOSE_INIT);
+        out.endAttribute(tcp);
+        out.endAttribute(protocols);
     }
 
     private void mark(Bits mark) {

@@ -12,6 +12,7 @@ import io.quorumlb.linux.conntrack.ConntrackEntry;
 import io.quorumlb.linux.conntrack.ConntrackEntry.TcpState;
 import io.quorumlb.linux.conntrack.ConntrackEvents;
 import io.quorumlb.linux.conntrack.ConntrackRequest;
+import io.quorumlb.linux.conntrack.ConntrackRequest.AllowReopening;
 import io.quorumlb.linux.conntrack.ConntrackRequest.Bits;
 import io.quorumlb.linux.conntrack.ConntrackRequest.Create;
 import io.quorumlb.linux.conntrack.ConntrackRequest.Delete;
@@ -75,12 +76,23 @@ public final class KernelNatTable implements NatTable {
 
     @Override
     public boolean poll(Consumer<ClientSide> changed) throws DatapathException {
+        // After a packet of the member, such as its response to a probe, the client's next SYN would keep the old
+        // member.
+        List<AllowReopening> reset = new ArrayList<>();
+        boolean complete;
         try {
-            return events.read(entry ->
-                    ClientSide.of(entry).filter(KernelNatTable::isReport).ifPresent(changed));
+            complete = events.read(entry -> {
+                Optional<ClientSide> event = ClientSide.of(entry).filter(KernelNatTable::isReport);
+                event.ifPresent(changed);
+                if (event.isPresent() && event.get().wasReset()) {
+                    reset.add(new AllowReopening(clientSide, entry.original()));
+                }
+            });
         } catch (LinuxException failed) {
             throw failure(failed);
         }
+        var _ = execute(reset);
+        return complete;
     }
 
     /**

@@ -292,6 +292,21 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
         }
     }
 
+    @Test
+    void clientThatTheMemberHasResetReachesAnotherMemberFromTheSamePort() throws DatapathException {
+        serve(pool(1));
+        Connection first = connect(net.client(), 80);
+        awaitCopied(first);
+        serve(drained());
+        first.server().abort(first.greeting());
+        assertEquals(RESET, net.client().hear(first.greeting()));
+        awaitClosed(first.port());
+        net.client().reset(first.greeting());
+
+        assertEquals(
+                "member2", connect(net.client(), 80, first.port()).greeting().server());
+    }
+
     /** No node sees the client's reset, as after a crash. The first SYN must pass, on the entries and on a copy. */
     @ParameterizedTest
     @CsvSource({"IPV4, 1", "IPV4, 2", "IPV6, 1", "IPV6, 2"})
