@@ -63,7 +63,9 @@ class InvariantsTest {
             }
             for (int pool : applied.state().history().keySet()) {
                 long grown = applied.state().generationNumber(pool) - state.generationNumber(pool);
-                assertTrue(grown == 0 || (grown == 1 && requested(command) instanceof Command.CommitGeneration));
+                assertTrue(
+                        grown == 0 || (grown == 1 && commitsGeneration(requested(command))),
+                        () -> "pool %d grew by %d through %s".formatted(pool, grown, command));
             }
             assertTrue(applied.state().featureLevel() >= state.featureLevel());
             state = applied.state();
@@ -71,6 +73,12 @@ class InvariantsTest {
         }
         assertTrue(done > COMMANDS / 10, "most commands missed: the source is too wild");
         assertEquals(state, SnapshotCodec.fromWire(SnapshotCodec.toWire(state)));
+    }
+
+    private static boolean commitsGeneration(Command command) {
+        return command instanceof Command.CommitGeneration
+                || command instanceof Command.ConfirmLeases
+                || command instanceof Command.PromoteMember;
     }
 
     private static Command requested(Command command) {

@@ -172,8 +172,12 @@ class ObjectRevisionTest {
                 state,
                 StateMachine.apply(state, label(ObjectKind.MEMBER, name, "a")).state());
         var changes = ClusterChanges.between(before, state);
-        assertEquals(1, changes.size(), changes::toString);
-        assertInstanceOf(ClusterChange.MemberChanged.class, changes.getFirst());
+        // The copies of the member in linked pools get its labels too.
+        long copies = before.model().pools().values().stream()
+                .filter(pool -> pool.follows(name.substring(0, name.indexOf('/'))))
+                .count();
+        assertEquals(1 + copies, changes.size(), changes::toString);
+        changes.forEach(change -> assertInstanceOf(ClusterChange.MemberChanged.class, change));
         var missing = assertInstanceOf(
                 Outcome.Rejected.class,
                 StateMachine.apply(state, label(ObjectKind.LISTENER, "nowhere", "a"))
