@@ -72,7 +72,7 @@ class DryRunCommandsTest {
             listener create x 10.99.0.12:80 --pool mail --member-port 26 | create listener x
             listener when-empty smtp reject                | when_empty
             service set wiki --rise 3 --connection-rate 5  | max_new_connections_per_second 1000 -> 5
-            service set wiki --client-connection-rate 7    | max_new_connections_per_second_per_client 0 -> 7
+            service set wiki --client-connection-rate 7    | max_new_connections_per_second_per_client (none) -> 7
             member add web/be5 10.20.0.9                   | address 10.20.0.9:8080
             member add --pool web 10.20.0.9:81             | create member web/10.20.0.9
             listener delete smtp                           | delete listener smtp
