@@ -41,6 +41,9 @@ final class Ending {
     private Phase phase = Phase.RELEASING;
     private long dueAt;
 
+    /** A peer has restarted before the reminders began, so this node sends them whichever has the source address. */
+    private boolean takenOver;
+
     Ending(NatConnection connection) {
         this.connection = connection;
     }
@@ -78,6 +81,14 @@ final class Ending {
     /** Returns the addresses and ports of the packets that an end sends. */
     Tuple sentBy(End end) {
         return end == End.CLIENT ? connection.client().request() : connection.reply();
+    }
+
+    void takeOver() {
+        takenOver = true;
+    }
+
+    boolean isTakenOver() {
+        return takenOver;
     }
 
     void waitUntil(long time) {

@@ -136,6 +136,7 @@ final class Reminders {
     private boolean isSentHere(Round round) {
         IpAddress source = round.ending.connection().reply().destination();
         return round.addedIn != peerReturns
+                || round.ending.isTakenOver()
                 || context.scope().respondsFor(source)
                 || !context.scope().sources().contains(source);
     }

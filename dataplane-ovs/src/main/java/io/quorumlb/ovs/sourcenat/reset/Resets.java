@@ -103,6 +103,7 @@ public final class Resets {
 
     /** See {@link Reminders#takeOver}. */
     public void onPeerReturned() {
+        endings.forEach(Ending::takeOver);
         reminders.takeOver();
     }
 
