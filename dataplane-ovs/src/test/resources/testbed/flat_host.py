@@ -26,6 +26,7 @@ release ID                                  closes a connection in order, withou
 vanish ID                                   deletes a socket without a packet
 deafen ID                                   discards the packets that a socket receives
 undeafen ID                                 ends that
+drops ID                                    prints the number of packets that the socket has discarded
 stray ID FLAGS SEQUENCE                     sends a segment with the addresses and ports of a connection
 udp ADDRESS PORT BYTES SECONDS [SOURCE_PORT]  sends a datagram; prints 0 and the server's greeting
 ping ADDRESS SECONDS                        sends an echo request
@@ -54,6 +55,7 @@ IP_FREEBIND = 15
 IPV6_MTU = 24
 SO_ATTACH_FILTER = 26
 SO_DETACH_FILTER = 27
+SO_MEMINFO = 55
 TCP_REPAIR = 19
 # How long "resolve" listens for further responses after the expected ones.
 SETTLE_SECONDS = 0.3 * float(os.environ.get("SLOWNESS", "1"))
@@ -279,6 +281,10 @@ def deafen(number):
     connections[int(number) - 1].setsockopt(socket.SOL_SOCKET, SO_ATTACH_FILTER, program)
 
 
+def drops(number):
+    return str(struct.unpack("9I", connections[int(number) - 1].getsockopt(socket.SOL_SOCKET, SO_MEMINFO, 36))[8])
+
+
 def undeafen(number):
     connections[int(number) - 1].setsockopt(socket.SOL_SOCKET, SO_DETACH_FILTER, 0)
 
@@ -371,7 +377,7 @@ COMMANDS = {"serve": serve, "open": open_connection, "echo": echo, "close": clos
             "finish": finish, "speak": speak, "abort": abort, "hangup": hangup, "hear": hear, "resolve": resolve,
             "linger": linger, "respond": respond, "shut": shut, "drain": drain, "send": send, "mtu": mtu, "from": open_from, "visit": visit,
             "listen": listen, "accepted": accepted, "write": write, "read": read, "release": release, "vanish": vanish,
-            "deafen": deafen, "undeafen": undeafen, "stray": stray}
+            "deafen": deafen, "undeafen": undeafen, "drops": drops, "stray": stray}
 for line in sys.stdin:
     command, *words = line.split()
     try:

@@ -37,6 +37,11 @@ public record FlatSocket(FlatHost host, int id) {
         host.succeed("deafen", id);
     }
 
+    /** Returns the number of packets that the socket has discarded so far. */
+    public int lost() {
+        return Integer.parseInt(host.result("drops", id));
+    }
+
     public void stopLosing() {
         host.succeed("undeafen", id);
     }

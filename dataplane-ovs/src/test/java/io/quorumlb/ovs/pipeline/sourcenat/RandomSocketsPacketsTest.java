@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.packet.TcpHeader;
+import io.quorumlb.ovs.testbed.Conditions;
 import io.quorumlb.ovs.testbed.FlatHost;
 import io.quorumlb.ovs.testbed.FlatNode;
 import io.quorumlb.ovs.testbed.FlatSocket;
 import io.quorumlb.testing.SeededTest;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -92,7 +92,7 @@ public class RandomSocketsPacketsTest extends SocketsFixture {
     private int vipNode = 1;
 
     @SeededTest(20)
-    void stateFollowsTheSockets(long number) throws DatapathException, InterruptedException {
+    void stateFollowsTheSockets(long number) throws DatapathException {
         long seed = Long.getLong("sockets.firstSeed", 0) + number;
         // The first values of neighbouring seeds are alike.
         random.setSeed(new Random(seed).nextLong());
@@ -109,7 +109,7 @@ public class RandomSocketsPacketsTest extends SocketsFixture {
         }
     }
 
-    private void run() throws DatapathException, InterruptedException {
+    private void run() throws DatapathException {
         family = pick(List.of(IpFamily.values()));
         serveFrom(pick(servers()));
         history.add("%s to %s".formatted(family, member.name()));
@@ -141,7 +141,7 @@ public class RandomSocketsPacketsTest extends SocketsFixture {
                 () -> "the nodes count %s, and the member has %s".formatted(counts(), memberSockets()));
     }
 
-    private void take(Step step) throws DatapathException, InterruptedException {
+    private void take(Step step) throws DatapathException {
         int node = 1 + random.nextInt(3);
         End end = pick(List.of(End.values()));
         int sequence = random.nextInt();
@@ -216,19 +216,20 @@ public class RandomSocketsPacketsTest extends SocketsFixture {
         }
     }
 
-    private void close(Live connection, End end, Closing closing) throws InterruptedException {
+    private void close(Live connection, End end, Closing closing) {
         history.add("  %s of %d closes: %s".formatted(end, connection.pair.port(), closing));
         live.remove(connection);
         FlatSocket first = connection.socket(end);
         FlatSocket second = connection.socket(end.other());
         switch (closing) {
             case ORDERLY, REPEATED_FIN, UNANSWERED_FIN -> {
+                int lost = second.lost();
                 if (closing != Closing.ORDERLY) {
                     second.startLosing();
                 }
                 first.close();
                 if (closing == Closing.REPEATED_FIN) {
-                    Thread.sleep(Duration.ofMillis(300));
+                    Conditions.await(() -> connection.shut.contains(end) || second.lost() > lost);
                     second.stopLosing();
                 }
                 if (closing == Closing.UNANSWERED_FIN) {

@@ -191,7 +191,7 @@ public class SourceNatSocketsPacketsTest extends SocketsFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void endsThatWereUnreachableAreResetLater(boolean restart) throws DatapathException, InterruptedException {
+    void endsThatWereUnreachableAreResetLater(boolean restart) throws DatapathException {
         serveFrom(net.member(1));
         Pair pair = openCopied(net.client());
         List<FlatSocket> ends = List.of(pair.client(), pair.member());
@@ -201,8 +201,8 @@ public class SourceNatSocketsPacketsTest extends SocketsFixture {
             install(node);
         }
         awaitClosed(pair.port());
-        // Outlasts the first three probes.
-        Thread.sleep(Duration.ofSeconds(2));
+        // Each node probes the client three times before the reminders begin.
+        Conditions.await(() -> pair.client().lost() >= 3 * net.nodes().size());
         if (restart) {
             net.node(1).stopController();
             install(net.node(1));
