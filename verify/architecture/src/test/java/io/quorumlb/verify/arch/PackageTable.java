@@ -285,6 +285,7 @@ final class PackageTable {
                         "ovs.flow",
                         "ovs.hash",
                         "ovs.openflow",
+                        "ovs.ovsdb",
                         "ovs.packet",
                         "ovs.connection",
                         "ovs.pipeline",
@@ -394,6 +395,7 @@ final class PackageTable {
                 .with(PROTOBUF, "com.google.rpc", GRPC, SLF4J);
         shell(
                         "node.doctor",
+                        "ovs.sourcenat.port",
                         "node.announce",
                         "node.limits",
                         "ovs.neighbour",
