@@ -151,7 +151,8 @@ public final class NatReplicator implements AutoCloseable {
         long start = nanoTime.getAsLong();
         Optional<Duration> pause = open.step();
         counts = open.open();
-        status = open.status();
+        // A session that only repeats resets has nothing to protect, and its peers may have closed theirs.
+        status = active ? open.status() : NatStatus.closed(Unknown.STARTING, context.totals());
         steppedAt = start;
         Duration delay = open.isWaiting() ? WAITING_DELAY : POLL_DELAY;
         return pause.filter(time -> time.compareTo(delay) < 0)
