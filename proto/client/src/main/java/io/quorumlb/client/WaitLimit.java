@@ -85,6 +85,10 @@ public final class WaitLimit {
         long start = System.nanoTime();
         try {
             return operation.run(Math.clamp(remaining().plusNanos(999_999).toMillis(), 1, Integer.MAX_VALUE));
+        } catch (SocketTimeoutException e) {
+            // Socket.connect measures whole milliseconds of the wall clock, so it can time out early.
+            waitedNanos.ifPresent(waited -> waited.addAndGet(TimeUnit.NANOSECONDS.convert(remaining())));
+            throw e;
         } finally {
             count(start);
         }
