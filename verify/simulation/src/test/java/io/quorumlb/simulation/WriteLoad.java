@@ -120,7 +120,7 @@ final class WriteLoad {
 
     private void await(Duration bound, String otherwise, Predicate<SimNode> done) {
         long end = world.now() + bound.toNanos();
-        while (!world.nodes().stream().allMatch(done)) {
+        while (!world.forwarders().stream().allMatch(done)) {
             if (world.now() > end) {
                 throw new InvariantViolation(
                         Invariant.HEALTH_CHANGES_UNDER_WRITE_LOAD,
