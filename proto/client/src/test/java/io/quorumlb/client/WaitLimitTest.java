@@ -16,18 +16,22 @@ class WaitLimitTest {
 
     @Test
     void socketThatTimesOutEarlyUsesUpExactlyItsLimit() {
-        assertThrows(SocketTimeoutException.class, () -> attempt.await(_ -> {
-            throw new SocketTimeoutException();
-        }));
+        assertThrows(
+                SocketTimeoutException.class,
+                () -> attempt.await(_ -> {
+                    throw new SocketTimeoutException();
+                }));
         assertTrue(attempt.isExpired());
         assertEquals(Duration.ofHours(2), request.remaining());
     }
 
     @Test
     void otherErrorLeavesTheRemainingTime() {
-        assertThrows(ConnectException.class, () -> attempt.await(_ -> {
-            throw new ConnectException();
-        }));
+        assertThrows(
+                ConnectException.class,
+                () -> attempt.await(_ -> {
+                    throw new ConnectException();
+                }));
         assertFalse(attempt.isExpired());
     }
 }
