@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.pipeline.nat;
 
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
@@ -48,7 +49,7 @@ public final class NatFlows {
         SortedMap<Integer, SharedPorts> byPort = new TreeMap<>();
         SortedMap<Integer, Set<ReplySource>> covered = new TreeMap<>();
         listeners.stream()
-                .filter(listener -> listener.handover().isPresent())
+                .filter(ServedListener::reachesOtherPools)
                 .forEach(listener -> covered.put(listener.id(), coveredElsewhere(pool, listener)));
         for (ServedMember member : pool.members()) {
             SharedPorts shared = byPort.computeIfAbsent(member.port(), port -> new SharedPorts(pool, port, listeners));
@@ -75,14 +76,14 @@ public final class NatFlows {
     }
 
     /**
-     * Returns the replies that another pool of a listener's handover translates. A server may be a member of several,
+     * Returns the replies that another {@code nat} pool of a listener translates. A server may be a member of several,
      * but a flow can belong to only one: the listener's own pool, or else the one with the lowest ID.
      */
     private Set<ReplySource> coveredElsewhere(ServedPool pool, ServedListener listener) {
-        return intent.pools().stream()
-                .filter(other -> pool.id() != listener.poolId()
-                        && listener.reaches(other.id())
-                        && (other.id() == listener.poolId() || other.id() < pool.id()))
+        return listener.pools().stream()
+                .filter(id -> pool.id() != listener.poolId() && (id == listener.poolId() || id < pool.id()))
+                .flatMap(id -> intent.pool(id).stream())
+                .filter(other -> other.forwarding() == Forwarding.NAT)
                 .flatMap(other -> other.members().stream())
                 .map(member -> ReplySource.of(listener, member))
                 .collect(Collectors.toSet());

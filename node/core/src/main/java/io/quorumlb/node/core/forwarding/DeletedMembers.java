@@ -116,23 +116,18 @@ final class DeletedMembers {
         List<ReplyKey> own = keys(cluster, pool.id(), departed);
         if (otherFamily
                 || own.stream()
-                        .anyMatch(key ->
-                                taken.overlapping(key).stream().anyMatch(other -> conflicts(cluster, key, other)))) {
+                        .anyMatch(key -> taken.overlapping(key).stream().anyMatch(other -> conflicts(key, other)))) {
             return false;
         }
         own.forEach(taken::add);
         return true;
     }
 
-    /** A member that is deleted and re-created keeps its connections, in its pool or in another of a listener's handover. */
-    private static boolean conflicts(ClusterState cluster, ReplyKey departed, ReplyKey other) {
+    /** A member that is deleted and re-created keeps its connections, in its pool or in another pool of its listener. */
+    private static boolean conflicts(ReplyKey departed, ReplyKey other) {
         boolean recreated = departed.member().poolId() == other.member().poolId()
                 && departed.member().key().equals(other.member().key());
-        return !recreated
-                && !(departed.hasSameListener(other)
-                        && cluster.handovers()
-                                .listeners()
-                                .containsKey(other.listener().id()));
+        return !recreated && !departed.hasSameListener(other);
     }
 
     /** Only NAT matches replies by the member's address and port, so the other modes have no keys. */

@@ -13,6 +13,7 @@ import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.maglev.SlotTable;
+import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
@@ -97,6 +98,21 @@ class DeletedMembersTest {
                 "web", "p2", new Member(0, 0, 0, "be1", MemberKey.parse("10.20.0.2:8080"), 1, AdminState.ENABLED)));
         int created = model().member(ClusterFixture.WEB, "be1").orElseThrow().id();
         var pools = List.of(pool(ClusterFixture.WEB, member(1, "10.20.0.2:8080"), member(created, "10.20.0.2:8080")));
+        assertEquals(List.of(1, created), ids(withoutConflicts(log.state(), pools)));
+    }
+
+    @Test
+    void deletedMemberStaysWhenItsServerJoinsTheFallbackPool() {
+        log.operator(new Command.DeleteMember("web", "be1"));
+        log.operator(new Command.CreateMember(
+                "api", "p2", new Member(0, 0, 0, "be1", MemberKey.parse("10.20.0.2:8080"), 1, AdminState.ENABLED)));
+        String listener =
+                model().listenersReaching(ClusterFixture.WEB).getFirst().name();
+        log.operator(new Command.SetWhenEmpty(listener, new EmptyPolicy.FallbackPool("api")));
+        assertEquals(1, model().listenersReaching(API).size());
+        int created = model().member(API, "be1").orElseThrow().id();
+        var pools = List.of(
+                pool(ClusterFixture.WEB, member(1, "10.20.0.2:8080")), pool(API, member(created, "10.20.0.2:8080")));
         assertEquals(List.of(1, created), ids(withoutConflicts(log.state(), pools)));
     }
 
