@@ -137,9 +137,6 @@ public final class SourcePortSwitch {
 
     private void setShortTimeout(ConntrackZones zones) throws DatapathException {
         OptionalLong current = OptionalLong.of(session());
-        if (policySession.equals(current)) {
-            return;
-        }
         SortedMap<String, Integer> policy = new TreeMap<>();
         for (String state : List.of("udp_first", "udp_single", "udp_multiple")) {
             policy.put(state, Math.toIntExact(ShortZoneFlows.TIMEOUT.toSeconds()));
@@ -147,6 +144,11 @@ public final class SourcePortSwitch {
         List<Integer> pair = List.of(zones.shortClientSide(), zones.shortMemberSide());
         try (var database = ZonePolicyEditor.open(
                 bridge.runDirectory().resolve("db.sock"), DatapathType.SYSTEM, bridge.timeout())) {
+            SortedMap<Integer, ZonePolicyEditor.Policy> found = database.read();
+            if (policySession.equals(current)
+                    && pair.stream().map(found::get).allMatch(new ZonePolicyEditor.Policy(policy, true)::equals)) {
+                return;
+            }
             // From 3.3, the switch ignores the first policy that it reads for a zone, also after a restart.
             database.set(pair, new TreeMap<>(Map.of("udp_first", 1)));
             database.set(pair, policy);

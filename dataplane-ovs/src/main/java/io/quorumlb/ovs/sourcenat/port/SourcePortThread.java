@@ -68,6 +68,7 @@ public final class SourcePortThread implements AutoCloseable {
     private final Thread thread =
             Thread.ofPlatform().daemon().name("source-ports").unstarted(this::run);
     private final PortPlanner planner = new PortPlanner();
+    private final ShortTimeoutCheck shortTimeout = new ShortTimeoutCheck(ConntrackSockets.LOCAL, System.nanoTime());
     private volatile Status status = new Status(OptionalDouble.empty(), List.of(), new TreeMap<>(), Optional.empty());
     private @Nullable NatScope scope;
     private @Nullable Destinations destinations;
@@ -154,7 +155,10 @@ public final class SourcePortThread implements AutoCloseable {
         if (kernel) {
             apply(current.intent(), plan, changed);
         }
-        publish(OptionalDouble.of(planner.usage()), Optional.empty());
+        Optional<String> problem = plan.containsValue(PortReuse.SHORT_TIMEOUT)
+                ? shortTimeout.problem(current.intent().zones().shortMemberSide(), System.nanoTime())
+                : Optional.empty();
+        publish(problem.isEmpty() ? OptionalDouble.of(planner.usage()) : OptionalDouble.empty(), problem);
     }
 
     private SortedMap<Integer, PortReuse> plan(SourceNatRules current, Destinations known) throws DatapathException {

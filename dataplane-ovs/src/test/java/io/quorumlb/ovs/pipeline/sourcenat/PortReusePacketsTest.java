@@ -237,6 +237,18 @@ public class PortReusePacketsTest extends ThreeNodeFixture {
                 .contains(net.member(2).name()));
     }
 
+    @Test
+    @EnabledIfSystemProperty(named = "quorumlb.datapath", matches = "system")
+    void deletedTimeoutPolicyIsRestored() throws DatapathException {
+        start(pool(1), DNS_MEMBER_PORT);
+        crowdDns();
+        PrivateSwitch ovs = net.node(1).ovs();
+        ovs.vsctl("del-zone-tp", "system", "zone=" + ZONES.shortMemberSide());
+        Conditions.await(() -> ovs.list("list-zone-tp", "system")
+                .lines()
+                .anyMatch(zone -> zone.contains(":" + ZONES.shortMemberSide()) && zone.contains("udp_single=5")));
+    }
+
     @ParameterizedTest
     @EnumSource
     @EnabledIfSystemProperty(named = "quorumlb.datapath", matches = "system")
