@@ -41,6 +41,7 @@ public final class EmulatedMachine {
                 "env",
                 "SLOWNESS=8",
                 java + "/bin/java",
+                "-ea",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-Dquorumlb.datapath=system",
