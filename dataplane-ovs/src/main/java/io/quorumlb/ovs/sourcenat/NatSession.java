@@ -90,7 +90,7 @@ final class NatSession implements AutoCloseable {
         clients = new ClientRecorder(context);
         activity = new ActivityScan(context, clients, announcer);
         backlog = new BacklogScan(context, announcer);
-        recovery = new RecoveryScan(context, announcer, clients);
+        recovery = new RecoveryScan(context, announcer, this::onRecovered);
         refresh = new RefreshScan(context, announcer, peers, counts);
         operatorResets = new ResetScan(context, resets);
         queries = new ConnectionQueries(context, announcer);
@@ -207,6 +207,11 @@ final class NatSession implements AutoCloseable {
 
     private void onReport(ClientSide client) {
         clients.onReport(client);
+        probes.onReport(client);
+    }
+
+    private void onRecovered(ClientSide client) {
+        clients.onListed(client);
         probes.onReport(client);
     }
 

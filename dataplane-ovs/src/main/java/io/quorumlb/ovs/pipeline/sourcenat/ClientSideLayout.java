@@ -14,7 +14,7 @@ public final class ClientSideLayout {
     /** Both FIN bits. */
     public static final int CLOSED = CLIENT_FIN | MEMBER_FIN;
 
-    /** With {@link #COPIED}: this node has opened the connection. */
+    /** With {@link #COPIED}: this node has opened the connection. Without it: a SYN has followed a complete handshake. */
     public static final int OPENED_HERE = 1 << 26;
 
     /** The entry translates a connection. The member side's mark has only this bit. */

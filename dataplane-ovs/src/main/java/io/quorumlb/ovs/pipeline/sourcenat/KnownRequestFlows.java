@@ -11,6 +11,7 @@ import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COUNTED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.MEMBER_FIN;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.OPENED_HERE;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.RESET;
 import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatFlows.COOKIE;
 import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.CHECK;
@@ -180,15 +181,28 @@ final class KnownRequestFlows {
         Match syn = marked(TcpFlags.syn(family), 0, 0);
         if (intent.datapath() == DatapathType.SYSTEM) {
             upkeep(UpkeepPriority.RETRY, inState(syn, NEW, 0), Stage.RETRY.set());
+        } else {
+            // A listing of this datapath cannot tell a handshake from an idle connection that has had a duplicate SYN.
+            for (int missing : List.of(CLIENT_FIN, MEMBER_FIN)) {
+                restart(
+                        UpkeepPriority.SYN_AFTER_HANDSHAKE,
+                        marked(TcpFlags.syn(family), CARRIED, missing),
+                        OPENED_HERE);
+            }
         }
         upkeep(
                 UpkeepPriority.DUPLICATE_SYN,
                 inState(marked(TcpFlags.syn(family), COPIED, CLOSED), 0, NEW),
                 PATH.on(CHECK).set());
+        restart(UpkeepPriority.REUSED_PORT, syn, 0);
+    }
+
+    /** Makes a SYN return an answered entry to its handshake, with the given mark bits. */
+    private void restart(Priority priority, Match syn, int bits) {
         upkeep(
-                UpkeepPriority.REUSED_PORT,
+                priority,
                 inState(syn, 0, NEW),
-                SourceNatState.commit(zone, SourceNatState.mark(0, CARRIED | COPIED | COUNTED | CLOSED)),
+                SourceNatState.commit(zone, SourceNatState.mark(bits, CARRIED | COPIED | COUNTED | CLOSED)),
                 PATH.on(CHECK).set());
     }
 

@@ -98,6 +98,9 @@ final class Priorities {
         /** A SYN for a copied connection without a FIN. */
         static final Priority DUPLICATE_SYN = Priority.of(UPKEEP, 210);
 
+        /** Userspace datapath: a SYN for any other connection that is established and not closed. */
+        static final Priority SYN_AFTER_HANDSHAKE = Priority.of(UPKEEP, 205);
+
         /** A retransmitted SYN. */
         static final Priority RETRY = Priority.of(UPKEEP, 200);
 

@@ -39,6 +39,9 @@ public final class Announcer {
 
     private static final int CHECKS_PER_STEP = 1024;
 
+    /** The entries must outlast the probes that tell a stray reset from a real one. */
+    private static final int RESET_CHECK_SECONDS = 4;
+
     /** Receives the copies for all peers. */
     @FunctionalInterface
     public interface Sink {
@@ -219,7 +222,10 @@ public final class Announcer {
         for (NatConnection connection : connections) {
             ClientSide client = connection.client();
             // Conntrack has seen only one of the two FINs.
-            if (client.state().isClosed() && client.secondsLeft() > NatTable.CLOSED_SECONDS) {
+            boolean tooLate = client.state().isClosed() && client.secondsLeft() > NatTable.CLOSED_SECONDS;
+            // A starting controller finds a reset late, and still has to check it.
+            boolean tooEarly = client.wasReset() && client.secondsLeft() < RESET_CHECK_SECONDS;
+            if (tooLate || tooEarly) {
                 closed.add(new Change(client, client.expiringIn(context.scope().closedSeconds(connection.reply()))));
             }
             sink.add(context.scope().copy(connection, true), first.contains(client.request()), client.is(OPENED_HERE));

@@ -1,6 +1,7 @@
 package io.quorumlb.ovs.sourcenat.copy;
 
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.RESET;
 
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
@@ -162,8 +163,10 @@ public final class CopyStore {
         if (merged.state().isClosed()) {
             // Each half of the end may have passed another node.
             if (!local.state().isClosed()) {
-                changes.add(new Change(local, merged.expiringIn(scope.closedSeconds(copy.reply()))));
-            } else if (!copy.fresh() && !copy.isClosed()) {
+                ClientSide closed = merged.marked(copy.reset() ? RESET : 0, 0);
+                changes.add(new Change(local, closed.expiringIn(scope.closedSeconds(copy.reply()))));
+            } else if (!copy.fresh() && (!copy.isClosed() || (local.wasReset() && !copy.reset()))) {
+                // The peer has missed the end, or has restarted and forgotten that it was a reset, which may be stray.
                 onNewer.accept(local.request());
             }
         } else if (copy.fresh()) {

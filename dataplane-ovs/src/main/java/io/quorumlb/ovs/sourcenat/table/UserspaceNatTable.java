@@ -4,6 +4,7 @@ import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.KNOWN;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.OPENED_HERE;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.REPORTING;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.RESET;
 
@@ -146,11 +147,20 @@ public final class UserspaceNatTable implements NatTable {
                             new NatConnection(client.expiringIn(left), Tuples.of(entry.reply())),
                             Entries.OWN,
                             Fins.NONE);
+                    if (client.state() == ConnectionState.CLOSED_YOUNG) {
+                        index.byRequest(client.request()).ifPresent(this::keepForCheck);
+                    }
                 }
             });
         }
         long end = nanoTime.getAsLong();
         reloadAt = end + Math.min(RELOAD_INTERVAL_MAX, (end - start) * RELOAD_INTERVAL_PER_LISTING_TIME);
+    }
+
+    /** Keeps a young connection in the index after its reset, which may be stray. */
+    private void keepForCheck(Known known) {
+        reset.add(known);
+        index.remove(reset.size() > RESET_MAX ? reset.remove() : null);
     }
 
     private static boolean isClosed(ConntrackEntry entry) {
@@ -159,8 +169,9 @@ public final class UserspaceNatTable implements NatTable {
 
     /** The switch lists a connection as established from its SYN-ACK on, which a SYN flood gets too. */
     private static boolean wasReported(ClientSide client) {
+        boolean pastHandshake = client.is(CARRIED) || client.is(OPENED_HERE) || !client.is(REPORTING);
         return client.state().isCopied()
-                || (client.state() == ConnectionState.YOUNG && (client.is(CARRIED) || !client.is(REPORTING)));
+                || (pastHandshake && (client.state() == ConnectionState.YOUNG || client.wasReset()));
     }
 
     private int lifetime(ClientSide client) {
@@ -225,8 +236,7 @@ public final class UserspaceNatTable implements NatTable {
             }
             if (after.wasReset()) {
                 index.set(known, after);
-                reset.add(known);
-                index.remove(reset.size() > RESET_MAX ? reset.remove() : null);
+                keepForCheck(known);
             } else {
                 index.remove(known);
             }

@@ -4,7 +4,6 @@ import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.OPENED_HERE;
 
 import io.quorumlb.ovs.install.DatapathException;
-import io.quorumlb.ovs.sourcenat.affinity.ClientRecorder;
 import io.quorumlb.ovs.sourcenat.context.NatContext;
 import io.quorumlb.ovs.sourcenat.context.Scan;
 import io.quorumlb.ovs.sourcenat.copy.Announcer;
@@ -14,6 +13,7 @@ import io.quorumlb.ovs.sourcenat.table.NatTable;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** Finds the connections whose reports the controller has missed: before its start, or because a queue overflowed. */
 public final class RecoveryScan extends Scan {
@@ -21,15 +21,16 @@ public final class RecoveryScan extends Scan {
     private static final long PAUSE_MIN = TimeUnit.SECONDS.toNanos(2);
 
     private final Announcer announcer;
-    private final ClientRecorder clients;
+    private final Consumer<ClientSide> observer;
     private boolean needed = true;
     private long startedAt;
     private long nextAt;
 
-    public RecoveryScan(NatContext context, Announcer announcer, ClientRecorder clients) {
+    /** Creates the scan, which also shows each connection to an observer. */
+    public RecoveryScan(NatContext context, Announcer announcer, Consumer<ClientSide> observer) {
         super(context);
         this.announcer = announcer;
-        this.clients = clients;
+        this.observer = observer;
         nextAt = context.now();
     }
 
@@ -58,7 +59,7 @@ public final class RecoveryScan extends Scan {
     @Override
     protected void visit(List<ClientSide> batch) {
         for (ClientSide client : batch) {
-            clients.onListed(client);
+            observer.accept(client);
             if (client.state().isCopied()) {
                 if (client.fins() != Fins.NONE || (client.is(CARRIED) && !client.is(OPENED_HERE))) {
                     announcer.checkNow(client.request());

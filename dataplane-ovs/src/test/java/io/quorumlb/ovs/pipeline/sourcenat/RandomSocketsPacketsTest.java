@@ -45,6 +45,7 @@ public class RandomSocketsPacketsTest extends SocketsFixture {
         HALF_CLOSE,
         CLOSE,
         STRAY_RESET,
+        STRAY_RESET_WITHOUT_CONTROLLER,
         STRAY_FIN,
         STRAY_SYN,
         STRAY_ACK
@@ -179,6 +180,14 @@ public class RandomSocketsPacketsTest extends SocketsFixture {
                 startControllers();
                 awaitOpenCopies(connection);
                 surviveStrayReset(connection.pair, connection.socket(end), sequence);
+            }
+            case STRAY_RESET_WITHOUT_CONTROLLER -> {
+                startControllers();
+                awaitOpenCopies(connection);
+                net.node(node).stopController();
+                passStray(connection.pair, connection.socket(end), TcpHeader.RST, sequence);
+                install(net.node(node));
+                awaitOpenCopies(connection);
             }
             case STRAY_FIN -> {
                 // With FINs in both directions, only data shows that an idle connection lives.

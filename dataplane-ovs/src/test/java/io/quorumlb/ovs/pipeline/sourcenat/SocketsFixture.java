@@ -106,6 +106,16 @@ abstract class SocketsFixture extends ThreeNodeFixture {
         return pair;
     }
 
+    /** Sends a stray segment, and waits until it has passed the switches. That needs no controller. */
+    static void passStray(Pair pair, FlatSocket sender, int flags, int sequence) {
+        FlatSocket receiver = sender.equals(pair.client()) ? pair.member() : pair.client();
+        int lost = receiver.lost();
+        receiver.startLosing();
+        sender.sendStray(flags, sequence);
+        Conditions.await(() -> receiver.lost() > lost);
+        receiver.stopLosing();
+    }
+
     /** Sends a stray reset, and waits until all nodes have closed the connection and opened it again. */
     static void surviveStrayReset(Pair pair, FlatSocket sender, int sequence) {
         Optional<Integer> before = net.nodes().stream()

@@ -10,9 +10,11 @@ import io.quorumlb.ovs.testbed.Conditions;
 import io.quorumlb.ovs.testbed.FlatHost;
 import io.quorumlb.ovs.testbed.FlatNode;
 import io.quorumlb.ovs.testbed.FlatSocket;
+import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.ovs.testbed.TrackingFixture;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -152,6 +154,61 @@ public class SourceNatSocketsPacketsTest extends SocketsFixture {
         pair.assertWorks(100);
     }
 
+    /** Node 1 has the source address. The flush stands for a long absence, in which the closed entries expire. */
+    @ParameterizedTest
+    @CsvSource({"1, 1, false", "1, 1, true", "2, 1, false", "2, 1, true", "2, 2, false", "2, 2, true"})
+    void idleConnectionSurvivesAStrayResetWhileAControllerIsDown(int vipNode, int away, boolean expired)
+            throws DatapathException {
+        serveFrom(net.member(1));
+        Pair pair = openCopied(net.client());
+        moveVip(vipNode);
+        net.node(away).stopController();
+        passStray(pair, pair.client(), TcpHeader.RST, STRAY_SEQUENCE);
+        if (vipNode != away) {
+            net.node(3).nat().await(pair.port(), NatCopy::isClosed);
+        }
+        if (expired) {
+            net.node(vipNode).ovs().appctl("dpctl/flush-conntrack");
+        }
+        install(net.node(away));
+        awaitRecovered(pair);
+    }
+
+    @Test
+    void checkOfAStrayResetSurvivesARestartOfItsController() throws DatapathException {
+        serveFrom(net.member(1));
+        Pair pair = openCopied(net.client());
+        moveVip(2);
+        // The first controller cannot finish its check, however slowly it stops.
+        pair.member().startLosing();
+        pair.client().sendStray(TcpHeader.RST, STRAY_SEQUENCE);
+        net.node(1).nat().await(pair.port(), NatCopy::isClosed);
+        net.node(1).stopController();
+        pair.member().stopLosing();
+        install(net.node(1));
+        awaitRecovered(pair);
+    }
+
+    /** The kernel would expire the entries after 10 s, which a start on the emulated machine can take. */
+    @Test
+    @Tag(PrivateSwitch.USERSPACE_ONLY)
+    void startingControllerChecksAStrayResetOfAConnectionWithoutACopy() throws DatapathException {
+        serveFrom(net.member(1));
+        net.node(1).stopController();
+        Pair pair = open(net.client());
+        passStray(pair, pair.client(), TcpHeader.RST, STRAY_SEQUENCE);
+        install(net.node(1));
+        awaitRecovered(pair);
+    }
+
+    /** The connection is idle until all nodes have it again, because data would reopen it. */
+    private void awaitRecovered(Pair pair) {
+        awaitEverywhere(pair.port(), copy -> !copy.isClosed());
+        awaitCounted(1);
+        moveVip(3);
+        pair.assertWorks(100);
+    }
+
     @Test
     void youngConnectionSurvivesAStrayReset() throws DatapathException {
         serveFrom(net.member(1));
@@ -174,6 +231,23 @@ public class SourceNatSocketsPacketsTest extends SocketsFixture {
 
         Conditions.await(() -> memberSockets().isEmpty(), () -> memberSockets().toString());
         awaitCounted(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void startingControllerFindsAnIdleConnectionAfterADuplicateSyn(boolean halfClosed) throws DatapathException {
+        serveFrom(net.member(1));
+        net.node(1).stopController();
+        Pair pair = open(net.client());
+        if (halfClosed) {
+            pair.client().shutDown();
+            assertEquals("EOFError", pair.member().read(1));
+        }
+        // A later ACK of the client would report the connection again.
+        Conditions.await(() -> memberSockets().getFirst().matches("\\S+\\s+\\d+\\s+0\\s.*"));
+        passStray(pair, pair.client(), TcpHeader.SYN, STRAY_SEQUENCE);
+        install(net.node(1));
+        awaitCounted(1);
     }
 
     @Test
