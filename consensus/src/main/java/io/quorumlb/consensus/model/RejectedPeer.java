@@ -38,6 +38,8 @@ public record RejectedPeer(PeerRejectionReason reason, String port, String addre
     private static final List<String> ABORTED_BY_PEER = List.of(
             "Received fatal alert: ",
             "Unexpected plaintext alert received: ",
+            // With ChaCha20, the JDK reports only the length of such an alert.
+            "Insufficient buffer remaining for AEAD cipher fragment (2)",
             "Received close_notify during handshake");
 
     /**

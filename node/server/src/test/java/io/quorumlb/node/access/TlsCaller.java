@@ -9,6 +9,7 @@ import io.quorumlb.text.Pem;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.security.GeneralSecurityException;
@@ -53,6 +54,24 @@ public final class TlsCaller {
     public static void distrusting(InetSocketAddress port, TestCa ca, String alias) throws Exception {
         try (SSLSocket socket = socket(port, new KeyManager[] {key(ca, alias)}, new TrustManager[0])) {
             assertThrows(SSLException.class, socket::startHandshake);
+        }
+    }
+
+    /** Cancels a handshake before it has read the response, as a client of a paused node does, and waits for the end. */
+    public static void cancelling(InetSocketAddress port, String suite) throws Exception {
+        SSLEngine engine = SSLContext.getDefault().createSSLEngine();
+        engine.setUseClientMode(true);
+        var parameters = new SSLParameters(new String[] {suite});
+        parameters.setApplicationProtocols(new String[] {"h2"});
+        engine.setSSLParameters(parameters);
+        var records = ByteBuffer.allocate(2 * engine.getSession().getPacketBufferSize());
+        engine.wrap(ByteBuffer.allocate(0), records);
+        engine.closeOutbound();
+        engine.wrap(ByteBuffer.allocate(0), records);
+        try (var socket = new Socket(port.getAddress(), port.getPort())) {
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.getOutputStream().write(records.array(), 0, records.position());
+            var _ = socket.getInputStream().readAllBytes();
         }
     }
 

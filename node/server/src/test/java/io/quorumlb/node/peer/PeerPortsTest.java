@@ -142,6 +142,8 @@ class PeerPortsTest {
     @ValueSource(strings = {"raft", "peer"})
     void handshakeAbortedByPeerIsNotReported(String port) throws Exception {
         TlsCaller.distrusting(address(port), ca, "n2");
+        TlsCaller.cancelling(address(port), "TLS_AES_128_GCM_SHA256");
+        TlsCaller.cancelling(address(port), "TLS_CHACHA20_POLY1305_SHA256");
         TlsCaller.plainText(address(port));
         assertRefused(port, PeerRejectionReason.PLAIN_TEXT, "the peer uses plaintext, but this node requires TLS");
     }
