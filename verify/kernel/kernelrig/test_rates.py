@@ -33,7 +33,7 @@ def admitted(client: Host, target: Target) -> int:
         for connection in connections:
             with suppress(OSError):
                 opened += bool(connection.getpeername())
-        return opened
+    return opened
 
 
 def query(client: Host, target: Target, ports: range) -> Counter[str]:
