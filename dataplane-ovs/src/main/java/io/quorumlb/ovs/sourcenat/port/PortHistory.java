@@ -12,8 +12,9 @@ final class PortHistory {
      * The connections that opened in one interval.
      *
      * @param lasting the connections that were open at its end
+     * @param shortLived whether they got the short timeout, and with it the ports of another zone
      */
-    record Sample(long from, long until, long opened, long lasting) {}
+    record Sample(long from, long until, long opened, long lasting, boolean shortLived) {}
 
     private final ArrayDeque<Sample> samples = new ArrayDeque<>();
     private long opened;
@@ -32,6 +33,14 @@ final class PortHistory {
 
     long opened() {
         return opened;
+    }
+
+    /** Returns those of the opened connections that have the ordinary timeout. */
+    long openedWithOrdinaryTimeout() {
+        return samples.stream()
+                .filter(sample -> !sample.shortLived())
+                .mapToLong(Sample::opened)
+                .sum();
     }
 
     /** Returns the older connections that were open when the history began. Even if they have closed since, they hold a port. */

@@ -54,6 +54,9 @@ final class PortPlanner {
     private final SortedMap<Destination, Peak> peaks = new TreeMap<>();
     private double usage;
 
+    /** The destinations for which the last plan has chosen the short timeout. */
+    private final Set<Destination> shortLived = new HashSet<>();
+
     /** Returns the rate below which a destination needs no history: it takes a tenth of the ports in 100 s. */
     static double negligibleRate(PortSupply supply) {
         return supply.ports() / 1000.0;
@@ -71,7 +74,12 @@ final class PortPlanner {
             if (count >= negligible) {
                 histories
                         .computeIfAbsent(destination, _ -> new PortHistory())
-                        .add(new PortHistory.Sample(from, now, count, lasting.getOrDefault(destination, 0L)));
+                        .add(new PortHistory.Sample(
+                                from,
+                                now,
+                                count,
+                                lasting.getOrDefault(destination, 0L),
+                                shortLived.contains(destination)));
             }
         });
     }
@@ -89,6 +97,7 @@ final class PortPlanner {
             long now) {
         var round = new Round(rules, destinations, supply, now);
         usage = 0;
+        shortLived.clear();
         Set<Destination> active = new HashSet<>(histories.keySet());
         active.addAll(lasting.keySet());
         for (Destination destination : active) {
@@ -171,8 +180,9 @@ final class PortPlanner {
         /** The two pairs of zones allocate ports independently, so all listeners of a destination must use the same. */
         void planUdp(Destination destination, PortHistory history, long lasting) {
             double rate = history.rate(now);
-            long used = Math.max(lasting, history.opened());
-            if (!isCrowded(destination, used + LOOKAHEAD_SECONDS * rate)) {
+            long used = Math.max(lasting, history.openedWithOrdinaryTimeout());
+            long demand = Math.max(lasting, history.opened());
+            if (!isCrowded(destination, demand + LOOKAHEAD_SECONDS * rate)) {
                 observe(destination, used, Remedy.SHORTER_UDP_TIMEOUT);
                 return;
             }
@@ -181,6 +191,7 @@ final class PortPlanner {
                 observe(destination, used, Remedy.SHORTER_UDP_TIMEOUT);
             } else if (kernel) {
                 choose(listeners, PortReuse.SHORT_TIMEOUT);
+                shortLived.add(destination);
                 observe(destination, Math.round(rate * ShortZoneFlows.TIMEOUT.toSeconds()), Remedy.MORE_MEMBERS);
             } else {
                 observe(destination, used, Remedy.KERNEL_DATAPATH);

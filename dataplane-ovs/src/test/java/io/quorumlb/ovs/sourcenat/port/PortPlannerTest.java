@@ -179,6 +179,8 @@ class PortPlannerTest {
         listeners.add(listener(3, Protocol.UDP, 443));
 
         assertFalse(run(DNS, 5000, 1).containsKey(DNS));
+        assertEquals(List.of(), remedies(), "the short flows hold no ports");
+        var _ = run(DNS, 5000, 3);
         assertEquals(List.of(Remedy.SHORTER_UDP_TIMEOUT), remedies());
     }
 

@@ -303,7 +303,7 @@ final class PackageTable {
         sourceNat("probe", "context", "table", "peer", "copy", "count");
         sourceNat("query", "context", "table", "copy");
         sourceNat("reset", "context", "table", "peer", "copy", "query");
-        sourceNat("upkeep", "context", "table", "peer", "affinity", "copy", "count");
+        sourceNat("upkeep", "context", "table", "peer", "copy", "count");
         shell("ovs.sourcenat", with(new String[] {"ovs.sourcenat"}, OUTSIDE_SOURCE_NAT))
                 .with(SLF4J);
         shell("simulated.log", "consensus.log", "consensus.machine", "consensus.model", "consensus.wire", "proto.v1");
