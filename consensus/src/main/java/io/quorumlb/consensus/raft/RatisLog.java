@@ -132,12 +132,17 @@ public final class RatisLog implements ReplicatedLog {
                 leadership,
                 submissions,
                 membership);
+        var emptyLog = new EmptyLogGate(settings.start(), stateMachine::hasEntries, isFirstLog);
+        // The port opens before the start is complete, so the first requests wait; see ListenerTimer.
+        var started = new CompletableFuture<Boolean>();
         authenticator = new RaftPortAuthenticator(
-                settings,
-                tls,
-                new EmptyLogGate(settings.start(), stateMachine::hasEntries, isFirstLog),
-                rejectionListener);
-        server = RatisServers.start(settings, tuning, READ_TIMEOUT, stateMachine, tls, authenticator);
+                settings, tls, sender -> started.join() && emptyLog.test(sender), rejectionListener);
+        try {
+            server = RatisServers.start(settings, tuning, READ_TIMEOUT, stateMachine, tls, authenticator);
+            started.complete(true);
+        } finally {
+            started.complete(false);
+        }
         storedCommitIndex = commitIndex();
         leadershipTransfer = new RaftLeadershipTransfer(settings, server, stateMachine, submissions, threads);
         elections = new ElectionGate(settings, submissions);

@@ -74,6 +74,7 @@ final class RatisServers {
         }
         try {
             server.start();
+            ListenerTimer.stop(server.getDivision(groupId(settings)));
             return server;
         } catch (IOException | RuntimeException e) {
             close(server);
