@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.install;
 
+import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.CopyKind;
 import io.quorumlb.ovs.connection.StoredClient;
@@ -18,8 +19,10 @@ public final class TableMerge {
 
     private final ConnectionTable table;
     private final long tag;
-    private final BitSet carriedConnections = new BitSet();
-    private final BitSet carriedEntries = new BitSet();
+    private final BitSet knownConnections = new BitSet();
+
+    /** The entries that the other switch can have for the known connections, unless their ports were reused. */
+    private final BitSet expectedEntries = new BitSet();
 
     /** Creates a merge that keeps the entries of the connections that this switch carries. */
     public TableMerge(ConnectionTable table, long tag) {
@@ -68,26 +71,46 @@ public final class TableMerge {
     public void distrustExistingEntries() throws DatapathException {
         int parts = table.parts();
         for (int part = 0; part < parts; part++) {
-            established(
-                    table,
-                    part,
-                    batch -> batch.forEach(entry -> {
-                        if (entry.is(ConnectionEntry.CARRIED) && !entry.is(ConnectionEntry.CLOSED)) {
-                            carriedConnections.set(connectionHash(entry));
-                            carriedEntries.set(entryHash(entry));
-                        }
-                    }));
+            table.stream(part, batch -> batch.forEach(stored -> expect(stored.entry())));
+        }
+    }
+
+    /** A connection can only go from open to closed, and one that has ended is not transferred. */
+    private void expect(ConnectionEntry entry) {
+        if (!entry.is(ConnectionEntry.ESTABLISHED)) {
+            return;
+        }
+        knownConnections.set(connectionHash(entry));
+        if (!entry.is(ConnectionEntry.CLOSED)) {
+            expectedEntries.set(entryHash(entry, false));
+        }
+        if (!entry.hasEnded()) {
+            expectedEntries.set(entryHash(entry, true));
         }
     }
 
     /** Writes some of the other switch's entries. */
     public void write(List<ConnectionEntry> entries) throws DatapathException {
-        Map<Boolean, List<ConnectionEntry>> byConflict = entries.stream()
-                .collect(Collectors.partitioningBy(entry -> !entry.isClient()
-                        && carriedConnections.get(connectionHash(entry))
-                        && !carriedEntries.get(entryHash(entry))));
-        table.receive(tag, CopyKind.OPEN, byConflict.getOrDefault(true, List.of()));
+        Map<Boolean, List<ConnectionEntry>> byConflict =
+                entries.stream().collect(Collectors.partitioningBy(this::reusesPort));
+        List<ConnectionEntry> reused = byConflict.getOrDefault(true, List.of());
+        table.receive(tag, CopyKind.OPEN, reused);
+        table.receive(
+                tag,
+                CopyKind.CLOSE,
+                reused.stream()
+                        .filter(entry -> entry.is(ConnectionEntry.CLOSED))
+                        .toList());
         table.restore(tag, byConflict.getOrDefault(false, List.of()));
+    }
+
+    private boolean reusesPort(ConnectionEntry entry) {
+        boolean closed = entry.is(ConnectionEntry.CLOSED);
+        // A closed UDP flow has lost its shared member port to another listener, and must not take it back.
+        return !entry.isClient()
+                && !(closed && entry.protocol() == Protocol.UDP)
+                && knownConnections.get(connectionHash(entry))
+                && !expectedEntries.get(entryHash(entry, closed));
     }
 
     private static int connectionHash(ConnectionEntry entry) {
@@ -98,8 +121,9 @@ public final class TableMerge {
                         entry.protocol().number())));
     }
 
-    private static int entryHash(ConnectionEntry entry) {
-        return spread(mix(connectionHash(entry), Objects.hash(entry.member(), entry.labelHigh(), entry.labelLow())));
+    private static int entryHash(ConnectionEntry entry, boolean closed) {
+        return spread(
+                mix(connectionHash(entry), Objects.hash(entry.member(), entry.labelHigh(), entry.labelLow(), closed)));
     }
 
     private static int mix(int one, int other) {
