@@ -222,8 +222,17 @@ public final class TwoNodes implements AutoCloseable {
 
     /** Returns a pool of some of the members. */
     public static ServedPool pool(IpFamily family, int id, List<Integer> memberIds) {
+        return pool(family, id, memberIds, 0);
+    }
+
+    /** Returns a pool of both servers whose members have IDs of their own. */
+    public static ServedPool twin(IpFamily family, int id) {
+        return pool(family, id, BOTH, 100);
+    }
+
+    private static ServedPool pool(IpFamily family, int id, List<Integer> memberIds, int idOffset) {
         List<TableMember> members = memberIds.stream()
-                .map(member -> TableMember.full(member, new MemberKey(member(family, member), 8080), 10))
+                .map(member -> TableMember.full(member + idOffset, new MemberKey(member(family, member), 8080), 10))
                 .toList();
         SlotTable table = SlotTable.build(PoolDefinition.of(HashAlgoVersion.V2, id, SLOTS, members));
         return TestIntents.pool(

@@ -38,6 +38,6 @@ class ConnectionsTest {
     @Test
     @Tag("long")
     void establishedConnectionsSurviveInManyMoreWorlds() {
-        RunSummary.require(Stream.concat(CONNECTIONS.from(6, 55, 3), CONNECTIONS.seeds(3, 4, 105)));
+        RunSummary.require(Stream.concat(CONNECTIONS.from(6, 55, 3), CONNECTIONS.seeds(3, 4, 105, 1798678851759L)));
     }
 }

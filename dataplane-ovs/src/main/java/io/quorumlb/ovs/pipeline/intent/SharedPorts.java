@@ -1,6 +1,7 @@
 package io.quorumlb.ovs.pipeline.intent;
 
 import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
@@ -12,6 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Groups the listeners that lead to the same ports of a member. The member's replies do not reveal which of them the
@@ -24,17 +27,31 @@ public final class SharedPorts {
 
     private record Ports(Protocol transport, PortRange range) {}
 
+    private record Server(IpAddress address, int port) {
+        static Server of(ServedMember member) {
+            return new Server(member.address(), member.port());
+        }
+    }
+
     /**
-     * Groups the listeners for those members of a pool that have one port.
+     * Groups the listeners for the servers that have one port and the same pools.
      *
+     * @param pools in the order of their IDs
      * @param ownPort the members' own port
-     * @param reaching all listeners that reach the pool
+     * @param reaching all listeners that reach one of the pools
      */
-    public SharedPorts(ServedPool pool, int ownPort, List<ServedListener> reaching) {
+    private SharedPorts(List<ServedPool> pools, int ownPort, List<ServedListener> reaching) {
         this.ownPort = ownPort;
-        List<Integer> order = pool.tracking().listenerOrder();
+        List<Integer> order = pools.stream()
+                .flatMap(pool -> pool.tracking().listenerOrder().stream())
+                .toList();
+        // A listener that reaches all the pools may have had the port to itself in one, and connections without
+        // entries.
         reaching.stream()
-                .sorted(Comparator.<ServedListener>comparingInt(
+                .sorted(Comparator.<ServedListener>comparingLong(listener -> pools.stream()
+                                .filter(pool -> !listener.reaches(pool.id()))
+                                .count())
+                        .thenComparingInt(
                                 listener -> order.contains(listener.id()) ? order.indexOf(listener.id()) : order.size())
                         .thenComparingInt(ServedListener::id))
                 .forEach(listener -> ports(listener, ownPort)
@@ -43,19 +60,76 @@ public final class SharedPorts {
                                 .add(listener)));
     }
 
-    /** Returns true if any of the listeners that reach a pool share a member port. */
+    /**
+     * Returns the groups for each member of a pool. A listener may reach the same server through another pool, from which it
+     * was deleted; that pool's listeners then share the port too.
+     *
+     * @param reaching all listeners that reach the pool
+     */
+    public static Function<ServedMember, SharedPorts> byMember(
+            SwitchIntent intent, ServedPool pool, List<ServedListener> reaching) {
+        Map<Server, List<Integer>> otherPools = new HashMap<>();
+        reaching.stream()
+                .filter(ServedListener::reachesOtherPools)
+                .flatMap(listener -> listener.pools().stream())
+                .distinct()
+                .flatMap(id -> intent.pool(id).stream())
+                .filter(other -> other.id() != pool.id() && other.forwarding() == Forwarding.NAT)
+                .forEach(other -> other.members()
+                        .forEach(member -> otherPools
+                                .computeIfAbsent(Server.of(member), _ -> new ArrayList<>())
+                                .add(other.id())));
+        record Key(int port, List<Integer> otherPools) {}
+        Map<Key, SharedPorts> groups = new HashMap<>();
+        return member -> groups.computeIfAbsent(
+                new Key(member.port(), otherPools.getOrDefault(Server.of(member), List.of())), key -> {
+                    if (key.otherPools().isEmpty()) {
+                        return new SharedPorts(List.of(pool), key.port(), reaching);
+                    }
+                    List<ServedPool> pools = Stream.concat(Stream.of(pool.id()), key.otherPools().stream())
+                            .distinct()
+                            .sorted()
+                            .flatMap(id -> intent.pool(id).stream())
+                            .toList();
+                    return new SharedPorts(
+                            pools,
+                            key.port(),
+                            intent.listeners().stream()
+                                    .filter(listener -> pools.stream().anyMatch(one -> listener.reaches(one.id())))
+                                    .toList());
+                });
+    }
+
+    /** Returns true if one of the listeners that reach a pool shares a member's port, with a listener of any pool. */
+    public static boolean affect(SwitchIntent intent, ServedPool pool, List<ServedListener> reaching) {
+        return groups(intent, pool, reaching)
+                .anyMatch(shared -> !reaching.stream().allMatch(shared::alone));
+    }
+
+    private static Stream<SharedPorts> groups(SwitchIntent intent, ServedPool pool, List<ServedListener> reaching) {
+        boolean mayShare = reaching.size() > 1 || reaching.stream().anyMatch(ServedListener::reachesOtherPools);
+        return pool.forwarding() == Forwarding.NAT && mayShare
+                ? pool.members().stream().map(byMember(intent, pool, reaching)).distinct()
+                : Stream.empty();
+    }
+
+    /** Returns true if any of the listeners that reach a pool share a member port with each other. */
     public static boolean exist(ServedPool pool, List<ServedListener> reaching) {
         return pool.forwarding() == Forwarding.NAT
                 && reaching.size() > 1
                 && pool.members().stream()
                         .mapToInt(ServedMember::port)
                         .distinct()
-                        .mapToObj(port -> new SharedPorts(pool, port, reaching))
+                        .mapToObj(port -> new SharedPorts(List.of(pool), port, reaching))
                         .anyMatch(shared -> !reaching.stream().allMatch(shared::alone));
     }
 
     /** Returns true if another listener leads to the same ports of a member of the pool. */
     public static boolean sharesPort(SwitchIntent intent, ServedListener listener, ServedPool pool) {
+        if (listener.reachesOtherPools()
+                && groups(intent, pool, List.of(listener)).anyMatch(shared -> !shared.alone(listener))) {
+            return true;
+        }
         List<ServedListener> others = new ArrayList<>();
         for (ServedListener other : intent.listeners()) {
             if (other.reaches(pool.id()) && other.id() != listener.id()) {

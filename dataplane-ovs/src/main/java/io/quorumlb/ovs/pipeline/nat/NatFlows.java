@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The flows of {@code nat} pools. Translation is stateless in both directions, so any node can forward any packet. */
@@ -46,13 +47,13 @@ public final class NatFlows {
 
     /** Adds the flows between a pool's members and the listeners that reach it. */
     public void addPool(ServedPool pool, List<ServedListener> listeners) {
-        SortedMap<Integer, SharedPorts> byPort = new TreeMap<>();
+        Function<ServedMember, SharedPorts> byMember = SharedPorts.byMember(intent, pool, listeners);
         SortedMap<Integer, Set<ReplySource>> covered = new TreeMap<>();
         listeners.stream()
                 .filter(ServedListener::reachesOtherPools)
                 .forEach(listener -> covered.put(listener.id(), coveredElsewhere(pool, listener)));
         for (ServedMember member : pool.members()) {
-            SharedPorts shared = byPort.computeIfAbsent(member.port(), port -> new SharedPorts(pool, port, listeners));
+            SharedPorts shared = byMember.apply(member);
             SegmentPort segment = intent.segments().get(member.segment());
             if (segment != null) {
                 for (ServedListener listener : listeners) {

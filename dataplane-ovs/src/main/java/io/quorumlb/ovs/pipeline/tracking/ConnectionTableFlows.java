@@ -32,13 +32,13 @@ public final class ConnectionTableFlows {
         pool.slotTracking()
                 .filter(_ -> intent.replication().isPresent())
                 .filter(tracking -> tracking.epoch() != 0
-                        || SharedPorts.exist(pool, listeners)
+                        || SharedPorts.affect(intent, pool, listeners)
                         || listeners.stream().anyMatch(ServedListener::remembered))
                 .ifPresent(tracking -> {
                     ConnectionLookupFlows.addPool(pool.id(), tracking.epoch(), flows);
                     DiversionFlows.addPool(pool, tracking, flows);
                     if (pool.forwarding() == Forwarding.NAT
-                            && (tracking.epoch() != 0 || SharedPorts.exist(pool, listeners))) {
+                            && (tracking.epoch() != 0 || SharedPorts.affect(intent, pool, listeners))) {
                         // A flow belongs to one pool, although its listener may reach several.
                         listeners.stream()
                                 .filter(listener -> listener.poolId() == pool.id())

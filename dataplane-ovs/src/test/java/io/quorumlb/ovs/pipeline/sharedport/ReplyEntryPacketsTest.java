@@ -7,6 +7,7 @@ import static io.quorumlb.ovs.testbed.TrackingFixture.reweighted;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.PortRange;
@@ -19,6 +20,7 @@ import io.quorumlb.ovs.connection.StoredEntry;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.install.ConnectionTable;
 import io.quorumlb.ovs.install.OvsDatapath;
+import io.quorumlb.ovs.install.TableMerge;
 import io.quorumlb.ovs.pipeline.PoolChanges;
 import io.quorumlb.ovs.pipeline.TestIntents;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
@@ -35,6 +37,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
@@ -333,6 +336,83 @@ public class ReplyEntryPacketsTest {
                             .filter(entry -> entry.listener() == 1 && !entry.hasEnded())
                             .toList());
         }
+    }
+
+    /** Node 2 has missed all copies since the end of the first connections. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void transferReplacesTheClosedEntriesOfReusedPorts(boolean halfClosed) throws Exception {
+        ServedPool onFirst = reweighted(pool(), SLOTS, 10, 0);
+        ServedPool onSecond = reweighted(pool(), SLOTS, 0, 10);
+        serve(listeners(1, 2), handingOver(1, onSecond, onFirst));
+        int ports = freshPorts();
+        open("tcp", 2, ports);
+        List<ConnectionEntry> earlier = entries(1);
+        run("close %s rst", 2);
+        serve(listeners(1, 2), handingOver(1, onSecond, onFirst, onSecond));
+        open("tcp", 2, ports);
+        awaitEntries(2, 2, false);
+        if (halfClosed) {
+            table(1).receive(TrackingFixture.TAG, CopyKind.CLOSE, entries(1));
+            awaitEntries(1, 2, true);
+        }
+        lab.ovs(2).appctl("dpctl/flush-conntrack");
+        table(2).receive(TrackingFixture.TAG, CopyKind.RESTORE_CLOSED, earlier);
+        awaitEntries(2, 1, true);
+
+        var merge = new TableMerge(table(2), TrackingFixture.TAG);
+        merge.distrustExistingEntries();
+        merge.write(entries(1));
+
+        awaitEntries(2, 2, halfClosed);
+        lab.go(family, 2);
+        talk(2);
+    }
+
+    private void awaitEntries(int node, int member, boolean closed) throws Exception {
+        await(() -> entries(node).stream()
+                        .filter(entry -> entry.member() == member && entry.is(ConnectionEntry.CLOSED) == closed)
+                        .count()
+                == COUNT);
+    }
+
+    /** The first pool's members have been deleted, and their servers have joined the fallback pool of one listener. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void portIsSharedWithAFallbackPoolOfTheSameServers(int fallingBack) throws Exception {
+        ServedPool spare = idle(TwoNodes.twin(family, OTHER_POOL));
+        ServedListener plain = listener(fallingBack, POOL, Protocol.TCP);
+        ServedListener other = listener(3 - fallingBack, POOL, Protocol.TCP);
+        List<ServedListener> listeners = List.of(
+                other,
+                new ServedListener(
+                        plain.id(),
+                        POOL,
+                        plain.vip(),
+                        plain.traffic(),
+                        plain.hash(),
+                        new EmptyPolicy.FallbackPool("spare"),
+                        Optional.of(OTHER_POOL),
+                        false));
+        serve(List.of(plain, other), idle(pool()));
+        open("tcp", 1, freshPorts());
+        open("tcp", 2, freshPorts());
+
+        serve(listeners, idle(pool()), spare);
+        pushTo(1, 2);
+        talk(1, 2);
+
+        // The other listener's connections leave reply entries on the ports that the fallback pool gets next.
+        int ports = freshPorts();
+        open("tcp", other.id(), ports);
+        run("close %s rst", 1);
+        run("close %s rst", 2);
+        ServedPool own = pool();
+        var empty = new ServedPool(
+                POOL, 2, own.digest(), own.table(), own.members(), Optional.empty(), SwitchIntent.PoolStatus.EMPTY);
+        serve(listeners, idle(empty), spare);
+        open("tcp", fallingBack, ports);
+        pushTo(fallingBack);
     }
 
     @Test

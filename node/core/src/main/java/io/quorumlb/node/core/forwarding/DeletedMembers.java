@@ -116,17 +116,22 @@ final class DeletedMembers {
         List<ReplyKey> own = keys(cluster, pool.id(), departed);
         if (otherFamily
                 || own.stream()
-                        .anyMatch(key -> taken.overlapping(key).stream().anyMatch(other -> conflicts(key, other)))) {
+                        .anyMatch(
+                                key -> taken.overlapping(key).stream().anyMatch(other -> conflicts(key, own, other)))) {
             return false;
         }
         own.forEach(taken::add);
         return true;
     }
 
-    /** A member that is deleted and re-created keeps its connections, in its pool or in another pool of its listener. */
-    private static boolean conflicts(ReplyKey departed, ReplyKey other) {
-        boolean recreated = departed.member().poolId() == other.member().poolId()
-                && departed.member().key().equals(other.member().key());
+    /**
+     * A member that is deleted and re-created keeps its connections, in its pool or in another pool of its listeners.
+     *
+     * @param own all keys of the deleted member
+     */
+    private static boolean conflicts(ReplyKey departed, List<ReplyKey> own, ReplyKey other) {
+        boolean recreated = departed.member().key().equals(other.member().key())
+                && own.stream().anyMatch(other::hasSameListener);
         return !recreated && !departed.hasSameListener(other);
     }
 

@@ -28,6 +28,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DeletedMembersTest {
     private static final int API = 2;
@@ -101,8 +103,14 @@ class DeletedMembersTest {
         assertEquals(List.of(1, created), ids(withoutConflicts(log.state(), pools)));
     }
 
-    @Test
-    void deletedMemberStaysWhenItsServerJoinsTheFallbackPool() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void deletedMemberStaysWhenItsServerJoinsTheFallbackPool(boolean sharedPort) {
+        if (sharedPort) {
+            log.operator(new Command.SetFeatureLevel(1));
+            listener("second", "web", "10.99.0.20", Traffic.port(Protocol.TCP, 80));
+            assertEquals(2, model().listenersReaching(ClusterFixture.WEB).size());
+        }
         log.operator(new Command.DeleteMember("web", "be1"));
         log.operator(new Command.CreateMember(
                 "api", "p2", new Member(0, 0, 0, "be1", MemberKey.parse("10.20.0.2:8080"), 1, AdminState.ENABLED)));
