@@ -106,6 +106,7 @@ final class Classifier {
     private final SortedSet<Integer> markedPorts = new TreeSet<>();
 
     private final IntPredicate portExists;
+    private final IntPredicate keepsMark;
     private final Map<Integer, Group> groups;
     private final LearnedFlows learned;
     private final LearnedFlows leases;
@@ -116,13 +117,16 @@ final class Classifier {
      * @param flows in key order: by table, then by descending priority
      * @param groups the groups by ID
      * @param portExists tests whether the switch has a port number
+     * @param keepsMark tests whether a port leads back into this host, where Linux keeps a packet's mark
      */
     Classifier(
             Iterable<Flow> flows,
             Map<Integer, Group> groups,
             LearnedFlows learned,
             LearnedFlows leases,
-            IntPredicate portExists) {
+            IntPredicate portExists,
+            IntPredicate keepsMark) {
+        this.keepsMark = keepsMark;
         this.leases = leases;
         this.learned = learned;
         this.portExists = portExists;
@@ -265,6 +269,10 @@ final class Classifier {
                     case Action.Output(int port) -> {
                         if (port == (int) fields[IN_PORT] || !portExists.test(port)) {
                             cause = Verdict.Cause.PORT;
+                        } else if (keepsMark.test(port)) {
+                            long mark = fields[FieldIndex.of(Field.PKT_MARK)];
+                            departures.add(new Verdict.Departure(
+                                    port, Packet.of(fields).with(Field.PKT_MARK, mark)));
                         } else {
                             departures.add(new Verdict.Departure(port, Packet.of(fields)));
                         }

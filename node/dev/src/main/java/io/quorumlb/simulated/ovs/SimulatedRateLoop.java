@@ -16,6 +16,11 @@ import java.util.function.Function;
  * @param flows sends a packet through the flows
  */
 record SimulatedRateLoop(Map<String, SwitchPort> ports, Function<Packet, Verdict> flows) {
+    /** Returns true if the switch sends packets into the pair through this port. */
+    static boolean startsAt(Map<String, SwitchPort> ports, int port) {
+        return ClientRatePorts.in(ports).filter(loop -> loop.send() == port).isPresent();
+    }
+
     /** Returns the final verdict for a packet that the flows may have sent to the pair, with both parts of its path. */
     Verdict follow(Packet original, Verdict verdict) {
         ClientRatePorts loop = ClientRatePorts.in(ports).orElse(null);

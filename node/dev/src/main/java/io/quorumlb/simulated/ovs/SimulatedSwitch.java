@@ -527,8 +527,13 @@ public final class SimulatedSwitch implements Datapath {
     }
 
     private Classifier classifier() {
-        Classifier compiled = classifier.orElseGet(
-                () -> new Classifier(flows(), tables.groups(), tables.clients, tables.leases, this::portExists));
+        Classifier compiled = classifier.orElseGet(() -> new Classifier(
+                flows(),
+                tables.groups(),
+                tables.clients,
+                tables.leases,
+                this::portExists,
+                port -> SimulatedRateLoop.startsAt(ports, port)));
         classifier = Optional.of(compiled);
         return compiled;
     }
