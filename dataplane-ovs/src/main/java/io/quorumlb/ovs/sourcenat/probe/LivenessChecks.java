@@ -26,15 +26,21 @@ import org.jspecify.annotations.Nullable;
  * Reopens the connections whose reset or FIN the member's socket has outlived. No switch checks sequence numbers, so a
  * stray segment closes the entries although both ends ignore it.
  *
- * <p>The member must respond to two probes in a row. Its first response reaches the client, which resets a member that has
+ * <p>The member must respond to two probes. Its first response reaches the client, which resets a member that has
  * only missed the end. Silence leaves the connection as it is, because a firewall may discard the probes.
  */
 final class LivenessChecks {
     /** Linux responds to two probes per second at most, and keeps the entries of a reset connection for 10 s. */
     private static final Duration INTERVAL = Duration.ofMillis(700);
 
-    /** The number of equal outcomes in a row that ends a check. */
-    private static final int DECISIVE = 2;
+    /** The number of responses that reopens a connection. */
+    private static final int RESPONSES_NEEDED = 2;
+
+    /** The probes for a member that never responds, as after most resets. */
+    private static final int SILENT_PROBES_MAX = 2;
+
+    /** The probes for a member that has responded. It ignores one that closely follows a delayed one, and any may be lost. */
+    private static final int PROBES_MAX = 8;
 
     /** Limits the probes to 3,000 per second. Further resets and FINs are believed. */
     private static final int CHECKS_MAX = 2048;
@@ -51,10 +57,10 @@ final class LivenessChecks {
 
         private boolean responded;
 
-        /** The latest probes in a row with and without a response. Invariant: one of the two is 0. */
-        private int responses;
+        /** The probes whose time has passed, and those of them with a response. */
+        private int probes;
 
-        private int silences;
+        private int responses;
 
         Check(ConnectionState doubted) {
             this.doubted = doubted;
@@ -70,16 +76,15 @@ final class LivenessChecks {
 
         void nextRound(NatConnection connection) {
             if (probed != null) {
-                responses = responded ? responses + 1 : 0;
-                silences = responded ? 0 : silences + 1;
+                probes++;
+                responses += responded ? 1 : 0;
             }
             probed = connection;
             responded = false;
         }
 
-        /** Alternating outcomes would never end the check, so a silence after a response ends it too. */
-        boolean hasFailed(int earlierResponses) {
-            return silences == DECISIVE || (silences > 0 && earlierResponses > 0);
+        boolean hasFailed() {
+            return probes == (responses == 0 ? SILENT_PROBES_MAX : PROBES_MAX);
         }
     }
 
@@ -135,11 +140,10 @@ final class LivenessChecks {
                             .isEmpty()) {
                 continue;
             }
-            int earlierResponses = check.responses;
             check.nextRound(connection.get());
-            if (check.responses == DECISIVE) {
+            if (check.responses == RESPONSES_NEEDED) {
                 alive.add(connection.get());
-            } else if (!check.hasFailed(earlierResponses)) {
+            } else if (!check.hasFailed()) {
                 undecided.add(connection.get());
                 checks.put(request, check);
                 rounds.start(request, context.now());

@@ -174,6 +174,21 @@ public class SourceNatSocketsPacketsTest extends SocketsFixture {
         awaitRecovered(pair);
     }
 
+    /** The member ignores every second probe. With the default limit it ignores one that closely follows a delayed one. */
+    @Test
+    void checkOfAStrayResetSurvivesUnansweredProbes() throws DatapathException {
+        serveFrom(net.member(1));
+        Pair pair = openCopied(net.client());
+        member.namespace().run("sysctl", "-qw", "net.ipv4.tcp_invalid_ratelimit=1200");
+        try {
+            surviveStrayReset(pair, pair.member(), STRAY_SEQUENCE);
+        } finally {
+            member.namespace().run("sysctl", "-qw", "net.ipv4.tcp_invalid_ratelimit=500");
+        }
+
+        awaitRecovered(pair);
+    }
+
     @Test
     void checkOfAStrayResetSurvivesARestartOfItsController() throws DatapathException {
         serveFrom(net.member(1));
