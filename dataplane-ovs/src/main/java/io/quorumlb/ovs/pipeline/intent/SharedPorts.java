@@ -45,8 +45,7 @@ public final class SharedPorts {
         List<Integer> order = pools.stream()
                 .flatMap(pool -> pool.tracking().listenerOrder().stream())
                 .toList();
-        // A listener that reaches all the pools may have had the port to itself in one, and connections without
-        // entries.
+        // A listener that reaches all the pools comes first: it may have untracked connections in one of them.
         reaching.stream()
                 .sorted(Comparator.<ServedListener>comparingLong(listener -> pools.stream()
                                 .filter(pool -> !listener.reaches(pool.id()))
