@@ -1,7 +1,8 @@
-"""A single-primary pool never sends writes to two Redis primaries, although cached flows outlive a hung switch."""
+"""A single-primary pool never sends writes to two Redis primaries, whatever flows a switch still applies."""
 
 import time
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import AbstractContextManager, contextmanager, suppress
 
 from kernelrig import cluster, servers, traffic
 from kernelrig.cluster import VIP4, VIPS
@@ -19,6 +20,29 @@ def writes(server: Host) -> int:
     return int(servers.redis_command(NEAR, (server.v4, REDIS), "INCRBY writes 0")[1:])
 
 
+@contextmanager
+def stopped(*services: str) -> Iterator[None]:
+    """Pauses processes of the VIP's owner."""
+    pids = " ".join(f"$(cat /run/services/{service}.pid)" for service in services)
+    N2.shell(f"kill -STOP {pids}")
+    try:
+        yield
+    finally:
+        N2.shell(f"kill -CONT {pids}")
+
+
+@contextmanager
+def killed(*services: str) -> Iterator[None]:
+    """Ends processes of the VIP's owner, and keeps them from restarting."""
+    for service in services:
+        N2.shell(f"touch /run/services/{service}.stopped; kill -KILL $(cat /run/services/{service}.pid)")
+    try:
+        yield
+    finally:
+        for service in services:
+            N2.file(f"/run/services/{service}.stopped").unlink()
+
+
 class SinglePrimary(Scenario):
     def setUp(self) -> None:
         super().setUp()
@@ -28,8 +52,8 @@ class SinglePrimary(Scenario):
         self.enterContext(servers.redis(self.new, primary=self.old))
         self.targets = self.service("redis", REDIS, hosts, REDIS, monitor=MONITOR, singlePrimary=True)
 
-    def assert_fenced_while_stopped(self, service: str) -> None:
-        """Stops a process of the VIP's owner under a client that keeps sending to that node."""
+    def assert_fenced(self, fault: AbstractContextManager[None], afterwards: str = "true") -> None:
+        """Promotes the second server during a fault of the VIP's owner, under a client that keeps sending to that node."""
         NEAR.run("ip", "neighbour", "replace", VIP4, "lladdr", N2.mac, "dev", "eth0")
         self.addCleanup(NEAR.run, "ip", "neighbour", "delete", VIP4, "dev", "eth0")
         servers.redis_command(NEAR, (self.new.v4, REDIS), "REPLICAOF NO ONE")
@@ -45,23 +69,50 @@ class SinglePrimary(Scenario):
         with traffic.repeating([write]):
             until("writes at the old primary", lambda: writes(self.old) > 5)
             self.await_serving("redis4", state="DEGRADED")
-            N2.shell(f"kill -STOP $(cat /run/services/{service}.pid)")
-            try:
+            with fault:
                 until("the promotion", lambda: N1.call("PromoteMember", {"pool": "redis4", "member": self.new.name}))
                 until("the new primary", lambda: servers.redis_command(FAR, self.targets[0], "EXISTS marker").startswith(":1"))
                 accepted = writes(self.old)
+                N2.shell(afterwards)
+                # The open connection may be between two retransmissions.
+                with suppress(OSError):
+                    servers.redis_command(NEAR, self.targets[0], "INCR writes")
                 time.sleep(3)
                 self.assertEqual(accepted, writes(self.old))
-                if service == "ovs-vswitchd":
-                    self.assertIn("quorumlb_lease", N2.shell("nft list tables"))
-            finally:
-                N2.shell(f"kill -CONT $(cat /run/services/{service}.pid)")
-            until("n2 to remove its table", lambda: "quorumlb_lease" not in N2.shell("nft list tables"))
             until("n2 to serve the new primary", lambda: servers.redis_command(NEAR, self.targets[0], "EXISTS marker").startswith(":1"))
             self.assertEqual(accepted, writes(self.old))
 
     def test_hung_switch(self) -> None:
-        self.assert_fenced_while_stopped("ovs-vswitchd")
+        self.assert_fenced(stopped("ovs-vswitchd"))
 
-    def test_paused_controller(self) -> None:
-        self.assert_fenced_while_stopped("quorumlb-node")
+    def test_paused_controller_and_rare_revalidation(self) -> None:
+        N2.shell("ovs-vsctl set Open_vSwitch . other_config:max-revalidator=10000")
+        self.addCleanup(N2.shell, "ovs-vsctl remove Open_vSwitch . other_config max-revalidator")
+        self.assert_fenced(stopped("quorumlb-node"))
+
+    def test_dead_switch_and_controller(self) -> None:
+        self.assert_fenced(killed("quorumlb-node", "ovs-vswitchd"))
+
+    def test_restored_flows_and_firewall(self) -> None:
+        N2.shell("ovs-ofctl -O OpenFlow15 --no-stats --no-names dump-flows br-lb > /run/flows; nft list table netdev quorumlb_lease > /run/gate")
+        self.assert_fenced(stopped("quorumlb-node"), "ovs-ofctl -O OpenFlow15 --bundle add-flows br-lb /run/flows"
+                           " && nft delete table netdev quorumlb_lease && nft -f /run/gate")
+
+    def test_renewals_change_no_flow_and_repair_the_gate(self) -> None:
+        def revalidations() -> str:
+            return N2.shell("ovs-appctl coverage/read-counter rev_flow_table")
+
+        connection = self.enterContext(traffic.connect(NEAR, self.targets[0], TCP))
+        time.sleep(10)
+        before = revalidations()
+        time.sleep(10)
+        self.assertEqual(before, revalidations())
+
+        connection.settimeout(30)
+        for damage in "nft flush ruleset", "ip link delete qlb-lease-tx":
+            N2.shell(damage)
+            connection.sendall(b"PING\r\n")
+            self.assertEqual(b"+PONG\r\n", connection.recv(4096), damage)
+
+        self.doCleanups()
+        until("the removal of the gate", lambda: "lease" not in N2.shell("ip link; nft list tables"), interval=1)

@@ -90,6 +90,8 @@ public enum Feature {
 
     // Release 1.1.
 
+    /** The state lists the leases that may outlast a change, and a pool may set its lease's length. */
+    FORMER_LEASES(4),
     /** A listener may limit the connection rate of each client. */
     CLIENT_RATE_LIMIT(4);
 

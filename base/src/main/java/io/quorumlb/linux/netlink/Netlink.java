@@ -43,9 +43,11 @@ public final class Netlink {
     private static final int NETLINK_NETFILTER = 12;
     private static final int NETLINK_GENERIC = 16;
     private static final int SOL_SOCKET = 1;
+    private static final int SO_SNDBUF = 7;
     private static final int SO_RCVBUF = 8;
     private static final int SO_RCVTIMEO = 20;
     private static final int SO_ATTACH_FILTER = 26;
+    private static final int SO_SNDBUFFORCE = 32;
     private static final int SO_RCVBUFFORCE = 33;
     private static final int SOCKADDR_NL_BYTES = 12;
     private static final int TIMEVAL_BYTES = 16;
@@ -87,12 +89,21 @@ public final class Netlink {
 
     /** Sets the size of the receive buffer. In a user namespace, {@code net.core.rmem_max} limits it. */
     public static void setReceiveBuffer(int socket, int bytes) throws LinuxException {
+        setBuffer(socket, SO_RCVBUFFORCE, SO_RCVBUF, bytes);
+    }
+
+    /** Sets the size of the send buffer, which limits that of a datagram. */
+    static void setSendBuffer(int socket, int bytes) throws LinuxException {
+        setBuffer(socket, SO_SNDBUFFORCE, SO_SNDBUF, bytes);
+    }
+
+    private static void setBuffer(int socket, int privilegedOption, int option, int bytes) throws LinuxException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment size = arena.allocateFrom(JAVA_INT_UNALIGNED, bytes);
             try {
-                Libc.setsockopt(socket, SOL_SOCKET, SO_RCVBUFFORCE, size);
+                Libc.setsockopt(socket, SOL_SOCKET, privilegedOption, size);
             } catch (LinuxException _) {
-                Libc.setsockopt(socket, SOL_SOCKET, SO_RCVBUF, size);
+                Libc.setsockopt(socket, SOL_SOCKET, option, size);
             }
         }
     }

@@ -27,6 +27,12 @@ public final class NetlinkBatch {
     private static final int INITIAL_BYTES = 512;
     private static final int NLA_F_NESTED = 0x8000;
 
+    /** A socket's default buffers hold more than this. */
+    private static final int BUFFER_BYTES = 128 * 1024;
+
+    /** The kernel's memory for one queued acknowledgement. */
+    private static final int ACKNOWLEDGEMENT_BYTES = 1024;
+
     /** The sequence number of a change that its sender reads back. The kernel's notification carries it too. */
     public static final int VERIFIED_SEQUENCE = 0x116c_6c62;
 
@@ -222,6 +228,11 @@ public final class NetlinkBatch {
 
     private void execute(String operation, int socket) throws LinuxException {
         try (Arena arena = Arena.ofConfined()) {
+            int needed = size + acknowledgements * ACKNOWLEDGEMENT_BYTES;
+            if (needed > BUFFER_BYTES) {
+                Netlink.setSendBuffer(socket, needed);
+                Netlink.setReceiveBuffer(socket, needed);
+            }
             Libc.send(socket, toDatagram(arena));
             MemorySegment buffer = arena.allocate(Netlink.RECEIVE_BYTES, 8);
             int left = acknowledgements;

@@ -77,6 +77,11 @@ record NftChain(
                         () -> rule.forEach(expression -> batch.nested(NFTA_LIST_ELEM, () -> expression.write(batch))));
     }
 
+    /** Writes the attributes of the message that deletes all its rules. */
+    void writeFlush(NetlinkBatch batch) {
+        batch.attribute(NFTA_RULE_CHAIN, name);
+    }
+
     /** Returns true if a dumped chain is this one, apart from its rules. */
     boolean matches(NetlinkAttributes dumped) {
         NetlinkAttributes found = dumped.nested(NFTA_CHAIN_HOOK);

@@ -22,6 +22,7 @@ final class NftExpression {
     static final int META_PROTOCOL = 1;
     static final int META_PRIORITY = 2;
     static final int META_MARK = 3;
+    static final int META_IIFTYPE = 8;
     static final int META_L4PROTO = 16;
 
     private static final int NFTA_EXPR_NAME = 1;
@@ -132,6 +133,14 @@ final class NftExpression {
         return new NftExpression("lookup").text(1, set.name()).register(2, key);
     }
 
+    /** Ends the rule unless the transaction's literal with this index has the key that starts in the register. */
+    static NftExpression requireInLiteral(int index, int key) {
+        return new NftExpression("lookup")
+                .text(1, NftSet.LITERAL)
+                .register(2, key)
+                .number(4, index);
+    }
+
     /** Adds the key that starts in the register to the set. Ends the rule if the set is full. */
     static NftExpression add(NftSet set, int key) {
         return dynamicSet(set, NFT_DYNSET_OP_ADD, key);
@@ -166,17 +175,15 @@ final class NftExpression {
 
     /** Ends the chain. The packet still passes the hook's other chains. */
     static NftExpression accept() {
-        return verdict(NftChain.ACCEPT);
-    }
 
-    static NftExpression drop() {
-        return verdict(NftChain.DROP);
-    }
-
-    private static NftExpression verdict(int code) {
         var expression = new NftExpression("immediate").number(1, NFT_REG_VERDICT);
-        expression.attributes.put(2, wrap(NFTA_DATA_VERDICT, wrap(NFTA_VERDICT_CODE, networkOrder(code))));
+        expression.attributes.put(2, wrap(NFTA_DATA_VERDICT, wrap(NFTA_VERDICT_CODE, networkOrder(NftChain.ACCEPT))));
         return expression;
+    }
+
+    /** Sends the frame out of the interface whose index is in the register. */
+    static NftExpression forward(int interfaceIndex) {
+        return new NftExpression("fwd").register(1, interfaceIndex);
     }
 
     void write(NetlinkBatch batch) {

@@ -1,17 +1,21 @@
 package io.quorumlb.linux.nftables;
 
+import io.quorumlb.linux.netlink.NetlinkAttributes;
 import io.quorumlb.linux.netlink.NetlinkBatch;
 import java.time.Duration;
 import java.util.List;
 
 /**
- * An nftables set that rules fill with packets' keys.
+ * An nftables set whose elements expire. Rules or the controller add them.
  *
  * @param key the parts of a key, each in registers of its own
  * @param size the maximum number of elements; a rule that finds the set full ends
  * @param timeout the time for which an element stays after its last update
  */
 record NftSet(String name, List<KeyPart> key, int size, Duration timeout) {
+    /** The name of the sets that are literals in a rule. The kernel numbers them, and deletes them with their rules. */
+    static final String LITERAL = "__set%d";
+
     private static final int NFTA_SET_NAME = 2;
     private static final int NFTA_SET_FLAGS = 3;
     private static final int NFTA_SET_KEY_TYPE = 4;
@@ -20,9 +24,13 @@ record NftSet(String name, List<KeyPart> key, int size, Duration timeout) {
     private static final int NFTA_SET_ID = 10;
     private static final int NFTA_SET_TIMEOUT = 11;
     private static final int NFTA_SET_DESC_SIZE = 1;
+    private static final int NFT_SET_ANONYMOUS = 0x1;
+    private static final int NFT_SET_CONSTANT = 0x2;
     private static final int NFT_SET_TIMEOUT = 0x10;
     private static final int NFT_SET_EVAL = 0x20;
     private static final int TYPE_BITS = 6;
+    private static final int TYPE_MAC_ADDRESS = 9;
+    private static final int MAC_BYTES = 6;
 
     /** A data type of the {@code nft} program, which needs it to list the set. The kernel uses only the length. */
     enum KeyPart {
@@ -59,5 +67,20 @@ record NftSet(String name, List<KeyPart> key, int size, Duration timeout) {
                 .networkAttribute(NFTA_SET_ID, id)
                 .attribute(NFTA_SET_TIMEOUT, NftExpression.networkOrder(timeout.toMillis()))
                 .nested(NFTA_SET_DESC, () -> batch.networkAttribute(NFTA_SET_DESC_SIZE, size));
+    }
+
+    /** Writes the attributes of the message that creates a literal with so many MAC addresses. */
+    static void writeLiteral(NetlinkBatch batch, int id, int elements) {
+        batch.attribute(NFTA_SET_NAME, LITERAL)
+                .networkAttribute(NFTA_SET_FLAGS, NFT_SET_ANONYMOUS | NFT_SET_CONSTANT)
+                .networkAttribute(NFTA_SET_KEY_TYPE, TYPE_MAC_ADDRESS)
+                .networkAttribute(NFTA_SET_KEY_LEN, MAC_BYTES)
+                .networkAttribute(NFTA_SET_ID, id)
+                .nested(NFTA_SET_DESC, () -> batch.networkAttribute(NFTA_SET_DESC_SIZE, elements));
+    }
+
+    /** Returns true if a dumped set has this one's name. */
+    boolean matches(NetlinkAttributes dumped) {
+        return dumped.text(NFTA_SET_NAME).equals(name);
     }
 }

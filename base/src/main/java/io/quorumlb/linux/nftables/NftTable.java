@@ -7,8 +7,9 @@ import io.quorumlb.linux.netlink.NetlinkAttributes;
 import io.quorumlb.linux.netlink.NetlinkBatch;
 import io.quorumlb.linux.netlink.NetlinkDump;
 import java.util.List;
+import java.util.stream.Gatherers;
 
-/** One of our nftables tables in the netdev family. It is always written as a whole, in one transaction. */
+/** One of our nftables tables in the netdev family. Each change is one transaction. */
 record NftTable(String name) {
     private static final int NFPROTO_NETDEV = 5;
     private static final int NFNL_SUBSYS_NFTABLES = 10;
@@ -21,7 +22,10 @@ record NftTable(String name) {
     private static final int NFT_MSG_GETCHAIN = 4;
     private static final int NFT_MSG_NEWRULE = 6;
     private static final int NFT_MSG_GETRULE = 7;
+    private static final int NFT_MSG_DELRULE = 8;
     private static final int NFT_MSG_NEWSET = 9;
+    private static final int NFT_MSG_GETSET = 10;
+    private static final int NFT_MSG_NEWSETELEM = 12;
     private static final int NFTA_TABLE_FLAGS = 2;
     private static final int NFT_TABLE_F_DORMANT = 1;
     private static final int NLM_F_APPEND = 0x800;
@@ -31,6 +35,9 @@ record NftTable(String name) {
 
     /** NFTA_TABLE_NAME, NFTA_CHAIN_TABLE, NFTA_RULE_TABLE and NFTA_SET_TABLE. */
     private static final int TABLE_NAME = 1;
+
+    /** Keeps a list of elements below the 64 KiB of a netlink attribute. */
+    private static final int ELEMENTS_PER_MESSAGE = 1024;
 
     /**
      * Atomically replaces the table.
@@ -58,10 +65,43 @@ record NftTable(String name) {
         }
         for (NftChain chain : chains) {
             chain.write(message(batch, NFT_MSG_NEWCHAIN, CREATE));
-            chain.rules()
-                    .forEach(rule -> chain.writeRule(message(batch, NFT_MSG_NEWRULE, CREATE | NLM_F_APPEND), rule));
+            writeRules(batch, chain);
         }
         return end(batch);
+    }
+
+    /** Adds elements to a set. */
+    void add(NftSet set, List<NftElement> elements) throws LinuxException {
+        NetlinkBatch batch = begin();
+        writeElements(batch, set.name(), 0, elements);
+        end(batch).executeNetfilter("adding to set %s of nftables table %s".formatted(set.name(), name));
+    }
+
+    /**
+     * Atomically replaces the rules of one chain.
+     *
+     * @param literals the sets of MAC addresses to which the rules refer by index
+     */
+    void replaceRules(NftChain chain, List<List<NftElement>> literals) throws LinuxException {
+        NetlinkBatch batch = begin();
+        chain.writeFlush(message(batch, NFT_MSG_DELRULE, NetlinkBatch.NLM_F_ACK));
+        for (int id = 0; id < literals.size(); id++) {
+            NftSet.writeLiteral(
+                    message(batch, NFT_MSG_NEWSET, CREATE), id, literals.get(id).size());
+            writeElements(batch, NftSet.LITERAL, id, literals.get(id));
+        }
+        writeRules(batch, chain);
+        end(batch).executeNetfilter("replacing chain %s of nftables table %s".formatted(chain.name(), name));
+    }
+
+    private void writeRules(NetlinkBatch batch, NftChain chain) {
+        chain.rules().forEach(rule -> chain.writeRule(message(batch, NFT_MSG_NEWRULE, CREATE | NLM_F_APPEND), rule));
+    }
+
+    private void writeElements(NetlinkBatch batch, String set, int id, List<NftElement> elements) {
+        elements.stream()
+                .gather(Gatherers.windowFixed(ELEMENTS_PER_MESSAGE))
+                .forEach(part -> NftElement.write(message(batch, NFT_MSG_NEWSETELEM, CREATE), set, id, part));
     }
 
     /** Removes the table if it exists. */
@@ -88,6 +128,29 @@ record NftTable(String name) {
 
     /** Reads the table back and describes its difference from these chains; empty if there is none. */
     String drift(List<NftChain> chains) throws LinuxException {
+        String drift = chainDrift(chains);
+        if (!drift.isEmpty()) {
+            return drift;
+        }
+        List<NetlinkAttributes> dumped = read(NFT_MSG_GETRULE, NetlinkBatch.NLM_F_DUMP);
+        return chains.stream()
+                .filter(chain -> !chain.matchesRules(dumped))
+                .map(chain -> "the rules of chain %s are missing or altered".formatted(chain.name()))
+                .findFirst()
+                .orElse("");
+    }
+
+    /** Returns true if the table is active and has exactly these chains, with any rules. */
+    boolean hasChains(List<NftChain> chains) throws LinuxException {
+        return chainDrift(chains).isEmpty();
+    }
+
+    /** Returns true if the table, which must exist, has the set. */
+    boolean hasSet(NftSet set) throws LinuxException {
+        return read(NFT_MSG_GETSET, NetlinkBatch.NLM_F_DUMP).stream().anyMatch(set::matches);
+    }
+
+    private String chainDrift(List<NftChain> chains) throws LinuxException {
         List<NetlinkAttributes> table = read(NFT_MSG_GETTABLE, NetlinkBatch.NLM_F_DUMP);
         if (table.isEmpty()) {
             return "the table is missing";
@@ -96,13 +159,9 @@ record NftTable(String name) {
             return "the table is dormant";
         }
         List<NetlinkAttributes> found = read(NFT_MSG_GETCHAIN, NetlinkBatch.NLM_F_DUMP);
-        List<NetlinkAttributes> rules = read(NFT_MSG_GETRULE, NetlinkBatch.NLM_F_DUMP);
         for (NftChain chain : chains) {
             if (found.stream().noneMatch(chain::matches)) {
                 return "chain %s is missing or altered".formatted(chain.name());
-            }
-            if (!chain.matchesRules(rules)) {
-                return "the rules of chain %s are missing or altered".formatted(chain.name());
             }
         }
         return found.size() == chains.size() ? "" : "the table has an extra chain";
@@ -118,8 +177,11 @@ record NftTable(String name) {
 
     /** Creating the table beforehand makes the deletion succeed even if it is missing. */
     private NetlinkBatch beginByDeleting() {
-        var batch = new NetlinkBatch().message(NFNL_MSG_BATCH_BEGIN, 0).bytes(0, 0, 0, NFNL_SUBSYS_NFTABLES);
-        return message(message(batch, NFT_MSG_NEWTABLE, CREATE), NFT_MSG_DELTABLE, NetlinkBatch.NLM_F_ACK);
+        return message(message(begin(), NFT_MSG_NEWTABLE, CREATE), NFT_MSG_DELTABLE, NetlinkBatch.NLM_F_ACK);
+    }
+
+    private static NetlinkBatch begin() {
+        return new NetlinkBatch().message(NFNL_MSG_BATCH_BEGIN, 0).bytes(0, 0, 0, NFNL_SUBSYS_NFTABLES);
     }
 
     private static NetlinkBatch end(NetlinkBatch batch) {

@@ -57,6 +57,9 @@ public final class PoolFields {
     public static final ObjectField<Pool, Boolean> HEALTHY_STANDBYS =
             new ObjectField<>("healthy_standbys", "healthy standbys", Pool::healthyStandbys, Pool::withHealthyStandbys);
 
+    public static final ObjectField<Pool, Duration> LEASE =
+            new ObjectField<>("lease_millis", "lease", Pool::lease, Pool::withLease);
+
     public static final ObjectField<Pool, Labels> LABELS = new ObjectField<>(
             "labels",
             "labels",
@@ -81,6 +84,7 @@ public final class PoolFields {
             AFFINITY_TIMEOUT,
             SINGLE_PRIMARY,
             HEALTHY_STANDBYS,
+            LEASE,
             LABELS);
 
     private PoolFields() {}

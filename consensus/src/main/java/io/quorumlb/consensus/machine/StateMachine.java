@@ -21,6 +21,7 @@ import io.quorumlb.consensus.machine.node.OwnershipCommands;
 import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.machine.state.ApplyResults;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.FormerLeases;
 import io.quorumlb.consensus.machine.state.RequestCache;
 import io.quorumlb.consensus.machine.webhook.MemberEvents;
 import io.quorumlb.consensus.machine.webhook.VipEvents;
@@ -142,6 +143,7 @@ public final class StateMachine {
             case Command.CommitGeneration commit -> GenerationCommits.commit(state, commit);
             case Command.PromoteMember promote -> Primaries.promote(state, promote);
             case Command.ConfirmLeases confirm -> Primaries.confirmLeases(state, confirm);
+            case Command.EndFormerLeases(long revision) -> FormerLeases.end(state, revision);
             case Command.Requested write -> IdempotentWrites.apply(state, write, checkpoint);
             case Command.OverrideGuards(String pool, var override) -> GenerationCommits.override(state, pool, override);
             case Command.Timed timed -> MemberTimerCommands.apply(state, timed);

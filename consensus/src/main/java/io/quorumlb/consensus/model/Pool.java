@@ -38,6 +38,7 @@ import java.util.Optional;
  * @param affinityTimeout the time for which a silent client keeps its member; empty without client affinity
  * @param singlePrimary true if at most one member may receive traffic
  * @param healthyStandbys true if the standbys of a single-primary pool are expected to pass their check
+ * @param lease the time for which a node forwards a single-primary pool without contact with a quorum
  * @param meta labels and the revision of the last change
  */
 @RecordBuilder
@@ -65,6 +66,7 @@ public record Pool(
         Optional<Duration> affinityTimeout,
         boolean singlePrimary,
         boolean healthyStandbys,
+        Duration lease,
         ObjectMeta meta)
         implements ConfigObject, PoolBuilder.With {
     /** The maximum of {@link #minEligible}. */
@@ -80,6 +82,7 @@ public record Pool(
         Member.requireLimit("member_max_connections", memberMaxConnections, "pool", name);
         PoolTimeout.TCP_IDLE.require(tcpIdleTimeout);
         PoolTimeout.UDP_IDLE.require(udpIdleTimeout);
+        PoolTimeout.LEASE.require(lease);
         affinityTimeout.ifPresent(PoolTimeout.AFFINITY::require);
         if (minEligible < 1 || minEligible > MIN_ELIGIBLE_MAX) {
             throw new IllegalArgumentException(
@@ -117,6 +120,7 @@ public record Pool(
                 Optional.empty(),
                 false,
                 false,
+                PoolTimeout.LEASE_DEFAULT,
                 ObjectMeta.NONE);
     }
 

@@ -5,10 +5,12 @@ import java.time.Duration;
 
 /** The timeouts of a {@link Pool}, with their limits. The datapath counts them in whole seconds. */
 public enum PoolTimeout {
-    TCP_IDLE("tcp_idle_timeout", 10, 24),
-    UDP_IDLE("udp_idle_timeout", 10, 24),
+    TCP_IDLE("tcp_idle_timeout", 10, Duration.ofHours(24)),
+    UDP_IDLE("udp_idle_timeout", 10, Duration.ofHours(24)),
     /** Limited by the 16 bits of an OpenFlow idle timeout. */
-    AFFINITY("affinity_timeout", 1, 18);
+    AFFINITY("affinity_timeout", 1, Duration.ofHours(18)),
+    /** At the upper limit, the leader's margin still covers clock rates that differ by 5 %. */
+    LEASE("lease", 2, Duration.ofSeconds(30));
 
     /** The default of {@link Pool#tcpIdleTimeout}. */
     public static final Duration TCP_IDLE_DEFAULT = Duration.ofHours(1);
@@ -16,14 +18,17 @@ public enum PoolTimeout {
     /** The default of {@link Pool#udpIdleTimeout}. */
     public static final Duration UDP_IDLE_DEFAULT = Duration.ofSeconds(60);
 
+    /** The default of {@link Pool#lease}, and the only length in release 1.0.0. */
+    public static final Duration LEASE_DEFAULT = Duration.ofSeconds(3);
+
     private final String field;
     private final int minSeconds;
-    private final int maxHours;
+    private final Duration max;
 
-    PoolTimeout(String field, int minSeconds, int maxHours) {
+    PoolTimeout(String field, int minSeconds, Duration max) {
         this.field = field;
         this.minSeconds = minSeconds;
-        this.maxHours = maxHours;
+        this.max = max;
     }
 
     /**
@@ -33,16 +38,16 @@ public enum PoolTimeout {
      */
     public Duration require(Duration value) {
         boolean whole = value.toNanosPart() == 0;
-        if (!whole || value.toSeconds() < minSeconds || value.compareTo(Duration.ofHours(maxHours)) > 0) {
+        if (!whole || value.toSeconds() < minSeconds || value.compareTo(max) > 0) {
             String text = whole ? value.toSeconds() + "s" : value.toMillis() + "ms";
             throw new InvalidFieldException(
                     field,
-                    "%s %s is invalid: use whole seconds in %ds..%dh, or 0 %s"
+                    "%s %s is invalid: use whole seconds in %ds..%s, or 0 %s"
                             .formatted(
                                     field,
                                     text,
                                     minSeconds,
-                                    maxHours,
+                                    max.toHours() > 0 ? max.toHours() + "h" : max.toSeconds() + "s",
                                     this == AFFINITY ? "to turn it off" : "for the default"));
         }
         return value;

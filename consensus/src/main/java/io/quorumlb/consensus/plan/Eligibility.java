@@ -114,7 +114,8 @@ final class Eligibility {
     private void keepOnlyPrimary(ClusterState state) {
         Optional<Member> best = candidates.stream()
                 .filter(member -> eligible.contains(member.id()) && member.ceiling() > 0)
-                .min(PrimaryChoice.order(current));
+                .min(PrimaryChoice.order(current))
+                .or(this::keepTimedOutPrimary);
         // A new leader that has no observations yet must not hold back the fence of a drained primary as a disruption.
         hasCandidate = best.isPresent() || hasHealthyStandby();
         boolean fenced = current.flatMap(PoolGeneration::primacy)
@@ -133,6 +134,24 @@ final class Eligibility {
         if (!claimants.isEmpty()) {
             holds.add(new Hold(Hold.SECOND_PRIMARY, PrimaryChoice.describe(pool, claimants)));
         }
+    }
+
+    /** Without a successor, a fence would only end the sessions of a server that may be working. */
+    private Optional<Member> keepTimedOutPrimary() {
+        Optional<Member> primary = candidates.stream()
+                .filter(member -> current.flatMap(PoolGeneration::primary).equals(Optional.of(member.id()))
+                        && member.ceiling() > 0)
+                .filter(member -> view.timedOut().contains(member.id())
+                        && !view.unreachable().contains(member.id()))
+                .findFirst();
+        primary.ifPresent(member -> {
+            restore(member, EligibilityReason.NO_SUCCESSOR);
+            holds.add(new Hold(
+                    Hold.NO_SUCCESSOR,
+                    "the check of primary %s times out: it keeps its traffic until a successor is healthy, it fails the check with a response, or its host is unreachable"
+                            .formatted(member.name())));
+        });
+        return primary;
     }
 
     private boolean hasHealthyStandby() {

@@ -45,7 +45,9 @@ public enum EligibilityReason {
     /** The member reports weight 0 to its health check. */
     REPORTS_ZERO,
     /** The member is healthy, but its single-primary pool has another primary or has not admitted it yet. */
-    STANDBY;
+    STANDBY,
+    /** The primary's check times out, and it stays because no successor is healthy. */
+    NO_SUCCESSOR;
 
     /**
      * Returns a member's current eligibility reason.

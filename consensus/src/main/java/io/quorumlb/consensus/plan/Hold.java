@@ -18,6 +18,9 @@ public record Hold(String code, String detail) {
     /** Another member of a single-primary pool passes its check too, and is kept out. */
     public static final String SECOND_PRIMARY = "second-primary";
 
+    /** The check of a primary times out, and it stays because no successor is healthy. */
+    public static final String NO_SUCCESSOR = "no-successor";
+
     /** The next primary of a converted pool waits for a node that may forward it without a lease. */
     public static final String UNFENCED_NODE = "unfenced-node";
 

@@ -21,6 +21,7 @@ import java.util.TreeSet;
  * @param deleted the deleted members that keep their connections and are still probed
  * @param phase the time-dependent restriction on planning
  * @param reportedWeights the reported weights for the next generation, after voting and damping
+ * @param timedOut the members of a single-primary pool that are down only by {@linkplain Verdicts#timedOut timeouts}
  */
 public record PoolView(
         SortedMap<Integer, Verdict> verdicts,
@@ -33,7 +34,8 @@ public record PoolView(
         SortedSet<Integer> unreachable,
         SortedSet<Integer> deleted,
         Phase phase,
-        ReportedWeights reportedWeights) {
+        ReportedWeights reportedWeights,
+        SortedSet<Integer> timedOut) {
     /** The time-dependent restriction on planning. */
     public enum Phase {
         /** No restriction. */
@@ -58,6 +60,7 @@ public record PoolView(
         admitted = Collections.unmodifiableSortedSet(new TreeSet<>(admitted));
         unreachable = Collections.unmodifiableSortedSet(new TreeSet<>(unreachable));
         deleted = Collections.unmodifiableSortedSet(new TreeSet<>(deleted));
+        timedOut = Collections.unmodifiableSortedSet(new TreeSet<>(timedOut));
     }
 
     /** Returns a view with undisputed verdicts and no history. */
@@ -73,7 +76,8 @@ public record PoolView(
                 new TreeSet<>(),
                 new TreeSet<>(),
                 Phase.FREE,
-                ReportedWeights.NONE);
+                ReportedWeights.NONE,
+                new TreeSet<>());
     }
 
     /** Returns a copy with the given phase. */
@@ -89,7 +93,8 @@ public record PoolView(
                 unreachable,
                 deleted,
                 other,
-                reportedWeights);
+                reportedWeights,
+                timedOut);
     }
 
     Verdict verdict(int member) {

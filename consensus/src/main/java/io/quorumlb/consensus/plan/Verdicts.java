@@ -104,6 +104,12 @@ public final class Verdicts {
         return silent > voters.size() / 2;
     }
 
+    /** Returns true if a majority sees the member down, but would not without the probes that timed out. */
+    public static boolean timedOut(List<Observation> fresh, SortedSet<NodeId> voters) {
+        return of(fresh, voters) instanceof Verdict.Down
+                && !(of(fresh.stream().filter(vote -> !vote.timedOut()).toList(), voters) instanceof Verdict.Down);
+    }
+
     /** Returns true if a majority sees the member down and a voter sees it up. */
     public static boolean disputed(List<Observation> fresh, Verdict verdict) {
         return verdict instanceof Verdict.Down && fresh.stream().anyMatch(vote -> vote.health() == Health.UP);

@@ -19,6 +19,7 @@ import java.util.OptionalInt;
  *     or {@code timeout after 500 ms}
  * @param hostUnreachable true if the member is down and its host has stopped responding to anything
  * @param reportedWeight the weight that the member reported to the last successful probe
+ * @param timedOut true if the member is down, and every probe since the last successful one has timed out
  */
 public record Observation(
         NodeId observer,
@@ -28,9 +29,11 @@ public record Observation(
         Duration age,
         String detail,
         boolean hostUnreachable,
-        OptionalInt reportedWeight) {
+        OptionalInt reportedWeight,
+        boolean timedOut) {
     /** Returns a copy with the given age. */
     public Observation withAge(Duration other) {
-        return new Observation(observer, memberId, health, suspicion, other, detail, hostUnreachable, reportedWeight);
+        return new Observation(
+                observer, memberId, health, suspicion, other, detail, hostUnreachable, reportedWeight, timedOut);
     }
 }

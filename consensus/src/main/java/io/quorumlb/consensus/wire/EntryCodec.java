@@ -94,6 +94,7 @@ public final class EntryCodec {
                         OverrideGuards.newBuilder().setPool(pool).setOverride(GuardCodec.toWire(override)));
             case Command.PromoteMember promote -> entry.setPromoteMember(PrimaryCodec.toWire(promote));
             case Command.ConfirmLeases confirm -> entry.setConfirmLeases(PrimaryCodec.toWire(confirm));
+            case Command.EndFormerLeases(long revision) -> entry.setEndFormerLeases(revision);
             case Command.Batch batch -> entry.setBatch(toWire(batch));
             case Command.CreateLoadBalancer(var loadBalancer) ->
                 entry.setCreateLoadBalancer(LoadBalancerCodec.toWire(loadBalancer));
@@ -241,6 +242,7 @@ public final class EntryCodec {
                         GuardCodec.fromWire(entry.getOverrideGuards().getOverride()));
             case PROMOTE_MEMBER -> PrimaryCodec.fromWire(entry.getPromoteMember());
             case CONFIRM_LEASES -> PrimaryCodec.fromWire(entry.getConfirmLeases());
+            case END_FORMER_LEASES -> new Command.EndFormerLeases(entry.getEndFormerLeases());
             case BATCH -> fromWire(entry.getBatch());
             case CREATE_LOAD_BALANCER ->
                 new Command.CreateLoadBalancer(LoadBalancerCodec.fromWire(entry.getCreateLoadBalancer()));

@@ -102,6 +102,11 @@ public final class PoolCodec {
                             PoolOrBuilder::getHealthyStandbys,
                             io.quorumlb.proto.v1.Pool.Builder::setHealthyStandbys),
                     new Binding<>(
+                            PoolFields.LEASE,
+                            message -> timeout(PoolTimeout.LEASE, message.getLeaseMillis())
+                                    .orElse(PoolTimeout.LEASE_DEFAULT),
+                            (message, time) -> message.setLeaseMillis(millis(time, PoolTimeout.LEASE_DEFAULT))),
+                    new Binding<>(
                             PoolFields.LABELS,
                             message -> ModelCodec.labels("pool.labels", message.getLabelsMap()),
                             (message, labels) -> message.putAllLabels(labels.values()))));

@@ -66,6 +66,7 @@ public final class SnapshotCodec {
         OwnershipCodec.toWire(state.ownership(), message);
         HandoverCodec.toWire(state.handovers(), message);
         state.resets().forEach(reset -> message.addConnectionResets(ConnectionResetCodec.toWire(reset)));
+        state.formerLeases().forEach(lease -> message.addFormerLeases(PrimaryCodec.toWire(lease)));
         OriginCodec.toWire(state.requests(), message);
         message.addAllTimers(TimersCodec.toWire(state.timers()));
         message.addAllRevisions(RevisionCodec.toWire(state.revisions()));
@@ -122,6 +123,9 @@ public final class SnapshotCodec {
                 HandoverCodec.fromWire(message),
                 message.getConnectionResetsList().stream()
                         .map(ConnectionResetCodec::fromWire)
+                        .toList(),
+                message.getFormerLeasesList().stream()
+                        .map(PrimaryCodec::fromWire)
                         .toList());
     }
 

@@ -387,6 +387,9 @@ public final class RandomCommands {
                 .map(it -> state.generationNumber(it.id()))
                 .orElse(0L);
         Optional<Pool> single = state.model().pool(pool).filter(Pool::singlePrimary);
+        if (!state.formerLeases().isEmpty()) {
+            return new Command.EndFormerLeases(state.formerLeases().getFirst().revision());
+        }
         if (single.isPresent()) {
             return rarely()
                     ? new Command.ConfirmLeases(single.get().id(), generation)

@@ -188,6 +188,7 @@ final class RandomObjects {
             pool = pool.with()
                     .singlePrimary(true)
                     .healthyStandbys(interval.toMillis() % 4 == 1)
+                    .lease(Duration.ofSeconds(2 + interval.toMillis() % 3))
                     .memberMaxConnections(0)
                     .minEligible(1)
                     .guards(PoolGuards.DEFAULT)

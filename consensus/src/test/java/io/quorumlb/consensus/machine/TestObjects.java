@@ -117,6 +117,7 @@ public final class TestObjects {
                 none,
                 none,
                 PoolView.Phase.FREE,
-                ReportedWeights.NONE);
+                ReportedWeights.NONE,
+                new TreeSet<>());
     }
 }

@@ -46,6 +46,7 @@ final class PoolFixture {
     final SortedMap<Integer, Integer> recentlyDown = new TreeMap<>();
     final SortedSet<Integer> letIn = new TreeSet<>();
     final SortedSet<Integer> unreachable = new TreeSet<>();
+    final SortedSet<Integer> timedOut = new TreeSet<>();
     final SortedSet<Integer> deleted = new TreeSet<>();
     PoolView.Phase moment = PoolView.Phase.FREE;
 
@@ -123,7 +124,8 @@ final class PoolFixture {
                 unreachable,
                 deleted,
                 moment,
-                ReportedWeights.NONE);
+                ReportedWeights.NONE,
+                timedOut);
     }
 
     Plan plan() {

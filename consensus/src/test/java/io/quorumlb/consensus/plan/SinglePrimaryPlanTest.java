@@ -15,6 +15,7 @@ import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.generation.Primaries;
+import io.quorumlb.consensus.machine.state.FormerLeases;
 import io.quorumlb.consensus.model.Affinity;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.IpPrefix;
@@ -22,6 +23,7 @@ import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.ListenerBuilder;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectMeta;
+import io.quorumlb.consensus.model.PoolTimeout;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Primacy;
@@ -38,6 +40,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -118,6 +121,70 @@ class SinglePrimaryPlanTest {
         web.apply(new Command.UpdateMember("web", "be1", MemberFields.PRIORITY.to(9)));
         web.see(UP, 1);
         assertFalse(web.plan() instanceof Plan.Commit);
+    }
+
+    @Test
+    void timedOutPrimaryWithoutASuccessorStaysUntilItsHostIsUnreachable() {
+        web.see(DOWN, 1, 2, 3);
+        web.timedOut.addAll(List.of(1, 2, 3));
+        assertFalse(web.plan() instanceof Plan.Commit);
+
+        web.add(4);
+        web.see(DOWN, 4);
+        web.commit();
+        assertEquals(List.of(1), web.eligible());
+        assertEquals(Set.of(1), web.state.membersWithConnections(WEB));
+
+        web.unreachable.add(1);
+        web.commit();
+        assertEquals(List.of(), web.eligible());
+
+        web.unreachable.clear();
+        assertFalse(web.plan() instanceof Plan.Commit, "a timeout admits no member");
+    }
+
+    private List<String> fencedListeners() {
+        assertEquals(
+                web.state.formerLeases(),
+                SnapshotCodec.fromWire(SnapshotCodec.toWire(web.state)).formerLeases());
+        List<String> names = web.state.model().listeners().values().stream()
+                .filter(listener -> FormerLeases.isFenced(web.state, listener))
+                .map(Listener::name)
+                .toList();
+        web.state.formerLeases().forEach(lease -> web.apply(new Command.EndFormerLeases(lease.revision())));
+        return names;
+    }
+
+    @Test
+    void onlyAListenerThatTakesPortsFromAnotherSinglePrimaryPoolIsFenced() {
+        createOtherPool();
+        web.apply(new Command.UpdatePool("other", PoolFields.SINGLE_PRIMARY.to(true)));
+        web.apply(new Command.CreateListener(
+                "web", listener().withName("all").withTraffic(new Traffic.AllPorts(Protocol.TCP))));
+        assertEquals(List.of(), fencedListeners());
+
+        web.apply(new Command.CreateListener("other", listener()));
+        assertEquals(List.of("db"), fencedListeners());
+
+        web.apply(new Command.CreateListener(
+                "other", listener().withName("cache").withTraffic(Traffic.port(Protocol.TCP, 6379))));
+        assertEquals(List.of("cache"), fencedListeners());
+
+        web.apply(new Command.DeleteListener("db"));
+        assertEquals(List.of("all"), fencedListeners());
+
+        web.apply(new Command.UpdatePool("web", PoolFields.LEASE.to(Duration.ofSeconds(2))));
+        assertEquals(PoolTimeout.LEASE_DEFAULT, FormerLeases.longest(web.state, web.pool()));
+        assertEquals(List.of(), fencedListeners());
+        assertEquals(Duration.ofSeconds(2), FormerLeases.longest(web.state, web.pool()));
+    }
+
+    @Test
+    void thePreviousReleaseLevelRecordsNoFormerLease() {
+        web.state = web.state.withFeatureLevel(FeatureLevel.PREVIOUS_RELEASE);
+        web.apply(new Command.CreateListener("web", listener()));
+        web.apply(new Command.DeleteListener("db"));
+        assertEquals(List.of(), web.state.formerLeases());
     }
 
     @Test

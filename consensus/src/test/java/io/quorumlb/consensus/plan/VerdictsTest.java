@@ -41,7 +41,8 @@ class VerdictsTest {
     }
 
     private static Observation seen(int node, Health health, Duration age) {
-        return new Observation(new NodeId("n" + node), 1, health, Suspicion.NONE, age, "", false, OptionalInt.empty());
+        return new Observation(
+                new NodeId("n" + node), 1, health, Suspicion.NONE, age, "", false, OptionalInt.empty(), false);
     }
 
     private static Verdict ofThree(Observation... observations) {
@@ -50,8 +51,10 @@ class VerdictsTest {
 
     @Test
     void unreachableNeedsAMajorityOfAllVotersAndNoneThatSeesTheMemberUp() {
-        var one = new Observation(new NodeId("n1"), 1, Health.DOWN, Suspicion.NONE, NOW, "", true, OptionalInt.empty());
-        var two = new Observation(new NodeId("n2"), 1, Health.DOWN, Suspicion.NONE, NOW, "", true, OptionalInt.empty());
+        var one = new Observation(
+                new NodeId("n1"), 1, Health.DOWN, Suspicion.NONE, NOW, "", true, OptionalInt.empty(), false);
+        var two = new Observation(
+                new NodeId("n2"), 1, Health.DOWN, Suspicion.NONE, NOW, "", true, OptionalInt.empty(), false);
         assertTrue(Verdicts.unreachable(List.of(one, two, seen(3, Health.DOWN, NOW)), nodes(3)));
         assertFalse(Verdicts.unreachable(List.of(one, two, seen(3, Health.UP, NOW)), nodes(3)));
         assertFalse(Verdicts.unreachable(List.of(one, two), nodes(4)));

@@ -40,6 +40,7 @@ class EveryCommandTest {
                         new Command.MoveListeners(7),
                         new Command.PromoteMember("db", "db2", 7),
                         new Command.ConfirmLeases(1, 7),
+                        new Command.EndFormerLeases(7),
                         new Command.SyncDiscovered(1, 2, 3, List.of(), "no response", 4),
                         new Command.OnWebhooks(new WebhookCommand.Delete("ops")),
                         new Command.SetFailedNodes(new TreeSet<>(List.of(new NodeId("n3")))),

@@ -14,10 +14,7 @@ public record FlowKey(int table, int priority, Match match) implements Comparabl
     /** The table in which the switch learns one flow per client. It is neither read back nor monitored. */
     public static final int CLIENT_TABLE = 106;
 
-    /** The table of the lease for single-primary pools. It is neither read back nor monitored either. */
-    public static final int LEASE_TABLE = 140;
-
-    /** The table in which the controller of source NAT marks listeners. The same applies to it. */
+    /** The table in which the controller of source NAT marks listeners. It is neither read back nor monitored either. */
     public static final int PORT_REUSE_TABLE = 61;
 
     public static final int TABLE_MAX = 254;
@@ -36,7 +33,7 @@ public record FlowKey(int table, int priority, Match match) implements Comparabl
 
     /** Returns true for a table whose flows come and go, and are no part of the intent. */
     public static boolean isTransient(int table) {
-        return table == CLIENT_TABLE || table == LEASE_TABLE || table == PORT_REUSE_TABLE;
+        return table == CLIENT_TABLE || table == PORT_REUSE_TABLE;
     }
 
     // Written out because the generated record method uses method handles, which is slow at 100,000 flows.

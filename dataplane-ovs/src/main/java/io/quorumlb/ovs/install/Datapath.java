@@ -1,11 +1,10 @@
 package io.quorumlb.ovs.install;
 
+import io.quorumlb.net.LeaseUpdate;
 import io.quorumlb.net.MacAddress;
-import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
-import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 
@@ -51,12 +50,11 @@ public interface Datapath extends AutoCloseable {
     void install(FlowDelta delta) throws DatapathException;
 
     /**
-     * Adds flows to the {@linkplain FlowKey#LEASE_TABLE lease table}, and returns once the switch has them. Each is sent
-     * at most once. They do not count as a change.
+     * Writes to the lease gate behind the switch, at most once. It waits neither for the switch nor for other calls.
      *
-     * @throws DatapathException if the switch rejected a flow or did not respond
+     * @throws DatapathException if the kernel rejected the update
      */
-    void writeLease(List<Flow> flows) throws DatapathException;
+    void writeLease(LeaseUpdate update) throws DatapathException;
 
     /**
      * Measures the switch's hashes on the corpus. The switch must hold the fingerprint group and flows. Runs

@@ -1,6 +1,9 @@
 package io.quorumlb.ovs.install;
 
+import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.conntrack.ConntrackSockets;
+import io.quorumlb.linux.nftables.LeaseTable;
+import io.quorumlb.net.LeaseUpdate;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.flow.DatapathType;
@@ -242,14 +245,11 @@ public final class OvsDatapath implements Datapath {
     }
 
     @Override
-    public void writeLease(List<Flow> flows) throws DatapathException {
-        lock();
+    public void writeLease(LeaseUpdate update) throws DatapathException {
         try {
-            connect().add(flows);
-        } catch (OpenFlowException failed) {
-            throw failure("write the lease of", failed);
-        } finally {
-            callLock.unlock();
+            LeaseTable.write(update);
+        } catch (LinuxException failed) {
+            throw new DatapathException(DatapathException.Outcome.REFUSED, String.valueOf(failed.getMessage()), failed);
         }
     }
 

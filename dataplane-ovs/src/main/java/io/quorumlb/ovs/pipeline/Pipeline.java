@@ -209,7 +209,7 @@ public final class Pipeline {
         ConnectionTableFlows.addPool(intent, pool, listeners, flows);
         AffinityFlows.addPool(intent, pool, listeners, flows);
         flowsOf(pool.forwarding()).ofPool().accept(pool, listeners);
-        EgressFlows.addMembers(intent, pool, flows);
+        EgressFlows.addMembers(intent, pool, listeners, flows);
         flows.add(GenerationMarker.flow(pool));
     }
 }

@@ -122,11 +122,16 @@ class PipelineDocumentTest {
                         flat.nextHops(),
                         flat.segments(),
                         flat.listeners(),
-                        filling ? List.of(pool.asSinglePrimary()) : flat.pools(),
+                        List.of(pool.asSinglePrimary()),
                         flat.routers(),
                         flat.slotFunction(),
                         datapath)
-                .with(TrackingFixture.replication(2).withFilling(filling));
+                .with(TrackingFixture.replication(2).withFilling(filling))
+                .withLinks(new Links(
+                        List.of(),
+                        List.of(),
+                        Optional.empty(),
+                        Optional.of(73).filter(_ -> datapath == DatapathType.SYSTEM)));
     }
 
     /** Returns a node that fills its connection table, after a drain, a failure and a reduction of the slot count. */

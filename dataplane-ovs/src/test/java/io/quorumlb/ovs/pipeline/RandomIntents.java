@@ -115,7 +115,8 @@ final class RandomIntents {
                 new Links(
                         oneIn(4) ? List.of(port(4)) : List.of(),
                         routes(),
-                        listeners.size() % 4 == 0 ? Optional.empty() : Optional.of(new ClientRatePorts(71, 72))));
+                        listeners.size() % 4 == 0 ? Optional.empty() : Optional.of(new ClientRatePorts(71, 72)),
+                        listeners.size() % 5 == 0 ? Optional.empty() : Optional.of(73)));
     }
 
     private Port port(int network) {
@@ -247,7 +248,8 @@ final class RandomIntents {
                 oneIn(3) ? 100 : 0,
                 id % 3 == 0 ? 10 : 0,
                 pool.forwarding(),
-                oneIn(3) ? Optional.of(handover) : Optional.empty());
+                oneIn(3) ? Optional.of(handover) : Optional.empty(),
+                List.of());
     }
 
     /** A listener's traffic is unique on its VIP, and its replies from a nat member equal another's or are disjoint. */

@@ -38,7 +38,11 @@ public final class ClientRateLoop {
 
     /** Returns the intent with the pair's ports, and with a limit per client on every listener. */
     public static SwitchIntent limit(SwitchIntent intent, int perSecond) {
-        return intent.withLinks(new Links(intent.links().idle(), intent.links().routes(), Optional.of(PORTS)))
+        return intent.withLinks(new Links(
+                        intent.links().idle(),
+                        intent.links().routes(),
+                        Optional.of(PORTS),
+                        intent.links().leasePort()))
                 .withListeners(intent.listeners().stream()
                         .map(listener -> listener.withClientRate(perSecond))
                         .toList());

@@ -49,7 +49,7 @@ public class DurationConverter implements ITypeConverter<Duration> {
                         .formatted(
                                 text,
                                 limits,
-                                String.join(", ", units.subList(0, units.size() - 1)) + " or " + units.getLast(),
+                                String.join(", ", units).replaceFirst(", (\\w+)$", " or $1"),
                                 text.matches("[1-9][0-9]?") ? text + "s" : "10s"));
     }
 
@@ -114,6 +114,13 @@ public class DurationConverter implements ITypeConverter<Duration> {
     static final class Affinity extends DurationConverter {
         Affinity() {
             super(LONG, "0s", "18h");
+        }
+    }
+
+    /** Parses the length of a pool's lease. */
+    static final class Lease extends DurationConverter {
+        Lease() {
+            super(List.of("s"), "2s", "30s");
         }
     }
 

@@ -1,6 +1,8 @@
 package io.quorumlb.lbctl.option;
 
+import io.quorumlb.lbctl.output.PoolTimeouts;
 import io.quorumlb.proto.v1.Pool;
+import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -20,6 +22,15 @@ public final class PrimaryOptions {
                     + " raises no alert. Default: off.")
     private Optional<Boolean> healthyStandbys = Optional.empty();
 
+    @Option(
+            names = "--lease",
+            paramLabel = "DURATION",
+            converter = DurationConverter.Lease.class,
+            description =
+                    "With --single-primary: the time for which a node forwards without contact with a quorum, 2s..30s."
+                            + " While a node is down, a failover waits for it. Default: 3s.")
+    private Optional<Duration> lease = Optional.empty();
+
     /** Returns true if the options ask for a single-primary pool. */
     public boolean singlePrimary() {
         return singlePrimary.orElse(false);
@@ -29,5 +40,6 @@ public final class PrimaryOptions {
     public void applyTo(Pool.Builder pool) {
         singlePrimary.ifPresent(on -> pool.setSinglePrimary(on).setHealthyStandbys(on && pool.getHealthyStandbys()));
         healthyStandbys.ifPresent(pool::setHealthyStandbys);
+        lease.ifPresent(time -> pool.setLeaseMillis(TimeoutOptions.millis(time, PoolTimeouts.LEASE_DEFAULT_MILLIS)));
     }
 }

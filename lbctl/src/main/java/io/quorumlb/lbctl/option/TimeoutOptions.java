@@ -37,7 +37,7 @@ public final class TimeoutOptions {
         affinity.ifPresent(time -> pool.setAffinityTimeoutMillis((int) time.toMillis()));
     }
 
-    private static int millis(Duration time, int defaultMillis) {
+    static int millis(Duration time, int defaultMillis) {
         return time.toMillis() == defaultMillis ? 0 : (int) time.toMillis();
     }
 }

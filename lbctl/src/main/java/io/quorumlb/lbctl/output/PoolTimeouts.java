@@ -7,6 +7,9 @@ public final class PoolTimeouts {
     public static final int TCP_IDLE_DEFAULT_MILLIS = 3_600_000;
     public static final int UDP_IDLE_DEFAULT_MILLIS = 60_000;
 
+    /** The length of a single-primary pool's lease. */
+    public static final int LEASE_DEFAULT_MILLIS = 3000;
+
     private PoolTimeouts() {}
 
     /** Returns the TCP idle timeout in effect. */

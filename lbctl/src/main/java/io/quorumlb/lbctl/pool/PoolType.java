@@ -71,6 +71,9 @@ public final class PoolType extends ObjectType<ListPoolsResponse, Pool> {
         Pool.Builder shown = pool.toBuilder()
                 .setTcpIdleTimeoutMillis(PoolTimeouts.tcpIdleMillis(pool))
                 .setUdpIdleTimeoutMillis(PoolTimeouts.udpIdleMillis(pool));
+        if (pool.getSinglePrimary() && pool.getLeaseMillis() == 0) {
+            shown.setLeaseMillis(PoolTimeouts.LEASE_DEFAULT_MILLIS);
+        }
         if (ForwardingText.isNat(pool.getForwardingValue())) {
             shown.setForwarding(Forwarding.FORWARDING_NAT);
         }

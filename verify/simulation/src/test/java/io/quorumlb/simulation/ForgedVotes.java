@@ -75,7 +75,8 @@ final class ForgedVotes {
                         Duration.ZERO,
                         "forged",
                         seen.hostUnreachable(),
-                        OptionalInt.empty());
+                        OptionalInt.empty(),
+                        seen.timedOut());
                 entries.add(new RecordEntry(
                         new EntryKey(EntryKey.MEMBER, seen.memberId()),
                         beat.version() + entries.size() + 1,

@@ -1,6 +1,7 @@
 package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.LeaseUpdate;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import java.util.SortedMap;
@@ -25,8 +26,8 @@ final class LeaseChecks {
     void onEffect(SimNode node, NodeEffect effect) {
         if (effect instanceof NodeEffect.WriteLease write) {
             var renewal = new Renewal(node.life(), write.number());
-            boolean grants = renewal.equals(started.put(node.id, renewal));
-            if (grants && !renewal.equals(confirmed.get(node.id))) {
+            started.put(node.id, renewal);
+            if (write.update() instanceof LeaseUpdate.Grants && !renewal.equals(confirmed.get(node.id))) {
                 throw new InvariantViolation(
                         Invariant.LEASE_NEEDS_QUORUM,
                         "%s writes the grants of renewal %d without a successful read barrier"

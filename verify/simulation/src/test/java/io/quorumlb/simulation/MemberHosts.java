@@ -3,6 +3,7 @@ package io.quorumlb.simulation;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.health.state.ProbeResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Optional;
 
 /** The hosts of the members, as each node's probes find them. Faults may start and end in any order. */
 final class MemberHosts {
+    private static final String TIMEOUT = "no answer in time";
     /**
      * What a probe will find.
      *
@@ -18,7 +20,13 @@ final class MemberHosts {
      * @param detail for people
      * @param hostResponded false if no packet of the host reaches the node
      */
-    record Answer(Duration after, boolean success, String detail, boolean hostResponded) {}
+    record Answer(Duration after, boolean success, String detail, boolean hostResponded) {
+        ProbeResult result() {
+            return detail.equals(TIMEOUT)
+                    ? ProbeResult.timeout(detail, hostResponded)
+                    : new ProbeResult(success, detail, hostResponded);
+        }
+    }
 
     /** What is wrong with some hosts for some nodes. */
     @FunctionalInterface
@@ -54,12 +62,12 @@ final class MemberHosts {
     }
 
     static Answer timeout(HealthMonitor monitor) {
-        return new Answer(monitor.timeout(), false, "no answer in time", false);
+        return new Answer(monitor.timeout(), false, TIMEOUT, false);
     }
 
     /** The host accepts the connection, but its server does not respond in time. */
     static Answer hung(HealthMonitor monitor) {
-        return new Answer(monitor.timeout(), false, "no answer in time", true);
+        return new Answer(monitor.timeout(), false, TIMEOUT, true);
     }
 
     /** Returns true if any packet of the host, such as an ARP reply, reaches the node now. */

@@ -3,20 +3,27 @@ package io.quorumlb.simulation;
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.FormerLeases;
+import io.quorumlb.consensus.model.Frontends;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.plan.PrimaryChoice;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.Primacy;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.leader.Successions;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Converts the pool to a single-primary pool, and changes its primary under any faults and writes. The last primary
@@ -33,6 +40,7 @@ final class PrimaryScenario {
     private final Nemesis nemesis;
     private final ConnectionTraffic traffic;
     private final SeededRandom dice;
+    private final Map<MacAddress, Integer> membersByTag = new HashMap<>();
     private OptionalInt lastPrimary = OptionalInt.empty();
     private boolean promoting = true;
 
@@ -55,6 +63,7 @@ final class PrimaryScenario {
         new PinnedClients(world, traffic.exclusions).start();
         operators.work();
         promote();
+        changeLease(dice.fork("lease"));
         nemesis.plan(world.settings.faults());
         world.run(world.settings.faults());
         operators.rest();
@@ -127,11 +136,48 @@ final class PrimaryScenario {
         });
     }
 
+    private void changeLease(SeededRandom random) {
+        world.scheduler.after(random.millis(1_000, 8_000), () -> {
+            if (promoting) {
+                Duration length = Duration.ofSeconds(random.pick(List.of(3, 4, 9)));
+                operators.write(
+                        random.pick(world.nodes()),
+                        new Command.UpdatePool(SimTopology.POOL, PoolFields.LEASE.to(length)),
+                        _ -> {});
+                changeLease(random);
+            }
+        });
+    }
+
+    /** The gates alone must exclude a second primary, because a switch may apply cached or restored flows. */
+    private void requireLeasesOfOneMember() {
+        List<Integer> members = world.forwarders().stream()
+                .flatMap(node -> node.ovs.leasedTags().stream())
+                .flatMap(tag -> Stream.ofNullable(membersByTag.get(tag)))
+                .distinct()
+                .toList();
+        if (members.size() > 1) {
+            throw new InvariantViolation(Invariant.NEVER_TWO_PRIMARIES, "the gates have leases for members " + members);
+        }
+    }
+
+    private void recordTags() {
+        Model model = latest().model();
+        latest().generation(pool().id()).stream()
+                .flatMap(generation -> generation.eligible().stream())
+                .forEach(member -> model.listenersReaching(pool().id()).stream()
+                        .flatMap(listener -> Frontends.of(model, listener).stream())
+                        .forEach(frontend -> membersByTag.put(
+                                frontend.tag(member.id(), member.key().address()), member.id())));
+    }
+
     /** The guarantee begins once every node has installed the conversion. */
     private void watch() {
         world.scheduler.after(SAMPLE, () -> {
             if (primacy().filter(primacy -> !primacy.unleased()).isPresent()) {
                 requireAtMostOnePrimary(world);
+                recordTags();
+                requireLeasesOfOneMember();
             }
             OptionalInt primary = admittedHost(latest());
             if (primary.isPresent()) {
@@ -162,7 +208,9 @@ final class PrimaryScenario {
     }
 
     private void requireOnePrimary() {
-        Duration bound = ConvergenceBound.of(world.settings).plus(Successions.FENCE_WAIT);
+        Duration bound = ConvergenceBound.of(world.settings)
+                .plus(FormerLeases.longest(latest(), pool()))
+                .plus(Successions.MARGIN);
         long end = world.now() + bound.toNanos();
         while (!isServed()) {
             if (world.now() > end) {

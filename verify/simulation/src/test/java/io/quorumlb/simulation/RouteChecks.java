@@ -111,7 +111,7 @@ final class RouteChecks {
     }
 
     private void sampleLease(SimNode node) {
-        if (node.acting() && node.state().datapath().lease().expired()) {
+        if (node.acting() && !node.state().datapath().lease().lapsed().isEmpty()) {
             unleasedAt.put(node.id, world.now());
             if (unleased.add(node.id)) {
                 leaseLostAt = world.now();

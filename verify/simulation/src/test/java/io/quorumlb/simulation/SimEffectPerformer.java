@@ -9,7 +9,6 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
-import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
@@ -210,8 +209,7 @@ final class SimEffectPerformer {
                 new NodeEvent.ProbeFinished(
                         target.memberId(),
                         target.number(),
-                        new ProbeResult(found.success(), found.detail(), found.hostResponded())
-                                .withReportedWeight(world.weights.read(node.id, host, target.monitor()))));
+                        found.result().withReportedWeight(world.weights.read(node.id, host, target.monitor()))));
     }
 
     /** Stations answer at once, if the switch lets the question and the answer through. */

@@ -3,6 +3,7 @@ package io.quorumlb.simulation;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.ClientRateTag;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.ovs.connection.StoredEntry;
@@ -81,6 +82,7 @@ final class SimSwitch {
     private int cuts;
     private int stops;
     private int freezes;
+    private long leaseWrittenAt;
     private boolean touched = true;
     private long ownTrafficVersion = -1;
     private final List<String> ownTraffic = new ArrayList<>();
@@ -256,16 +258,21 @@ final class SimSwitch {
         });
     }
 
-    /** Writes flows of the lease after a while; the answer comes after another. */
+    /** Writes to the lease gate after a delay, in order, and also while the switch hangs. */
     void writeLease(NodeEffect.WriteLease write, Consumer<NodeEvent> answer) {
-        call(answer, () -> {
-            try {
-                model.writeLease(write.flows());
-                return () -> new NodeEvent.LeaseWritten(write.number(), true);
-            } catch (DatapathException _) {
-                return () -> new NodeEvent.LeaseWritten(write.number(), false);
+        int life = node.life();
+        leaseWrittenAt =
+                Math.max(leaseWrittenAt, world.now()) + dice.millis(1, 20).toNanos();
+        world.scheduler.after(Duration.ofNanos(leaseWrittenAt - world.now()), () -> {
+            if (node.life() == life && node.running()) {
+                model.writeLease(write.update());
+                answer.accept(new NodeEvent.LeaseWritten(write.number(), ""));
             }
         });
+    }
+
+    List<MacAddress> leasedTags() {
+        return model.leasedTags();
     }
 
     /** Sends frames after a while; nothing answers. */

@@ -18,6 +18,7 @@ import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.net.LeaseUpdate;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
@@ -195,6 +196,7 @@ final class SimTopology {
         ports.put(SimVipProbe.PORT.name(), SimVipProbe.PORT);
         ports.put(ClientRateTag.SEND_PORT, new SwitchPort(96, ClientRateTag.SEND_PORT, new MacAddress(96)));
         ports.put(ClientRateTag.RETURN_PORT, new SwitchPort(97, ClientRateTag.RETURN_PORT, new MacAddress(97)));
+        ports.put(LeaseUpdate.SWITCH_PORT, new SwitchPort(95, LeaseUpdate.SWITCH_PORT, new MacAddress(95)));
         if (plan.hasTunnels()) {
             ports.put(TunnelType.VXLAN.port(), new SwitchPort(98, TunnelType.VXLAN.port(), new MacAddress(98)));
         }

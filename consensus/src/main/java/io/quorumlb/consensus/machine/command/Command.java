@@ -550,6 +550,9 @@ public sealed interface Command {
      */
     record ConfirmLeases(int poolId, long generation) implements Command {}
 
+    /** Records that the leases whose terms a configuration revision ended have expired. */
+    record EndFormerLeases(long revision) implements Command {}
+
     /**
      * Forces a member up or down for a limited time, regardless of the nodes' observations.
      *

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /** Rejects the settings and listener changes that could send a single-primary service to two members at once. */
 final class SinglePrimaryChecks {
-    /** Every node renews one flow per single-primary pool with its lease. */
+    /** Every node writes the grants of all single-primary pools with each renewal of its lease. */
     private static final int POOLS_MAX = 256;
 
     private final ConfigTransaction.Touched touched;

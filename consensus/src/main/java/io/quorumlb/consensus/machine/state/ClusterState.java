@@ -15,6 +15,7 @@ import io.quorumlb.consensus.model.SlotHashing;
 import io.quorumlb.consensus.ownership.NodeLink;
 import io.quorumlb.consensus.ownership.Ownership;
 import io.quorumlb.consensus.ownership.VipOwner;
+import io.quorumlb.consensus.pool.FormerLease;
 import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.PoolGeneration;
@@ -67,6 +68,7 @@ import java.util.TreeSet;
  * @param handovers the state of the replicated connection table
  * @param resets the latest resets of connections, oldest first, at most {@link #RESETS_MAX}. They stay for nodes that are
  *     away
+ * @param formerLeases the leases that may outlast the recent changes of single-primary pools, oldest first
  */
 @RecordBuilder
 public record ClusterState(
@@ -86,7 +88,8 @@ public record ClusterState(
         Webhooks webhooks,
         Ownership ownership,
         Handovers handovers,
-        List<ConnectionReset> resets)
+        List<ConnectionReset> resets,
+        List<FormerLease> formerLeases)
         implements ClusterStateBuilder.With {
     /** The number of generations retained per pool. */
     public static final int HISTORY_MAX = 64;
@@ -109,6 +112,7 @@ public record ClusterState(
     public ClusterState {
         movedGateways = Collections.unmodifiableSortedMap(new TreeMap<>(movedGateways));
         resets = List.copyOf(resets);
+        formerLeases = List.copyOf(formerLeases);
     }
 
     /** Returns the state of a new cluster. */
@@ -130,6 +134,7 @@ public record ClusterState(
                 Webhooks.NONE,
                 Ownership.NONE,
                 Handovers.NONE,
+                List.of(),
                 List.of());
     }
 
@@ -181,6 +186,7 @@ public record ClusterState(
                 .discoveryProblems(RetainedState.discoveryProblems(this, next))
                 .movedGateways(RetainedState.validMoves(movedGateways, next.segments()))
                 .timers(timers.after(model, next))
+                .formerLeases(FormerLeases.after(this, next))
                 .build();
         if (!ownership.vips().isEmpty()) {
             changed = changed.withOwnership(

@@ -204,7 +204,6 @@ public enum DropCause {
                             CLIENT_LIMIT,
                             PORT_REUSE,
                             ZONE,
-                            LEASE,
                             FINGERPRINT,
                             MARKER -> DEFECT;
                 };

@@ -13,6 +13,7 @@ import io.quorumlb.ovs.pipeline.egress.Priorities.TtlPriority;
 import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
@@ -44,7 +45,8 @@ public final class EgressFlows {
     }
 
     /** Adds the flow that sends to each member of a pool. */
-    public static void addMembers(SwitchIntent intent, ServedPool pool, FlowList flows) {
+    public static void addMembers(
+            SwitchIntent intent, ServedPool pool, List<ServedListener> listeners, FlowList flows) {
         for (ServedMember member : pool.members()) {
             SegmentPort segment = intent.segments().get(member.segment());
             if (segment == null) {
@@ -59,6 +61,13 @@ public final class EgressFlows {
             if (pool.forwarding() == Forwarding.TUNNEL) {
                 // The mode adds a flow that leads into the tunnel.
                 continue;
+            }
+            if (LeaseFlows.isGated(pool)) {
+                if (!pool.tracking().lostTcp().contains(member.id())) {
+                    listeners.forEach(listener -> LeaseFlows.add(intent, pool, listener, member, flows));
+                }
+                // An ICMP error delivers no data, and needs no lease.
+                ofMember = Headers.icmp(member.address().family()).with(Field.REG2, member.id());
             }
             Port port = segment.port();
             boolean hairpin = pool.forwarding() != Forwarding.NAT

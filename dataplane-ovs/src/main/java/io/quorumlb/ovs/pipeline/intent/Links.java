@@ -16,8 +16,13 @@ import java.util.function.ObjIntConsumer;
  * @param routes the routes that replies take instead of the next hop, sorted by port and prefix. A route inside
  *     {@link #ROUTE_DEPTHS} others is left out
  * @param clientRatePorts present while the switch has them
+ * @param leasePort the OpenFlow port of the lease gate; present while the switch has it
  */
-public record Links(List<Port> idle, List<ClientRoute> routes, Optional<ClientRatePorts> clientRatePorts) {
+public record Links(
+        List<Port> idle,
+        List<ClientRoute> routes,
+        Optional<ClientRatePorts> clientRatePorts,
+        Optional<Integer> leasePort) {
     /** No idle port and no route. */
     public static final Links NONE = new Links(List.of(), List.of());
 
@@ -39,9 +44,9 @@ public record Links(List<Port> idle, List<ClientRoute> routes, Optional<ClientRa
         routes = List.copyOf(followed);
     }
 
-    /** Creates the links of a switch without the ports for client rate limits. */
+    /** Creates the links of a switch without the ports that lead to nftables. */
     public Links(List<Port> idle, List<ClientRoute> routes) {
-        this(idle, routes, Optional.empty());
+        this(idle, routes, Optional.empty(), Optional.empty());
     }
 
     /** Passes each route of a port with the number of that port's routes that contain it. */

@@ -217,6 +217,7 @@ public record SwitchIntent(
      * @param forwarding the configured mode of its pool. While the pool is not served, it keeps the mode's shared flows
      *     installed for the pool's old flows
      * @param handover present while the listener's older connections use another slot mapping
+     * @param except its ports that narrower listeners send to other single-primary pools
      */
     public record ServedListener(
             int id,
@@ -230,7 +231,8 @@ public record SwitchIntent(
             int connectionRate,
             int clientRate,
             Forwarding forwarding,
-            Optional<ListenerHandover> handover) {
+            Optional<ListenerHandover> handover,
+            List<PortRange> except) {
         /** Creates a listener without a connection rate limit. */
         public ServedListener(
                 int id,
@@ -253,7 +255,8 @@ public record SwitchIntent(
                     0,
                     0,
                     Forwarding.NAT,
-                    Optional.empty());
+                    Optional.empty(),
+                    List.of());
         }
 
         /** Returns this listener with another connection rate limit. */
@@ -270,7 +273,8 @@ public record SwitchIntent(
                     perSecond,
                     clientRate,
                     forwarding,
-                    handover);
+                    handover,
+                    except);
         }
 
         /** Returns this listener with another connection rate limit per client. */
@@ -287,7 +291,8 @@ public record SwitchIntent(
                     connectionRate,
                     perSecond,
                     forwarding,
-                    handover);
+                    handover,
+                    except);
         }
 
         /** Returns true if the listener limits its new connections, in total or per client. */
@@ -309,7 +314,8 @@ public record SwitchIntent(
                     connectionRate,
                     clientRate,
                     mode,
-                    handover);
+                    handover,
+                    except);
         }
 
         /** Returns this listener with a handover. */
@@ -326,7 +332,8 @@ public record SwitchIntent(
                     connectionRate,
                     clientRate,
                     forwarding,
-                    Optional.of(other));
+                    Optional.of(other),
+                    except);
         }
 
         /** Returns the listener's port; empty if it has several, which the members then serve unchanged. */

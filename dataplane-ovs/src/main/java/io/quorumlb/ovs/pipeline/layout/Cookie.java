@@ -163,7 +163,7 @@ public final class Cookie {
         NO_TUNNEL(0x62),
         /** A counted drop: overflow that the VIP does not accept from its sender, or that would overflow again. */
         OVERFLOW(0x63),
-        /** Looks up, grants or times the lease for single-primary pools. */
+        /** Sends a request for a primary to the lease gate. */
         LEASE(0x68),
         /** A counted drop: the node has no lease for the primary. */
         NO_LEASE(0x69),

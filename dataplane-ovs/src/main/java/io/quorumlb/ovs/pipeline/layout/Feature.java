@@ -27,8 +27,6 @@ public enum Feature {
     NAT,
     /** The {@code source_nat} mode. */
     SOURCE_NAT,
-    /** The lease for single-primary pools. */
-    LEASE,
     /** The {@code direct} mode. */
     DIRECT,
     /** The {@code tunnel} mode and overflow. */

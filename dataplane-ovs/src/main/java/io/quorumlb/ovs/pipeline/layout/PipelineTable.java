@@ -149,8 +149,6 @@ public enum PipelineTable {
     CLIENT_RATE_CHECK(124, Feature.ADMISSION),
     /** Sends a packet into its tunnel, unless it is too big. */
     TUNNEL(130, Feature.TUNNEL),
-    /** Subroutine: finds a primary's grant and its clock. All of its flows expire, and none is part of the intent. */
-    LEASE(FlowKey.LEASE_TABLE, Feature.LEASE),
     /** Shows which generation the switch holds; no packet reaches it. */
     MARKER(250, Feature.SLOT);
 

@@ -14,12 +14,6 @@ public final class Registers {
     /** In {@link #PATH}, in every forwarding mode: the controller has reassembled the packet. */
     public static final long REASSEMBLED = 1 << 24;
 
-    /** In {@link #PATH}: the lease for the packet's member has been looked up. */
-    public static final long LEASE_CHECKED = 1 << 26;
-
-    /** In {@link #PATH}: that lookup has found a running lease. */
-    public static final long LEASED = 1 << 27;
-
     /** In {@link #PATH}: the limit on its client's connection rate has admitted the packet. */
     public static final long CLIENT_ADMITTED = 1 << 28;
 

@@ -10,7 +10,7 @@ public final class EgressPriority {
     /** Fragments: returns a reassembled packet to the controller. */
     public static final Priority REASSEMBLED = Priority.of(EGRESS, 300);
 
-    /** Sends to one member, directly or through its tunnel. */
+    /** Sends to one member, directly, through its tunnel or through the lease gate. */
     public static final Priority MEMBER = Priority.of(EGRESS, 100);
 
     private EgressPriority() {}

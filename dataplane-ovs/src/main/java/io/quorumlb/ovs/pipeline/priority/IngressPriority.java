@@ -16,6 +16,9 @@ public final class IngressPriority {
     /** Tunnels: outer packets of overflow, plus the prefix length of the sender's network. */
     public static final Priority OVERFLOW = Priority.range(INGRESS, 1030, Integer.SIZE + 1);
 
+    /** Egress: the lease gate returns a request. */
+    public static final Priority NO_LEASE = Priority.of(INGRESS, 1027);
+
     /** Admission: a first packet returns from nftables, and its client has exceeded its connection rate. */
     public static final Priority CLIENT_REJECTED = Priority.of(INGRESS, 1026);
 

@@ -11,9 +11,6 @@ public final class MemberPriority {
     /** Connection table: drops or rejects a packet without a member. */
     public static final Priority NO_MEMBER = Priority.of(PipelineTable.MEMBER, 290);
 
-    /** Source NAT: the lease of a primary. */
-    public static final Priority LEASE = Priority.of(PipelineTable.MEMBER, 250);
-
     /** Source NAT: the first packet of a UDP flow, on the kernel datapath. */
     public static final Priority FIRST_DATAGRAM = Priority.of(PipelineTable.MEMBER, 200);
 

@@ -77,9 +77,6 @@ final class Priorities {
 
     /** Table 56. */
     static final class KnownMemberPriority {
-        /** The lease of a primary. */
-        static final Priority LEASE = Priority.of(KNOWN_MEMBER, 250);
-
         static final Priority MEMBER = Priority.of(KNOWN_MEMBER, 100);
 
         /** Releases a connection; the packet then opens a new one. */

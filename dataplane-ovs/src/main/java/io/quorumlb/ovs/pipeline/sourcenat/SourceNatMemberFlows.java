@@ -20,7 +20,6 @@ import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.layout.Registers;
-import io.quorumlb.ovs.pipeline.lease.LeaseFlows;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.TcpFlags;
@@ -167,10 +166,6 @@ final class SourceNatMemberFlows {
     /** Adds the flows that do not depend on a listener. */
     private void add(ServedMember member, Action toSegment) {
         boolean fenced = pool.singlePrimary() && pool.tracking().lostTcp().contains(member.id());
-        if (pool.singlePrimary() && !fenced) {
-            LeaseFlows.addGate(MemberPriority.LEASE, pool.id(), member.id(), flows);
-            LeaseFlows.addGate(KnownMemberPriority.LEASE, pool.id(), member.id(), flows);
-        }
         if (!fenced) {
             IpFamily family = member.address().family();
             // Linux translates an ICMP error from the client's side only with a commit.

@@ -3,10 +3,13 @@ package io.quorumlb.ovs.pipeline.trace;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.slot.SlotSets;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedSet;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /**
  * The path of a client's packet through a switch, up to the point where it leaves or is dropped.
@@ -67,6 +70,32 @@ public record PacketPath(
     /** Returns this path as dropped for the given reason. */
     public PacketPath dropped(String reason) {
         return new PacketPath(listener, slotSet, slot, member, OptionalInt.empty(), Optional.empty(), reason, source);
+    }
+
+    /**
+     * Continues a trace that ends at the lease gate, which the switch cannot see.
+     *
+     * @param leased tests whether the node has a lease for the path's listener
+     */
+    public PacketPath pastLeaseGate(SwitchIntent intent, IntPredicate leased) {
+        if (port.isEmpty() || !intent.links().leasePort().equals(Optional.of(port.getAsInt()))) {
+            return this;
+        }
+        return intent.pool(pool().orElse(0)).filter(_ -> listener.stream().anyMatch(leased)).stream()
+                .flatMap(served -> served.members().stream())
+                .filter(served -> member.equals(OptionalInt.of(served.id())))
+                .flatMap(served -> Stream.ofNullable(intent.segments().get(served.segment())))
+                .map(segment -> new PacketPath(
+                        listener,
+                        slotSet,
+                        slot,
+                        member,
+                        OptionalInt.of(segment.port().number()),
+                        mac,
+                        drop,
+                        source))
+                .findFirst()
+                .orElseGet(() -> dropped(TraceReader.describe(Cookie.Kind.NO_LEASE)));
     }
 
     /** Returns true if both paths have the same listener, slot, member and output, regardless of their source. */

@@ -131,7 +131,7 @@ public final class NodeCore {
             case NodeEvent.DiskSpeedChanged(var latency) -> RaftLogFollower.onDiskSpeedChanged(step, latency);
             case NodeEvent.LogFailed(String reason) -> RaftLogFollower.onLogFailed(step, reason);
             case NodeEvent.BarrierFinished(boolean caughtUp) -> RaftLogFollower.onBarrierFinished(step, caughtUp);
-            case NodeEvent.LeaseWritten(long number, boolean written) -> PrimaryLease.onWritten(step, number, written);
+            case NodeEvent.LeaseWritten(long number, String error) -> PrimaryLease.onWritten(step, number, error);
             case NodeEvent.LeaseConfirmed(long number, boolean passed) ->
                 PrimaryLease.onConfirmed(step, number, passed);
             case NodeEvent.ProposalFinished(Command command, var outcome) -> onProposalFinished(step, command, outcome);

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core;
 
+import io.quorumlb.net.LeaseUpdate;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.ovs.flow.Flow;
@@ -52,6 +53,7 @@ public final class FakeSwitch {
             int number = ports.size() + 1;
             ports.put(name, new SwitchPort(number, name, new MacAddress(number)));
         }
+        ports.put(LeaseUpdate.SWITCH_PORT, new SwitchPort(73, LeaseUpdate.SWITCH_PORT, new MacAddress(73)));
     }
 
     /** Returns a switch of its own with the same rows, which fails in nothing. */

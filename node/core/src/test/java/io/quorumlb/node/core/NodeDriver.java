@@ -67,6 +67,9 @@ public final class NodeDriver {
 
     /** Members that take this node's probes and never answer: they fail at the timeout. */
     final SortedSet<Integer> silent = new TreeSet<>();
+
+    /** Members whose host responds while their check times out. */
+    final SortedSet<Integer> stalled = new TreeSet<>();
     /** The weights that members report to this node's probes. */
     final SortedMap<Integer, OptionalInt> weights = new TreeMap<>();
 
@@ -222,7 +225,7 @@ public final class NodeDriver {
                 var outcome = log.propose(self, command);
                 deliver(new NodeEvent.ProposalFinished(command, outcome));
             }
-            case NodeEffect.WriteLease write -> deliver(new NodeEvent.LeaseWritten(write.number(), true));
+            case NodeEffect.WriteLease write -> deliver(new NodeEvent.LeaseWritten(write.number(), ""));
             case NodeEffect.ConfirmLease(long number) ->
                 deliver(new NodeEvent.LeaseConfirmed(number, log.barrier(self)));
             case NodeEffect.ReadBarrier _ -> deliver(new NodeEvent.BarrierFinished(log.barrier(self)));
@@ -293,8 +296,13 @@ public final class NodeDriver {
         var event = new NodeEvent.ProbeFinished(
                 member,
                 target.number(),
-                new ProbeResult(answers, silent.contains(member) ? "timeout" : "probe", !silent.contains(member))
-                        .withReportedWeight(weights.getOrDefault(member, OptionalInt.empty())));
+                stalled.contains(member)
+                        ? ProbeResult.timeout("timeout", true)
+                        : new ProbeResult(
+                                        answers,
+                                        silent.contains(member) ? "timeout" : "probe",
+                                        !silent.contains(member))
+                                .withReportedWeight(weights.getOrDefault(member, OptionalInt.empty())));
         Duration takes =
                 silent.contains(member) ? target.monitor().timeout() : latency.getOrDefault(member, Duration.ZERO);
         if (takes.isZero()) {

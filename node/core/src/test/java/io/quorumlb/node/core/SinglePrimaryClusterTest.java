@@ -7,24 +7,30 @@ import static io.quorumlb.node.core.OwnedVipCluster.LIMIT;
 import static io.quorumlb.node.core.OwnedVipCluster.OF_N1;
 import static io.quorumlb.node.core.OwnedVipCluster.OF_N3;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.field.PoolFields;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.PoolTimeout;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Forwarding;
-import io.quorumlb.node.core.query.LapsedPrimaries;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.node.core.install.state.LeaseState;
 import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.time.MonotonicTime;
-import io.quorumlb.ovs.pipeline.lease.LeaseFlows;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,6 +75,41 @@ class SinglePrimaryClusterTest {
         return sim.until(() -> primary().equals(Optional.of(SECOND)), LIMIT);
     }
 
+    private LeaseState lease(NodeId node) {
+        return sim.node(node).state().datapath().lease();
+    }
+
+    private void setLease(int seconds) {
+        sim.log.operator(new Command.UpdatePool("app", PoolFields.LEASE.to(Duration.ofSeconds(seconds))));
+    }
+
+    /** Adds the single-primary pool {@code other}, with one healthy member and no listener. */
+    private void addOtherPool() {
+        sim.log.operator(
+                new Command.CreatePool(TestObjects.pool(0, "other", HashAlgoVersion.V2, 256, ClusterFixture.MONITOR)
+                        .withForwarding(Forwarding.SOURCE_NAT)
+                        .withSinglePrimary(true)));
+        sim.log.operator(new Command.CreateMember(
+                "other", "p2", new Member(0, 0, 0, "db", MemberKey.parse("10.20.0.3:9091"), 1, AdminState.ENABLED)));
+        sim.answers(SECOND + 1, true);
+        sim.until(
+                () -> sim.log
+                        .state()
+                        .generation(APP + 1)
+                        .flatMap(PoolGeneration::primary)
+                        .isPresent(),
+                LIMIT);
+        sim.run(Duration.ofSeconds(1));
+    }
+
+    private void stallPrimary() {
+        convert();
+        sim.forget();
+        List.of(N1, N2, N3).forEach(node -> sim.node(node).stalled.add(FIRST));
+        sim.run(Duration.ofSeconds(15));
+        assertEquals(Optional.of(FIRST), primary());
+    }
+
     private ServiceHealth service() {
         return cluster.service(N1, OF_N1);
     }
@@ -77,7 +118,7 @@ class SinglePrimaryClusterTest {
     void aLeaseExistsOnlyWithASinglePrimaryPool() {
         assertEquals(List.of(), sim.node(N2).wanted(NodeEffect.WriteLease.class));
         convert();
-        assertEquals(Set.of(FIRST), sim.node(N2).state().datapath().lease().granted());
+        assertEquals(3, lease(N2).granted().grants().size(), "one grant per listener");
         assertEquals(ServiceHealth.State.SERVING, service().state());
         assertEquals(List.of("primary: app1"), service().reasons());
         assertTrue(sim.node(N2).state().schedule().idle(), "renewals leave a node idle");
@@ -107,8 +148,7 @@ class SinglePrimaryClusterTest {
         sim.run(Duration.ofSeconds(1));
         sim.log.elect(N2);
         awaitSuccessor();
-        // The switch may take another 1.5 s to remove an expired flow.
-        long millis = sim.now().since(fenced).minus(LeaseFlows.DURATION).toMillis() - 1_500;
+        long millis = sim.now().since(fenced).minus(PoolTimeout.LEASE_DEFAULT).toMillis() - 1_500;
         assertTrue(millis >= 0 && millis < 300, () -> millis + " ms after the wait");
     }
 
@@ -156,12 +196,12 @@ class SinglePrimaryClusterTest {
         assertEquals(
                 List.of("no lease on nodes n1, n2, n3: a single-primary pool needs a quorum"),
                 service().reasons());
-        assertEquals(Set.of(APP), LapsedPrimaries.of(sim.node(N3).state(), sim.now(), _ -> false));
+        assertEquals(Set.of(APP), lease(N3).lapsed());
 
         sim.log.elect(N2);
         sim.run(Duration.ofSeconds(2));
         assertEquals(ServiceHealth.State.SERVING, service().state());
-        assertEquals(Set.of(), LapsedPrimaries.of(sim.node(N3).state(), sim.now(), _ -> true));
+        assertEquals(Set.of(), lease(N3).lapsed());
         assertEquals(N3, cluster.owner(OF_N3).node());
     }
 
@@ -170,7 +210,103 @@ class SinglePrimaryClusterTest {
         convert();
         sim.node(N3).frozen = true;
         cluster.awaitMovedFrom(OF_N3, N3, LIMIT);
-        assertEquals(Set.of(), LapsedPrimaries.of(sim.node(N3).state(), sim.now(), _ -> false));
+        assertFalse(sim.now().reached(lease(N3).validFrom().orElseThrow().plus(PoolTimeout.LEASE_DEFAULT)));
+    }
+
+    @Test
+    void verifiedFlowsDoNotConfirmAFenceWhileTheGateHasTheOldGrant() {
+        convert();
+        sim.node(N3).muted.add(NodeEffect.WriteLease.class);
+        awaitFence();
+        assertTrue(awaitSuccessor().toMillis() >= 4_500);
+    }
+
+    @Test
+    void eachPoolKeepsItsLeaseForItsOwnLength() {
+        convert();
+        setLease(10);
+        addOtherPool();
+
+        sim.log.loseLeader();
+        sim.run(Duration.ofSeconds(8));
+        assertEquals(Set.of(APP + 1), lease(N2).lapsed());
+        assertEquals(ServiceHealth.State.SERVING, service().state());
+
+        sim.run(Duration.ofMillis(2_500));
+        assertEquals(ServiceHealth.State.DOWN, service().state());
+    }
+
+    @Test
+    void successorWaitsForTheLongerLeaseOfANodeThatMissedItsReduction() {
+        convert();
+        setLease(13);
+        sim.run(Duration.ofSeconds(2));
+        cluster.kill(N3);
+        MonotonicTime end = sim.now().plus(Duration.ofSeconds(13));
+        setLease(2);
+        awaitFence();
+        sim.log.elect(N2);
+
+        sim.until(() -> primary().isPresent(), LIMIT.multipliedBy(2));
+        assertTrue(sim.now().reached(end));
+        assertEquals(List.of(), sim.log.state().formerLeases());
+    }
+
+    @Test
+    void listenerThatChangesItsPoolWaitsForTheFormerLeasesAndCutsNoPrimary() {
+        convert();
+        addOtherPool();
+        long generation = sim.log.state().generationNumber(APP + 1);
+        sim.node(N3).frozen = true;
+
+        sim.log.operator(new Command.DeleteListener(OwnedVipCluster.listener(OF_N1)));
+        sim.log.operator(
+                new Command.CreateListener("other", TestObjects.listener(0, "moved", OF_N1, Protocol.TCP, 80, 0)));
+        sim.run(Duration.ofMillis(4_400));
+        assertEquals(2, lease(N2).granted().grants().size());
+        assertEquals(ServiceHealth.State.DOWN, service().state());
+
+        sim.until(() -> lease(N2).granted().grants().size() == 3, Duration.ofSeconds(1));
+        assertEquals(generation, sim.log.state().generationNumber(APP + 1));
+    }
+
+    @Test
+    void primaryWhoseCheckTimesOutStaysUntilASuccessorIsHealthy() {
+        stallPrimary();
+        assertEquals(ServiceHealth.State.DEGRADED, service().state());
+        assertEquals(Map.of(), sim.log.state().outOfService());
+
+        cluster.kill(N1);
+        sim.log.elect(N2);
+        sim.run(Duration.ofSeconds(10));
+        assertEquals(Optional.of(FIRST), primary());
+
+        sim.answers(SECOND, true);
+        sim.until(() -> primary().isEmpty(), LIMIT);
+        awaitSuccessor();
+    }
+
+    @Test
+    void stalledPrimaryRecoversWithoutAGeneration() {
+        stallPrimary();
+        long generation = sim.log.state().generationNumber(APP);
+
+        List.of(N1, N2, N3).forEach(node -> sim.node(node).stalled.clear());
+        sim.until(() -> service().state() == ServiceHealth.State.SERVING, LIMIT);
+        assertEquals(generation, sim.log.state().generationNumber(APP));
+    }
+
+    @Test
+    void stalledPrimaryIsFencedOnceAMajorityGetsAWrongResponse() {
+        stallPrimary();
+        sim.answers(FIRST, false);
+
+        sim.node(N2).stalled.clear();
+        sim.run(Duration.ofSeconds(3));
+        assertEquals(Optional.of(FIRST), primary());
+
+        sim.node(N3).stalled.clear();
+        sim.until(() -> primary().isEmpty(), ClusterFixture.MONITOR.interval().plusMillis(200));
     }
 
     @Test

@@ -183,7 +183,8 @@ class SuspicionHandlerTest {
                 Duration.ZERO,
                 "forged",
                 false,
-                OptionalInt.empty());
+                OptionalInt.empty(),
+                false);
         var entry = RecordEntry.own(
                 EntryKey.member(ClusterFixture.BE1),
                 version,

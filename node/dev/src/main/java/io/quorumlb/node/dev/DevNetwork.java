@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.ClientRateTag;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.LeaseUpdate;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.net.TunnelType;
@@ -78,7 +79,7 @@ final class DevNetwork {
         for (TunnelType type : TunnelType.values()) {
             ports.accept(new SwitchPort(++lastPort, type.port(), new MacAddress(LOCAL_MACS)));
         }
-        for (String name : List.of(ClientRateTag.SEND_PORT, ClientRateTag.RETURN_PORT)) {
+        for (String name : List.of(ClientRateTag.SEND_PORT, ClientRateTag.RETURN_PORT, LeaseUpdate.SWITCH_PORT)) {
             ports.accept(new SwitchPort(++lastPort, name, new MacAddress(LOCAL_MACS)));
         }
     }

@@ -1,12 +1,12 @@
 package io.quorumlb.node.dev;
 
+import io.quorumlb.net.LeaseUpdate;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.CopyKind;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.connection.StoredClient;
 import io.quorumlb.ovs.connection.StoredEntry;
-import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
@@ -111,8 +111,8 @@ final class DevSwitch implements Datapath {
     }
 
     @Override
-    public synchronized void writeLease(List<Flow> flows) throws DatapathException {
-        model.writeLease(flows);
+    public synchronized void writeLease(LeaseUpdate update) {
+        model.writeLease(update);
     }
 
     @Override

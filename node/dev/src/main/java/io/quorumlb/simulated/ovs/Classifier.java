@@ -109,7 +109,6 @@ final class Classifier {
     private final IntPredicate keepsMark;
     private final Map<Integer, Group> groups;
     private final LearnedFlows learned;
-    private final LearnedFlows leases;
 
     /**
      * Compiles the flows.
@@ -123,11 +122,9 @@ final class Classifier {
             Iterable<Flow> flows,
             Map<Integer, Group> groups,
             LearnedFlows learned,
-            LearnedFlows leases,
             IntPredicate portExists,
             IntPredicate keepsMark) {
         this.keepsMark = keepsMark;
-        this.leases = leases;
         this.learned = learned;
         this.portExists = portExists;
         this.groups = new TreeMap<>(groups);
@@ -140,9 +137,6 @@ final class Classifier {
     private Optional<Flow> find(int table, long[] packet) {
         if (table == FlowKey.CLIENT_TABLE) {
             return learned.find(packet);
-        }
-        if (table == FlowKey.LEASE_TABLE) {
-            return leases.find(packet);
         }
         for (CompiledFlow compiled : tables.getOrDefault(table, List.of())) {
             if (compiled.matches(packet)) {

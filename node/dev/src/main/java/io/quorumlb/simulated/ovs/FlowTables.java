@@ -59,11 +59,9 @@ final class FlowTables implements Classifier.Observer {
     private final Map<Integer, Integer> limits = new TreeMap<>();
 
     final LearnedFlows clients;
-    final LearnedFlows leases;
 
     FlowTables(CookieOwner owner, LongSupplier nanos) {
         this.clients = new LearnedFlows(nanos);
-        this.leases = new LearnedFlows(nanos);
         this.owner = owner;
     }
 
@@ -232,7 +230,6 @@ final class FlowTables implements Classifier.Observer {
     void clear() {
         flows.clear();
         clients.clear();
-        leases.clear();
         groups.clear();
         meters.clear();
     }

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The flows of a table in which all flows expire: that of client affinity, or that of the lease. They are kept apart
+ * The flows of the table of client affinity, in which all flows expire. They are kept apart
  * from the other flows, because they change all the time and no flow dump of the controller includes them.
  */
 final class LearnedFlows {

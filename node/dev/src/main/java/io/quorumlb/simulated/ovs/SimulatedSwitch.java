@@ -1,5 +1,6 @@
 package io.quorumlb.simulated.ovs;
 
+import io.quorumlb.net.LeaseUpdate;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
@@ -43,7 +44,7 @@ import java.util.function.UnaryOperator;
  * limit.
  *
  * <p>Differences from Open vSwitch: counters update immediately; among flows of equal priority the lower key wins,
- * which OpenFlow leaves undefined; only the learned flows of clients and the lease time out; meters and client rate limits never drop; actions and matches that quorumlb
+ * which OpenFlow leaves undefined; only the learned flows of clients time out; meters and client rate limits never drop; actions and matches that quorumlb
  * never writes are unsupported.
  */
 public final class SimulatedSwitch implements Datapath {
@@ -62,6 +63,7 @@ public final class SimulatedSwitch implements Datapath {
     private final Map<String, SwitchPort> ports = new TreeMap<>();
     private final FlowTables tables;
     private final SimulatedConntrack conntrack;
+    private final SimulatedLeaseGate leaseGate;
     private final Consumer<Verdict.Departure> network;
     private final Map<Integer, Long> packetsOut = new TreeMap<>();
     private final Deque<Failure> failures = new ArrayDeque<>();
@@ -97,6 +99,7 @@ public final class SimulatedSwitch implements Datapath {
             CookieOwner owner, Collection<SwitchPort> ports, LongSupplier nanos, Consumer<Verdict.Departure> network) {
         this.network = network;
         conntrack = new SimulatedConntrack(nanos);
+        leaseGate = new SimulatedLeaseGate(this.ports, nanos);
         tables = new FlowTables(owner, nanos);
         ports.forEach(port -> this.ports.put(port.name(), port));
     }
@@ -163,9 +166,8 @@ public final class SimulatedSwitch implements Datapath {
         }
 
         @Override
-        public void writeLease(List<Flow> flows) throws DatapathException {
-            connect("write the lease of");
-            flows.forEach(tables.leases::add);
+        public void writeLease(LeaseUpdate update) {
+            leaseGate.write(update);
         }
 
         @Override
@@ -232,8 +234,8 @@ public final class SimulatedSwitch implements Datapath {
     }
 
     @Override
-    public void writeLease(List<Flow> flows) throws DatapathException {
-        first.writeLease(flows);
+    public void writeLease(LeaseUpdate update) {
+        first.writeLease(update);
     }
 
     @Override
@@ -407,6 +409,11 @@ public final class SimulatedSwitch implements Datapath {
         return version;
     }
 
+    /** Returns the tags that the lease gate would forward now, whatever the flows are. */
+    public List<MacAddress> leasedTags() {
+        return leaseGate.passingTags();
+    }
+
     /** Returns the conntrack table that {@link #forward} uses. */
     public SimulatedConntrack conntrack() {
         return conntrack;
@@ -438,10 +445,11 @@ public final class SimulatedSwitch implements Datapath {
 
     /** Executes a packet-out. Its departures keep their TCP flags. */
     void execute(Packet packet, List<Action> actions) {
-        Verdict verdict = new SimulatedRateLoop(
-                        ports, again -> classifier().forward(again, traffic, Optional.of(conntrack), _ -> {}))
+        Function<Packet, Verdict> flows =
+                again -> classifier().forward(again, traffic, Optional.of(conntrack), _ -> {});
+        Verdict verdict = new SimulatedRateLoop(ports, flows)
                 .follow(packet, classifier().execute(packet, actions, traffic, conntrack));
-        if (verdict instanceof Verdict.Sent sent) {
+        if (leaseGate.follow(verdict, flows) instanceof Verdict.Sent sent) {
             for (Verdict.Departure departure : sent.departures()) {
                 transmit(new Verdict.Departure(
                         departure.port(), departure.packet().with(Field.TCP_FLAGS, packet.get(Field.TCP_FLAGS))));
@@ -520,9 +528,14 @@ public final class SimulatedSwitch implements Datapath {
     private Verdict forward(
             Packet packet, Classifier.Observer observer, Optional<SimulatedConntrack> conntrack, Consumer<Packet> end) {
         Function<Packet, Verdict> flows = inner -> classifier().forward(inner, observer, conntrack, end);
+        Function<Packet, Verdict> untraced = other -> classifier().forward(other, observer, conntrack, _ -> {});
         return running
-                ? new SimulatedTunnels(ports, outer -> classifier().forward(outer, observer, conntrack, _ -> {}))
-                        .forward(packet, inner -> new SimulatedRateLoop(ports, flows).follow(inner, flows.apply(inner)))
+                ? new SimulatedTunnels(ports, untraced)
+                        .forward(
+                                packet,
+                                inner -> leaseGate.follow(
+                                        new SimulatedRateLoop(ports, flows).follow(inner, flows.apply(inner)),
+                                        untraced))
                 : new Verdict.Dropped(0, Verdict.Cause.NO_SWITCH, List.of());
     }
 
@@ -531,7 +544,6 @@ public final class SimulatedSwitch implements Datapath {
                 flows(),
                 tables.groups(),
                 tables.clients,
-                tables.leases,
                 this::portExists,
                 port -> SimulatedRateLoop.startsAt(ports, port)));
         classifier = Optional.of(compiled);

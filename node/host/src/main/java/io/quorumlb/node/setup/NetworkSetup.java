@@ -135,7 +135,7 @@ public final class NetworkSetup {
         desired.add(ProbePort.NAME);
         // The controller adds these on demand.
         Stream.of(TunnelType.values()).map(TunnelType::port).forEach(desired::add);
-        desired.addAll(ClientRateLimiter.portsInUse());
+        desired.addAll(FilterPairReconciler.portsInUse());
         List<SetupTask> tasks = new ArrayList<>(new UndoTasks(settings, configuration).ports(desired));
         if (settings.datapathType() == DatapathType.NETDEV
                 && settings.portType() == PortType.AF_PACKET

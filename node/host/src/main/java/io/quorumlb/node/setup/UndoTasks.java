@@ -7,7 +7,6 @@ import io.quorumlb.linux.network.Offload;
 import io.quorumlb.linux.network.Route;
 import io.quorumlb.linux.network.Routes;
 import io.quorumlb.linux.nftables.IngressGuard;
-import io.quorumlb.linux.nftables.ListenerBlock;
 import io.quorumlb.linux.nftables.SlotMarkRule;
 import io.quorumlb.linux.nftables.TimestampRemoval;
 import io.quorumlb.linux.redirect.SharedInterface;
@@ -47,14 +46,15 @@ final class UndoTasks {
                     device::remove));
         }
         tasks.add(new SetupTask("the ingress guard is removed", () -> !IngressGuard.isLoaded(), IngressGuard::remove));
-        tasks.add(ClientRateLimiter.undo(configuration));
+        for (FilterPair pair : FilterPair.values()) {
+            tasks.add(FilterPairReconciler.undo(pair, configuration));
+        }
         if (settings.datapathType() == DatapathType.SYSTEM) {
             tasks.add(new SetupTask(
                     "the slot function's nftables table is removed",
                     () -> !SlotMarkRule.isLoaded(),
                     SlotMarkRule::remove));
-            tasks.add(new SetupTask(
-                    "the lease's nftables table is removed", () -> !ListenerBlock.isLoaded(), ListenerBlock::remove));
+
             tasks.add(new SetupTask(
                     "the nftables table for TCP timestamps is removed",
                     () -> !TimestampRemoval.isLoaded(),

@@ -24,6 +24,9 @@ final class DialogueProbe {
     /** The input after the last match. The stream limits its size. */
     private final StringBuilder unread = new StringBuilder();
 
+    /** True if input has followed the last request. */
+    private boolean responded;
+
     private DialogueProbe(ProbeStream stream) {
         this.stream = stream;
     }
@@ -37,8 +40,10 @@ final class DialogueProbe {
                 String found = probe.unread.toString().isBlank()
                         ? Prober.reason(e)
                         : "received '%s'".formatted(probe.excerpt());
-                return Prober.failed("step %d (%s): %s"
-                        .formatted(i + 1, PlainText.of(steps.get(i).toString(), EXCERPT_MAX), found));
+                String detail = "step %d (%s): %s"
+                        .formatted(i + 1, PlainText.of(steps.get(i).toString(), EXCERPT_MAX), found);
+                // A wrong response also ends with the timeout, because the expected text could still follow.
+                return probe.responded ? Prober.failed(detail) : Prober.failed(detail, e);
             }
         }
         return new ProbeResult(true, "expected response").withLatency(deadline.elapsedMillis());
@@ -50,6 +55,7 @@ final class DialogueProbe {
         switch (step.action()) {
             case SEND -> {
                 sent.append(text);
+                responded = false;
                 stream.write(bytes);
             }
             case EXPECT -> expect(text);
@@ -64,6 +70,7 @@ final class DialogueProbe {
             if (length < 0) {
                 throw new ProbeFailure("closed without a response");
             }
+            responded = true;
             unread.append(new String(buffer, 0, length, StandardCharsets.ISO_8859_1));
             match = unread.indexOf(text, searched);
         }

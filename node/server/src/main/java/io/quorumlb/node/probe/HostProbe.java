@@ -35,7 +35,7 @@ final class HostProbe {
         if (attempt instanceof ProbeAttempt.Sent<ProbeResult>(var result)
                 && !result.hostResponded()
                 && tests.stream().anyMatch(CompletableFuture::join)) {
-            return new ProbeAttempt.Sent<>(Prober.failed(result.text()));
+            return new ProbeAttempt.Sent<>(ProbeResult.timeout(result.text(), true));
         }
         return attempt;
     }

@@ -56,7 +56,7 @@ final class HttpVersions {
             case SILENT, CERTIFICATE -> Optional.empty();
             case WANTS_HTTP_2, NOT_PROCESSED -> Optional.of(Version.HTTP_2);
             // Over TLS, servers reject a protocol with an alert of their choice or just close.
-            case OTHER ->
+            case TIMEOUT, OTHER ->
                 tried == Version.HTTP_2
                         ? Optional.of(Version.HTTP_1_1)
                         : check.tls().map(_ -> Version.HTTP_2);

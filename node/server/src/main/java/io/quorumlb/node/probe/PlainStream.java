@@ -54,6 +54,7 @@ final class PlainStream implements ProbeStream {
         } catch (SocketTimeoutException _) {
             timedOut = true;
             throw new ProbeFailure(
+                    ProbeFailure.Kind.TIMEOUT,
                     "no response within %d ms".formatted(deadline.limit().toMillis()));
         }
     }

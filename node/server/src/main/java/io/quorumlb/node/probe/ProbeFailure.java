@@ -19,6 +19,8 @@ final class ProbeFailure extends IOException {
         NOT_PROCESSED,
         /** Nothing arrived from the member's host. */
         SILENT,
+        /** The member accepted the connection, and did not respond in time. */
+        TIMEOUT,
         OTHER
     }
 

@@ -89,7 +89,7 @@ public final class Prober {
             boolean silent = target.monitor().check() instanceof MonitorCheck.Udp
                     ? !(e instanceof PortUnreachableException)
                     : ProbeFailure.kindOf(e) == ProbeFailure.Kind.SILENT;
-            return new ProbeAttempt.Sent<>(silent ? silent(reason(e)) : failed(reason(e)));
+            return new ProbeAttempt.Sent<>(silent ? silent(reason(e)) : failed(reason(e), e));
         }
     }
 
@@ -131,7 +131,7 @@ public final class Prober {
         } catch (LocalSendException e) {
             throw e;
         } catch (IOException e) {
-            return failed("truncated over UDP, and over TCP: " + reason(e));
+            return failed("truncated over UDP, and over TCP: " + reason(e), e);
         }
     }
 
@@ -226,9 +226,16 @@ public final class Prober {
         return new ProbeResult(false, PlainText.of(detail, DETAIL_MAX));
     }
 
+    /** Returns a failure of a host that has responded, as a timeout if its cause is one. */
+    static ProbeResult failed(String detail, IOException cause) {
+        return ProbeFailure.kindOf(cause) == ProbeFailure.Kind.TIMEOUT
+                ? ProbeResult.timeout(PlainText.of(detail, DETAIL_MAX), true)
+                : failed(detail);
+    }
+
     /** Returns a failure in which nothing arrived from the member's host. */
     static ProbeResult silent(String detail) {
-        return new ProbeResult(false, PlainText.of(detail, DETAIL_MAX), false);
+        return ProbeResult.timeout(PlainText.of(detail, DETAIL_MAX), false);
     }
 
     static String reason(IOException e) {

@@ -14,6 +14,7 @@ import io.quorumlb.node.announce.NoAnnouncer;
 import io.quorumlb.node.api.write.FencedLog;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.core.forwarding.ClientRateDemand;
+import io.quorumlb.node.core.forwarding.LeaseIntent;
 import io.quorumlb.node.core.forwarding.TunnelIntents;
 import io.quorumlb.node.core.health.state.ProbeAttempt;
 import io.quorumlb.node.core.network.state.Attachment;
@@ -35,8 +36,9 @@ import io.quorumlb.node.peer.TableReceiver;
 import io.quorumlb.node.probe.DatapathProbe;
 import io.quorumlb.node.probe.NeighbourOverflow;
 import io.quorumlb.node.probe.Prober;
-import io.quorumlb.node.setup.ClientRateLimiter;
-import io.quorumlb.node.setup.ClientRateLimiter.Demand;
+import io.quorumlb.node.setup.FilterPair;
+import io.quorumlb.node.setup.FilterPairReconciler;
+import io.quorumlb.node.setup.FilterPairReconciler.Demand;
 import io.quorumlb.node.setup.NetworkReconciler;
 import io.quorumlb.node.setup.SavedRuleset;
 import io.quorumlb.node.shell.EffectPerformer;
@@ -56,6 +58,7 @@ import io.quorumlb.ovs.openflow.SwitchWatcher;
 import io.quorumlb.ovs.ovsdb.DatabaseClient;
 import io.quorumlb.ovs.ovsdb.DatabaseWatcher;
 import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.sourcenat.port.PortSupply;
 import io.quorumlb.ovs.sourcenat.port.SourcePortThread;
@@ -99,7 +102,10 @@ final class Forwarder {
                         configuration.dataplane().conntrackZones(),
                         () -> RequiredTimeouts.of(controller.state().cluster()),
                         () -> TunnelIntents.missingPorts(controller.state()));
-                var clientRates = ClientRateLimiter.start(configuration.network(), this::clientRateDemand);
+                var clientRates = FilterPairReconciler.start(
+                        FilterPair.CLIENT_RATE, configuration.network(), this::clientRateDemand);
+                var leaseGate =
+                        FilterPairReconciler.start(FilterPair.LEASE, configuration.network(), this::leaseGateDemand);
                 var marks = slotMarks();
                 var datapath = new OvsDatapath(
                                 bridge,
@@ -113,6 +119,7 @@ final class Forwarder {
                         .beforeInstall(() -> {
                             reconciler.beforeInstall();
                             clientRates.beforeInstall();
+                            leaseGate.beforeInstall();
                         })
                         .markedBy(marks);
                 var _ = new SwitchPrefetch(datapath, settings);
@@ -126,7 +133,6 @@ final class Forwarder {
                                 database -> controller.deliver(new NodeEvent.DatabaseRead(database)),
                                 reason -> controller.deliver(new NodeEvent.DatabaseFailed(reason))));
                 var sweep = SweepThread.start(datapath.connections(), controller::state);
-                var _ = LeaseGuard.start(configuration.dataplane().datapathType(), controller::state);
                 var sourceNat = new SourceNatController(controller, datapath.sourceNat(), cluster.links);
                 var ports = SourcePortThread.start(
                         datapath.sourcePorts(),
@@ -212,7 +218,7 @@ final class Forwarder {
         }
     }
 
-    private static Examination examineHost(Doctor doctor, KernelLimits limits, ClientRateLimiter clientRates) {
+    private static Examination examineHost(Doctor doctor, KernelLimits limits, FilterPairReconciler clientRates) {
         return NftablesFindings.extend(
                 KernelLimitFindings.extend(doctor.examine(), limits.statuses()),
                 SavedRuleset.copiesAtBoot(),
@@ -225,6 +231,22 @@ final class Forwarder {
             return ClientRateDemand.lacksPorts(state) ? Demand.PORTS_MISSING : Demand.NEEDED;
         }
         return ClientRateDemand.hasUnusedPorts(state) ? Demand.UNUSED : Demand.NONE;
+    }
+
+    /** A restarted controller leaves the gate alone until it has verified the flows of the current configuration. */
+    private Demand leaseGateDemand() {
+        NodeState state = controller.state();
+        boolean present = LeaseIntent.hasPort(state.datapath());
+        if (LeaseIntent.isNeeded(state.cluster(), state.datapath())) {
+            return present || state.datapath().snapshot().isEmpty() ? Demand.NEEDED : Demand.PORTS_MISSING;
+        }
+        boolean unused = present
+                && state.log().caughtUp()
+                && state.datapath()
+                        .verified()
+                        .filter(intent -> intent.pools().stream().noneMatch(ServedPool::singlePrimary))
+                        .isPresent();
+        return unused ? Demand.UNUSED : Demand.NONE;
     }
 
     private SlotMarks slotMarks() {

@@ -1,12 +1,12 @@
 package io.quorumlb.node.runtime;
 
+import io.quorumlb.net.LeaseUpdate;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.CopyKind;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.connection.StoredClient;
 import io.quorumlb.ovs.connection.StoredEntry;
-import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.hash.Fingerprint;
@@ -43,7 +43,7 @@ final class NoSwitch implements Datapath, ConnectionTable {
     }
 
     @Override
-    public void writeLease(List<Flow> flows) throws DatapathException {
+    public void writeLease(LeaseUpdate update) throws DatapathException {
         throw absent();
     }
 

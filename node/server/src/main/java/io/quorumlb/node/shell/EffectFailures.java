@@ -76,7 +76,7 @@ final class EffectFailures {
                         new NodeEvent.NameResolved(query, new DnsResult.Failed("internal error: " + error));
                     case NodeEffect.SendWebhook send ->
                         send.finished(DeliveryResult.failed("internal error: " + error));
-                    case NodeEffect.WriteLease write -> new NodeEvent.LeaseWritten(write.number(), false);
+                    case NodeEffect.WriteLease write -> new NodeEvent.LeaseWritten(write.number(), "internal error");
                     case NodeEffect.ConfirmLease(long number) -> new NodeEvent.LeaseConfirmed(number, false);
                     case NodeEffect.ReadBarrier _ -> new NodeEvent.BarrierFinished(false);
                     case NodeEffect.ReadSwitch _, NodeEffect.ReadPools _ -> new NodeEvent.SwitchFailed(switchError);

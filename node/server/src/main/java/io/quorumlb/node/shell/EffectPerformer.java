@@ -68,6 +68,11 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
     private final ExecutorService threads = new Workers("effect-");
     private final ExecutorService platformThreads = Executors.newCachedThreadPool(
             Thread.ofPlatform().daemon().name("webhook-", 0).factory());
+
+    /** Keeps the writes in order, and independent of busy virtual threads. */
+    private final ExecutorService leaseThread = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().daemon().name("lease").factory());
+
     private final Semaphore probes = new Semaphore(PROBES_IN_FLIGHT_MAX);
     private final Semaphore pathProbes = new Semaphore(PATH_PROBES_IN_FLIGHT_MAX);
     private final Semaphore corrections = new Semaphore(CORRECTIONS_IN_FLIGHT_MAX);
@@ -227,7 +232,7 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
                 // The Raft log reports the new leader. If nothing changes, the core retries.
                 await(effect, ports.log().transferLeadership(to), _ -> {});
             }
-            case NodeEffect.WriteLease write -> spawn(effect, () -> writeLease(write));
+            case NodeEffect.WriteLease write -> leaseThread.execute(() -> guarded(effect, () -> writeLease(write)));
             case NodeEffect.ConfirmLease(long number) ->
                 await(
                         effect,
@@ -386,11 +391,10 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
 
     private void writeLease(NodeEffect.WriteLease write) {
         try {
-            ports.datapath().writeLease(write.flows());
-            results.accept(new NodeEvent.LeaseWritten(write.number(), true));
+            ports.datapath().writeLease(write.update());
+            results.accept(new NodeEvent.LeaseWritten(write.number(), ""));
         } catch (DatapathException e) {
-            LOG.debug("lease not written: {}", e.getMessage());
-            results.accept(new NodeEvent.LeaseWritten(write.number(), false));
+            results.accept(new NodeEvent.LeaseWritten(write.number(), String.valueOf(e.getMessage())));
         }
     }
 
@@ -501,5 +505,6 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
     public void close() {
         threads.shutdownNow();
         platformThreads.shutdownNow();
+        leaseThread.shutdownNow();
     }
 }

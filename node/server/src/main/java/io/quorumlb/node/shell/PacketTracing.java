@@ -1,5 +1,6 @@
 package io.quorumlb.node.shell;
 
+import io.quorumlb.consensus.machine.state.FormerLeases;
 import io.quorumlb.node.core.query.NodeTrace;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.state.StateWatch;
@@ -61,7 +62,8 @@ public final class PacketTracing {
                     "%d traces are in progress, which is this node's limit".formatted(CONCURRENT_MAX));
         }
         try {
-            PacketPath found = tracer.trace(intent.get(), tuple);
+            PacketPath found = tracer.trace(intent.get(), tuple)
+                    .pastLeaseGate(intent.get(), listener -> isLeased(state, listener));
             return new NodeTrace(
                     state.settings().self(),
                     generation,
@@ -78,5 +80,15 @@ public final class PacketTracing {
         } finally {
             permits.release();
         }
+    }
+
+    private static boolean isLeased(NodeState state, int listenerId) {
+        return state.cluster()
+                .model()
+                .listeners()
+                .find(listenerId)
+                .filter(listener -> !state.datapath().lease().lapsed().contains(listener.poolId())
+                        && !FormerLeases.isFenced(state.cluster(), listener))
+                .isPresent();
     }
 }

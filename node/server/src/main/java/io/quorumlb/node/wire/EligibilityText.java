@@ -53,6 +53,8 @@ public final class EligibilityText {
                 new Parts(
                         "healthy, but not the primary",
                         "takes no traffic until it succeeds the primary or 'lbctl pool promote' chooses it");
+            case NO_SUCCESSOR ->
+                new Parts("the primary's check times out", "keeps its traffic while no successor is healthy");
             case MAJORITY_UP -> new Parts("a majority of all nodes sees it up", "takes traffic");
             case MAJORITY_DOWN -> new Parts("a majority of all nodes sees it down", "takes no traffic");
             case NO_MAJORITY -> new Parts("no majority for up or down", "keeps its committed state");

@@ -168,6 +168,8 @@ public final class FieldChanges {
                         .toLowerCase(Locale.ROOT));
             case Pool.TCP_IDLE_TIMEOUT_MILLIS_FIELD_NUMBER ->
                 Optional.of(millis(pool.getTcpIdleTimeoutMillis(), PoolTimeout.TCP_IDLE_DEFAULT));
+            case Pool.LEASE_MILLIS_FIELD_NUMBER ->
+                Optional.of(millis(pool.getLeaseMillis(), PoolTimeout.LEASE_DEFAULT));
             case Pool.UDP_IDLE_TIMEOUT_MILLIS_FIELD_NUMBER ->
                 Optional.of(millis(pool.getUdpIdleTimeoutMillis(), PoolTimeout.UDP_IDLE_DEFAULT));
             default -> Optional.empty();

@@ -31,6 +31,7 @@ public final class ObservationCodec {
                 .setDetail(entry.seen().detail())
                 .setSuspicion(SUSPICION.toWire(entry.seen().suspicion()))
                 .setHostUnreachable(entry.seen().hostUnreachable())
+                .setTimedOut(entry.seen().timedOut())
                 .setIntervalMillis(WireField.millis(entry.interval()))
                 .build();
     }
@@ -50,7 +51,8 @@ public final class ObservationCodec {
                 message.hasReportedWeight()
                         ? OptionalInt.of(WireField.number(
                                 "observation.reported_weight", message.getReportedWeight(), 0, TableMember.WEIGHT_MAX))
-                        : OptionalInt.empty());
+                        : OptionalInt.empty(),
+                message.getTimedOut());
         return new EntryContent.OfMember(observation, WireField.duration(message.getIntervalMillis()));
     }
 

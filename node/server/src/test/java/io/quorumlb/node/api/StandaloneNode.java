@@ -17,6 +17,7 @@ import io.quorumlb.consensus.wire.StateDigest;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.net.LeaseUpdate;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.api.write.LinkProbe;
 import io.quorumlb.node.connection.TestChannels;
@@ -279,7 +280,7 @@ final class StandaloneNode implements AutoCloseable {
             case NodeEffect.TransferLeadership _, NodeEffect.PullTable _ -> {
                 // There is nobody else.
             }
-            case NodeEffect.WriteLease write -> inbox.deliver(new NodeEvent.LeaseWritten(write.number(), true));
+            case NodeEffect.WriteLease write -> inbox.deliver(new NodeEvent.LeaseWritten(write.number(), ""));
             case NodeEffect.ConfirmLease(long number) -> inbox.deliver(new NodeEvent.LeaseConfirmed(number, true));
             case NodeEffect.ReadBarrier _ -> inbox.deliver(new NodeEvent.BarrierFinished(true));
             case NodeEffect.ReadSwitch _ -> inbox.deliver(new NodeEvent.SwitchRead(snapshot(), 0));
@@ -320,7 +321,7 @@ final class StandaloneNode implements AutoCloseable {
 
     private SwitchSnapshot snapshot() {
         SortedMap<String, SwitchPort> ports = new TreeMap<>();
-        for (String name : List.of("x-uplink", "uplink", "x-p2", "p2")) {
+        for (String name : List.of("x-uplink", "uplink", "x-p2", "p2", LeaseUpdate.SWITCH_PORT)) {
             ports.put(name, new SwitchPort(ports.size() + 1, name, MAC));
         }
         return new SwitchSnapshot(FlowMap.of(flows), List.of(), ports, groups);

@@ -163,7 +163,8 @@ class WebUiStatusTest extends WebUiFixture {
                         Duration.ZERO,
                         detail,
                         false,
-                        OptionalInt.empty()),
+                        OptionalInt.empty(),
+                        false),
                 INTERVAL);
     }
 

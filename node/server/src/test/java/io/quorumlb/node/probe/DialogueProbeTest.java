@@ -1,11 +1,20 @@
 package io.quorumlb.node.probe;
 
 import static io.quorumlb.node.probe.LocalProbes.assertResult;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.monitor.ProbeStep;
+import io.quorumlb.node.core.health.state.ProbeResult;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -69,6 +78,41 @@ class DialogueProbeTest {
                     steps("send <hidden>", "expect +OK"),
                     server.port());
         }
+    }
+
+    /** Runs a dialogue with a server that sends one response. Later reads time out at once. */
+    private static ProbeResult queryRole(String response, String... steps) throws IOException {
+        try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var socket = new Socket(server.getInetAddress(), server.getLocalPort());
+                var accepted = server.accept()) {
+            accepted.getOutputStream().write(response.getBytes(StandardCharsets.US_ASCII));
+            Deadline deadline = Deadline.startingNow(Await.HANG);
+            var wire = new PlainStream(socket, deadline);
+            var stream = new ProbeStream() {
+                @Override
+                public void write(byte[] bytes) throws IOException {
+                    wire.write(bytes);
+                }
+
+                @Override
+                public int read(byte[] into) throws IOException {
+                    int length = wire.read(into);
+                    wire.extend(Deadline.startingNow(Duration.ZERO));
+                    return length;
+                }
+            };
+            return DialogueProbe.run(
+                    stream, Stream.of(steps).map(ProbeStep::parse).toList(), deadline);
+        }
+    }
+
+    @Test
+    void onlyARequestWithoutAnyResponseTimesOut() throws IOException {
+        ProbeResult wrongRole = queryRole("role:slave", "send INFO", "expect role:master");
+        assertFalse(wrongRole.success() || wrongRole.timedOut(), wrongRole::toString);
+
+        assertTrue(queryRole("+OK ready", "expect +OK", "send INFO", "expect role:master")
+                .timedOut());
     }
 
     @Test

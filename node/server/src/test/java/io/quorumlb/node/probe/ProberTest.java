@@ -161,13 +161,13 @@ class ProberTest {
                 waiting.add(socket);
                 socket.connect(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), full.getLocalPort()));
             }
-            var silence = new ProbeResult(false, "no connection within 300 ms", false);
+            var silence = ProbeResult.timeout("no connection within 300 ms", false);
             timesOut(tcp(full.getLocalPort(), HASTY_MILLIS), silence);
             timesOut(http(full.getLocalPort(), HASTY_MILLIS), silence);
             // The host refuses a connection to another port, which shows that it is alive.
             var withHost = new ProbeTarget(
                     1, 1, new MemberKey(SERVER, full.getLocalPort()), monitor(2_000), SOURCE, List.of(), true);
-            timesOut(withHost, new ProbeResult(false, "no connection within 2000 ms", true));
+            timesOut(withHost, ProbeResult.timeout("no connection within 2000 ms", true));
         } finally {
             for (Socket socket : waiting) {
                 socket.close();
@@ -217,7 +217,7 @@ class ProberTest {
     }
 
     private void timesOut(ProbeTarget target, String detail) {
-        timesOut(target, new ProbeResult(false, detail));
+        timesOut(target, ProbeResult.timeout(detail, true));
     }
 
     private void timesOut(ProbeTarget target, ProbeResult expected) {

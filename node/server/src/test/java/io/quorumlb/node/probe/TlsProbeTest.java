@@ -167,7 +167,7 @@ class TlsProbeTest {
             var target = LocalProbes.target(
                     new MonitorCheck.Tls(trusting(known, "")), server.port(), Duration.ofMillis(800));
             assertEquals(
-                    new ProbeAttempt.Sent<>(new ProbeResult(false, "no response within 800 ms")),
+                    new ProbeAttempt.Sent<>(ProbeResult.timeout("no response within 800 ms", true)),
                     new Prober().probe(target));
         }
     }

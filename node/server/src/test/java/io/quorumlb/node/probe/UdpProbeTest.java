@@ -116,7 +116,7 @@ class UdpProbeTest {
     void silenceFailsUnlessAllowedAndIsThenWeak(String address) throws Exception {
         try (var service = new Service(address, _ -> "")) {
             assertEquals(
-                    new ProbeResult(false, "no response within 200 ms", false),
+                    ProbeResult.timeout("no response within 200 ms", false),
                     probe(address, service.port(), "", Silence.FAILURE, HASTY_MILLIS));
             assertEquals(
                     ProbeResult.weakSuccess("no response within 200 ms counts as up"),

@@ -12,6 +12,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.LeaseUpdate;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.announce.AnnounceResult;
 import io.quorumlb.node.announce.Announcer;
@@ -20,7 +21,6 @@ import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
-import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.flow.Match;
@@ -342,7 +342,7 @@ class EffectPerformerTest {
         }
 
         @Override
-        public void writeLease(List<Flow> flows) throws DatapathException {
+        public void writeLease(LeaseUpdate update) throws DatapathException {
             throw new DatapathException(DatapathException.Outcome.REFUSED, "refused");
         }
 

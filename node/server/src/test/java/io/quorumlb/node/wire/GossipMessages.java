@@ -94,7 +94,8 @@ public final class GossipMessages {
                     Duration.ZERO,
                     "no answer within 500 ms",
                     false,
-                    OptionalInt.empty());
+                    OptionalInt.empty(),
+                    false);
             entries.add(new RecordEntry(
                     new EntryKey(EntryKey.MEMBER, member),
                     member,
@@ -176,7 +177,8 @@ public final class GossipMessages {
                         Duration.ZERO,
                         text(random),
                         random.nextBoolean(),
-                        id % 3 == 0 ? OptionalInt.empty() : OptionalInt.of(id % 2 * 1000));
+                        id % 3 == 0 ? OptionalInt.empty() : OptionalInt.of(id % 2 * 1000),
+                        id % 5 == 0);
                 yield entry(EntryKey.MEMBER, id, version, new EntryContent.OfMember(seen, millis(random)));
             }
         };

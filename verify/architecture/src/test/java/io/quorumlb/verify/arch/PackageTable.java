@@ -185,8 +185,7 @@ final class PackageTable {
         pipelineFeature("slot", "limit");
         pipelineFeature("admission", "ingress", "slot");
         pipelineFeature("affinity", "slot");
-        pipelineFeature("lease");
-        pipelineFeature("sourcenat", "lease", "egress", "ingress", "limit", "slot");
+        pipelineFeature("sourcenat", "egress", "ingress", "limit", "slot");
         pipelineFeature("tracking", "ingress", "slot");
         pipelineFeature("sharedport", "slot", "tracking");
         pipelineFeature("listener", "admission", "affinity", "filter", "sharedport", "slot", "sourcenat", "tracking");

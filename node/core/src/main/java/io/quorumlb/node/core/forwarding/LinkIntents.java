@@ -4,12 +4,14 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.LeaseUpdate;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.network.AttachmentCheck;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.HostRoutes;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.ReadBack;
 import io.quorumlb.ovs.pipeline.intent.ClientRatePorts;
@@ -55,7 +57,9 @@ final class LinkIntents {
                         .flatMap(link -> SwitchIntents.port(step, snapshot, link).stream()
                                 .flatMap(port -> intents.routes(link, port).stream()))
                         .toList(),
-                ClientRatePorts.in(snapshot.ports()));
+                ClientRatePorts.in(snapshot.ports()),
+                Optional.ofNullable(snapshot.ports().get(LeaseUpdate.SWITCH_PORT))
+                        .map(SwitchPort::number));
     }
 
     /** Returns a link's routes through another router than its default one, and the more specific routes inside them. */

@@ -173,7 +173,7 @@ public final class RouteAnnouncement {
                 step.datapath().verified(),
                 step.datapath().quarantine(),
                 step.announcement().desired(),
-                step.datapath().lease().expired(),
+                step.datapath().lease().lapsed(),
                 step.datapath().table().filling());
         if (!inputs.isSameAs(step.announcement().decisionInputs())) {
             decideRoutes(step);

@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.forwarding;
 
 import io.quorumlb.consensus.model.Affinity;
+import io.quorumlb.consensus.model.Frontends;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
@@ -339,7 +340,8 @@ public final class SwitchIntents {
                 listener.clientConnectionRate(),
                 model.forwardingOf(listener.poolId()),
                 TrackingIntents.listener(
-                        step.log().cluster(), listener, step.datapath().serving()));
+                        step.log().cluster(), listener, step.datapath().serving()),
+                Frontends.except(model, listener));
     }
 
     /** Returns the attachment's ports and addresses; empty while the switch or the kernel lacks them. */

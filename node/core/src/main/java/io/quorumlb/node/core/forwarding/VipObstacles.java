@@ -13,6 +13,7 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.stream.Stream;
 
 /**
@@ -42,10 +43,10 @@ public final class VipObstacles {
 
     /** Other listeners keep the route, because they must survive the loss of the quorum, which ends every lease. */
     private Optional<String> checkLease(IpAddress vip) {
-        return state.datapath().lease().expired()
+        SortedSet<Integer> lapsed = state.datapath().lease().lapsed();
+        return !lapsed.isEmpty()
                         && model.needsRoute(vip)
-                        && model.listenersOn(vip).stream()
-                                .allMatch(listener -> model.isSinglePrimary(listener.poolId()))
+                        && model.listenersOn(vip).stream().allMatch(listener -> lapsed.contains(listener.poolId()))
                 ? Optional.of("no lease for the single-primary pools of VIP " + vip)
                 : Optional.empty();
     }

@@ -140,6 +140,7 @@ public final class ProbeScheduler {
                         step, "member-suspect", memberId, healthName(before.health()), "SUSPECT", after.detail());
             }
         }
+        step.markDirtyIf(before.timedOut() && !after.timedOut());
         // Other changes of the weight travel with the next heartbeat.
         step.markDirtyIf(after.drains() != before.drains());
         return begins ? after.withRecheck(after.recheck().immediately(step.now)) : after;

@@ -232,12 +232,16 @@ public final class HealthHistory {
         Duration limit = Verdicts.freshFor(pool.monitor());
         SortedSet<NodeId> voters = state.settings().voters();
         SortedSet<Integer> unreachable = new TreeSet<>();
+        SortedSet<Integer> timedOut = new TreeSet<>();
         SortedSet<Integer> deleted = new TreeSet<>();
         state.probeSchedule().deletedOf(pool.id()).forEach(member -> deleted.add(member.id()));
         for (Member member : state.probeSchedule().probedOf(cluster.model(), pool.id())) {
             List<Observation> fresh = Verdicts.fresh(observations.of(member.id()), voters, limit);
             if (cluster.supports(Feature.CONNECTION_RETENTION) && Verdicts.unreachable(fresh, voters)) {
                 unreachable.add(member.id());
+            }
+            if (pool.singlePrimary() && Verdicts.timedOut(fresh, voters)) {
+                timedOut.add(member.id());
             }
             Verdict verdict = Verdicts.of(fresh, voters);
             MemberHistory history = planning.member(member.id(), now);
@@ -281,7 +285,8 @@ public final class HealthHistory {
                 unreachable,
                 deleted,
                 moment(planning, pool, now),
-                WeightDamping.choose(state, cluster, pool, observations, now));
+                WeightDamping.choose(state, cluster, pool, observations, now),
+                timedOut);
     }
 
     private static boolean within(MonotonicTime now, MonotonicTime at, Duration time) {

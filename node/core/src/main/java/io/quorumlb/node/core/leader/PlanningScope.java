@@ -238,6 +238,7 @@ final class PlanningScope {
                 && before.reportedWeight().equals(now.reportedWeight())
                 && before.suspicion() == now.suspicion()
                 && before.hostUnreachable() == now.hostUnreachable()
+                && before.timedOut() == now.timedOut()
                 && step.monitor(id)
                         .map(Verdicts::freshFor)
                         .filter(limit -> before.fresh(step.now, limit) == now.fresh(step.now, limit))

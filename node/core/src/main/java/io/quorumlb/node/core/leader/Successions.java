@@ -2,7 +2,9 @@ package io.quorumlb.node.core.leader;
 
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.FormerLeases;
 import io.quorumlb.consensus.model.IdMap;
+import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
@@ -22,12 +24,15 @@ import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.ovs.pipeline.lease.LeaseFlows;
+import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -36,8 +41,8 @@ import java.util.stream.Stream;
  * lease from before the fence has expired.
  */
 public final class Successions {
-    /** The lease, and a margin for the switch's delay in removing an expired flow and for different clock rates. */
-    public static final Duration FENCE_WAIT = LeaseFlows.DURATION.plusMillis(1500);
+    /** Covers different clock rates, and the delay with which the switch of a 1.0.0 node ends its lease. */
+    public static final Duration MARGIN = Duration.ofMillis(1500);
 
     private static final Duration POLL = Duration.ofMillis(20);
     private static final Duration UNFENCED_POLL = Duration.ofMillis(500);
@@ -68,8 +73,39 @@ public final class Successions {
         }
         boolean sameNodes =
                 step.log().caughtUp() && before.nodes().equals(cluster.nodes().members());
-        step.setFences(new Fences(fences, cluster.nodes().members(), sameNodes ? before.nodesSince() : step.now));
+        step.setFences(new Fences(
+                fences, cluster.nodes().members(), sameNodes ? before.nodesSince() : step.now, formerLeaseEnds(step)));
         unleased.forEach(generation -> confirmLeases(step, generation));
+        step.leaderTasks().fences().formerLeases().forEach((revision, end) -> {
+            ProposalKey key = ProposalTopic.LEASE_END.key(revision);
+            if (step.now.reached(end) && Proposals.mayPropose(step, key)) {
+                Proposals.propose(step, key, new Command.EndFormerLeases(revision));
+            }
+        });
+    }
+
+    private static SortedMap<Long, MonotonicTime> formerLeaseEnds(StepContext step) {
+        SortedMap<Long, MonotonicTime> ends = new TreeMap<>();
+        step.log()
+                .cluster()
+                .formerLeases()
+                .forEach(lease -> ends.merge(
+                        lease.revision(),
+                        step.now.plus(lease.length()).plus(MARGIN),
+                        (one, other) -> one.reached(other) ? one : other));
+        ends.replaceAll(step.leaderTasks().fences().formerLeases()::getOrDefault);
+        return Collections.unmodifiableSortedMap(ends);
+    }
+
+    /** Returns the time within which every running lease of a pool ends. */
+    private static Duration fenceWait(StepContext step, int poolId) {
+        ClusterState cluster = step.log().cluster();
+        return cluster.model()
+                .pools()
+                .find(poolId)
+                .map(pool -> FormerLeases.longest(cluster, pool))
+                .orElse(Duration.ZERO)
+                .plus(MARGIN);
     }
 
     /** Returns true on the leader while a fence is too recent for every lease to have ended. */
@@ -80,8 +116,9 @@ public final class Successions {
                 && fences.keySet().stream()
                         .anyMatch(id -> step.planning().pool(id).hasPendingCommit()
                                 && fences.find(id)
-                                        .filter(fence -> !step.now.reached(
-                                                fence.seenAt().plus(FENCE_WAIT).plus(POLL)))
+                                        .filter(fence -> !step.now.reached(fence.seenAt()
+                                                .plus(fenceWait(step, id))
+                                                .plus(POLL)))
                                         .isPresent());
     }
 
@@ -135,11 +172,18 @@ public final class Successions {
     }
 
     private static boolean isFenced(StepContext step, Pool pool) {
+        // A pool that replaces another does not count as serving before a request can reach it.
+        List<Listener> listeners = step.log().cluster().listenersReaching(pool.id());
+        if (!listeners.isEmpty()
+                && listeners.stream()
+                        .allMatch(listener -> FormerLeases.isFenced(step.log().cluster(), listener))) {
+            return false;
+        }
         if (isOverdue(step, pool) && !isUnleased(step, pool)) {
             return true;
         }
         // A node that has just been removed or replaced may have a lease, and reports nothing.
-        return step.now.reached(step.leaderTasks().fences().nodesSince().plus(FENCE_WAIT))
+        return step.now.reached(step.leaderTasks().fences().nodesSince().plus(fenceWait(step, pool.id())))
                 && fence(step, pool)
                         .filter(fence -> unverified(step, pool.id(), fence.generation(), fence.revision())
                                 .isEmpty())
@@ -148,7 +192,7 @@ public final class Successions {
 
     private static boolean isOverdue(StepContext step, Pool pool) {
         return fence(step, pool)
-                .filter(fence -> step.now.reached(fence.seenAt().plus(FENCE_WAIT)))
+                .filter(fence -> step.now.reached(fence.seenAt().plus(fenceWait(step, pool.id()))))
                 .isPresent();
     }
 

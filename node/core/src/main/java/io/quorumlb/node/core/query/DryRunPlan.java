@@ -66,6 +66,7 @@ public final class DryRunPlan {
                 known.unreachable(),
                 known.deleted(),
                 PoolView.Phase.FREE,
-                known.reportedWeights());
+                known.reportedWeights(),
+                known.timedOut());
     }
 }

@@ -4,10 +4,12 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.revision.Configuration;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.state.RouteState;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.Defect;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.InstallState;
@@ -132,8 +134,14 @@ public final class ForwardingNodes {
     }
 
     private boolean lacksLease(Reporter reporter, int pool) {
-        return cluster.model().isSinglePrimary(pool)
-                && reporter.report.condition(FindingCode.NO_LEASE).isPresent();
+        return cluster.model()
+                .pools()
+                .find(pool)
+                .filter(Pool::singlePrimary)
+                .filter(leased -> reporter.report.conditions().stream()
+                        .anyMatch(condition -> condition.code() == FindingCode.NO_LEASE
+                                && condition.concerns(Condition.Kind.POOL, leased.name())))
+                .isPresent();
     }
 
     /** Returns a message that names the nodes without a lease for the listener's pool; empty if there are none. */

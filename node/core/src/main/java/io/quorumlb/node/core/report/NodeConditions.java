@@ -2,6 +2,8 @@ package io.quorumlb.node.core.report;
 
 import io.quorumlb.consensus.log.DiskLatency;
 import io.quorumlb.consensus.model.IdFilter;
+import io.quorumlb.consensus.model.IdMap;
+import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.plan.Hold;
 import io.quorumlb.node.core.forwarding.PoolObstacles;
@@ -9,6 +11,7 @@ import io.quorumlb.node.core.forwarding.RouteAnnouncement;
 import io.quorumlb.node.core.forwarding.TunnelIntents;
 import io.quorumlb.node.core.forwarding.VipObstacles;
 import io.quorumlb.node.core.install.state.FlowDumpState;
+import io.quorumlb.node.core.install.state.LeaseState;
 import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.leader.state.PoolHistory;
 import io.quorumlb.node.core.network.AttachmentCheck;
@@ -144,9 +147,26 @@ public final class NodeConditions {
                 FindingCode.CONNECTIONS_UNPROTECTED,
                 "",
                 datapath.sourceNat().protection().warning());
-        if (datapath.lease().expired()) {
-            add(FindingCode.NO_LEASE, "no lease: this node forwards nothing to single-primary pools");
+        checkLease(datapath.lease());
+    }
+
+    /** Names the pools only while others have a longer lease. */
+    private void checkLease(LeaseState lease) {
+        if (lease.lapsed().isEmpty()) {
+            return;
         }
+        IdMap<Pool> pools = state.cluster().model().pools();
+        String cause = lease.error().isEmpty() ? "" : ": " + lease.error();
+        if (lease.lapsed().containsAll(Pool.SINGLE_PRIMARY.ids(pools))) {
+            add(FindingCode.NO_LEASE, "no lease: this node forwards nothing to single-primary pools" + cause);
+            return;
+        }
+        lease.lapsed().stream()
+                .flatMap(id -> pools.find(id).stream())
+                .forEach(pool -> found.add(local(
+                                FindingCode.NO_LEASE,
+                                "no lease: this node forwards nothing to pool " + pool.name() + cause)
+                        .about(Kind.POOL, pool.name())));
     }
 
     private void checkNetwork() {

@@ -62,6 +62,7 @@ public final class Observations {
                         now.since(probe.lastResult().orElse(now)),
                         probe.detail() + (probe.hostUnreachable() ? " (host unreachable)" : ""),
                         probe.hostUnreachable(),
-                        probe.reportedWeight()));
+                        probe.reportedWeight(),
+                        probe.timedOut()));
     }
 }

@@ -94,9 +94,7 @@ public final class PoolReportBuilder {
         if (verified.map(ServedPool::generation)
                         .equals(Optional.of(generation.get().number()))
                 && isFailOpenVerified(datapath, pool.id(), verified)
-                && !(datapath.lease().isSettling()
-                        && generation.get().primacy().isPresent()
-                        && generation.get().primary().isEmpty())
+                && datapath.lease().enforces(generation.get())
                 && installed.equals(Optional.of(generation.get().expected()))) {
             return InstallState.CONVERGED;
         }

@@ -55,6 +55,7 @@ public final class PoolReports {
                 state.cluster().outOfService(),
                 state.fingerprint().accepted(),
                 state.datapath().lease().isSettling(),
+                state.datapath().lease().granted().generations(),
                 state.fingerprint().problem());
     }
 

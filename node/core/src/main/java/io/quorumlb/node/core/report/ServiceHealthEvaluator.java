@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.report;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.FormerLeases;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Member;
@@ -111,6 +112,10 @@ public final class ServiceHealthEvaluator {
                 .isPresent()) {
             reasons.add("its load balancer serves only overflow and accepts no sender");
             return State.IDLE;
+        }
+        if (FormerLeases.isFenced(cluster, listener)) {
+            reasons.add("waiting for the leases of the single-primary pool that had its address before");
+            return State.DOWN;
         }
         boolean selfDrained = pool.desired == 0
                 && cluster.model().presentMembersOf(listener.poolId()).stream().anyMatch(cluster::acceptsTraffic);

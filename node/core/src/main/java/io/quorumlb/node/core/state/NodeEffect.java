@@ -9,12 +9,12 @@ import io.quorumlb.consensus.webhook.Webhook;
 import io.quorumlb.consensus.webhook.WebhookMessage;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv6Address;
+import io.quorumlb.net.LeaseUpdate;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.health.state.ProbeTarget;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.connection.Replication;
-import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.packet.AddressFrame;
 import io.quorumlb.ovs.packet.NeighbourEntry;
@@ -53,12 +53,8 @@ public sealed interface NodeEffect {
     /** Requests a read barrier from the leader. Results in {@link NodeEvent.BarrierFinished}. */
     record ReadBarrier() implements NodeEffect {}
 
-    /** Adds flows to the lease table for the renewal with this number. Results in {@link NodeEvent.LeaseWritten}. */
-    record WriteLease(long number, List<Flow> flows) implements NodeEffect {
-        public WriteLease {
-            flows = List.copyOf(flows);
-        }
-    }
+    /** Writes to the lease gate, after all earlier writes. Results in {@link NodeEvent.LeaseWritten}. */
+    record WriteLease(long number, LeaseUpdate update) implements NodeEffect {}
 
     /** Starts a new read barrier for the renewal with this number. Results in {@link NodeEvent.LeaseConfirmed}. */
     record ConfirmLease(long number) implements NodeEffect {}

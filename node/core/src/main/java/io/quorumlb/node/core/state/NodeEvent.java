@@ -71,8 +71,8 @@ public sealed interface NodeEvent {
     /** A read barrier finished; {@code caughtUp} is false if no leader responded in time. */
     record BarrierFinished(boolean caughtUp) implements NodeEvent {}
 
-    /** A write of the lease finished; {@code written} is false if the switch has not confirmed it. */
-    record LeaseWritten(long number, boolean written) implements NodeEvent {}
+    /** A write of the lease finished; {@code error} is empty if the kernel has applied it. */
+    record LeaseWritten(long number, String error) implements NodeEvent {}
 
     /** The read barrier of a lease finished. If it passed, the entries that it covers were delivered before. */
     record LeaseConfirmed(long number, boolean passed) implements NodeEvent {}

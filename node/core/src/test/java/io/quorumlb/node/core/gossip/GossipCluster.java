@@ -254,7 +254,8 @@ final class GossipCluster {
                 ProbeHistory.NONE,
                 Optional.empty(),
                 false,
-                OptionalInt.empty());
+                OptionalInt.empty(),
+                false);
     }
 
     private void send(NodeId from, NodeId to, GossipMessage message) {

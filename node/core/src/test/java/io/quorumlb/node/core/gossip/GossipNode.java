@@ -82,8 +82,8 @@ final class GossipNode {
 
     /** Returns what a node has found of a member. */
     static RecordEntry member(NodeId owner, int id, long version, Health health) {
-        var seen =
-                new Observation(owner, id, health, Suspicion.NONE, Duration.ZERO, "probe", false, OptionalInt.empty());
+        var seen = new Observation(
+                owner, id, health, Suspicion.NONE, Duration.ZERO, "probe", false, OptionalInt.empty(), false);
         return RecordEntry.own(EntryKey.member(id), version, new EntryContent.OfMember(seen, INTERVAL));
     }
 

@@ -112,6 +112,7 @@ final class GossipTrafficBench {
                 Webhooks.NONE,
                 Ownership.NONE,
                 Handovers.NONE,
+                List.of(),
                 List.of());
     }
 

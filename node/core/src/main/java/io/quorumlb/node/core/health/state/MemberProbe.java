@@ -23,6 +23,7 @@ import java.util.OptionalInt;
  * @param silence the current period without a response from the host; empty unless the member is down
  * @param slow true while the member is up and probed too rarely for a fresh observation
  * @param reportedWeight the weight that the member reported to the last successful probe
+ * @param wrongResponse true if a probe since that one has failed otherwise than by a timeout
  */
 @RecordBuilder
 public record MemberProbe(
@@ -35,7 +36,8 @@ public record MemberProbe(
         ProbeHistory history,
         Optional<HostSilence> silence,
         boolean slow,
-        OptionalInt reportedWeight)
+        OptionalInt reportedWeight,
+        boolean wrongResponse)
         implements MemberProbeBuilder.With {
     /** The members that this node sees down. */
     public static final IdFilter<MemberProbe> DOWN =
@@ -52,7 +54,8 @@ public record MemberProbe(
                 ProbeHistory.NONE,
                 Optional.empty(),
                 false,
-                OptionalInt.empty());
+                OptionalInt.empty(),
+                false);
     }
 
     public Optional<Health> health() {
@@ -66,6 +69,11 @@ public record MemberProbe(
     /** Returns true if the member is down and its host has stopped responding to anything. */
     public boolean hostUnreachable() {
         return silence.filter(HostSilence::unreachable).isPresent();
+    }
+
+    /** Returns true if the member is down only because its probes time out. */
+    public boolean timedOut() {
+        return !wrongResponse && health().equals(Optional.of(Health.DOWN));
     }
 
     /** Returns true if the member last reported weight 0. */
@@ -123,6 +131,8 @@ public record MemberProbe(
                 .slow(slow && end.result().success())
                 .lastResult(Optional.of(end.at()))
                 .reportedWeight(end.result().success() ? end.result().reportedWeight() : reportedWeight)
+                .wrongResponse(!end.result().success()
+                        && (wrongResponse || !end.result().timedOut()))
                 .detail(end.result().text())
                 .history(history.with(end, !after.health().equals(riseFall.health())))
                 .build();

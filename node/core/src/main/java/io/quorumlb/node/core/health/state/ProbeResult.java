@@ -12,6 +12,7 @@ import java.util.OptionalLong;
  * @param hostResponded false for a failure without any packet from the member's host; a refusal is such a packet
  * @param weak true if the probe succeeded only because the monitor counts silence as success
  * @param reportedWeight the weight that the member reported, 0..1000
+ * @param timedOut true for a failure without a response to the check, which says nothing about the member's role
  */
 public record ProbeResult(
         boolean success,
@@ -19,10 +20,11 @@ public record ProbeResult(
         OptionalLong latencyMillis,
         boolean hostResponded,
         boolean weak,
-        OptionalInt reportedWeight) {
+        OptionalInt reportedWeight,
+        boolean timedOut) {
     /** Creates a result without a latency or a reported weight. */
     public ProbeResult(boolean success, String text, boolean hostResponded) {
-        this(success, text, OptionalLong.empty(), hostResponded, false, OptionalInt.empty());
+        this(success, text, OptionalLong.empty(), hostResponded, false, OptionalInt.empty(), false);
     }
 
     /** Creates a result that is not a silent failure. */
@@ -32,22 +34,27 @@ public record ProbeResult(
 
     /** Returns a success that rests only on the absence of a response. */
     public static ProbeResult weakSuccess(String text) {
-        return new ProbeResult(true, "weak: " + text, OptionalLong.empty(), true, true, OptionalInt.empty());
+        return new ProbeResult(true, "weak: " + text, OptionalLong.empty(), true, true, OptionalInt.empty(), false);
+    }
+
+    /** Returns a failure in which the check got no response in time. */
+    public static ProbeResult timeout(String text, boolean hostResponded) {
+        return new ProbeResult(false, text, OptionalLong.empty(), hostResponded, false, OptionalInt.empty(), true);
     }
 
     /** Returns this result with a response time. */
     public ProbeResult withLatency(long millis) {
-        return new ProbeResult(success, text, OptionalLong.of(millis), hostResponded, weak, reportedWeight);
+        return new ProbeResult(success, text, OptionalLong.of(millis), hostResponded, weak, reportedWeight, timedOut);
     }
 
     /** Returns this result with the weight that the member reported. */
     public ProbeResult withReportedWeight(OptionalInt weight) {
-        return new ProbeResult(success, text, latencyMillis, hostResponded, weak, weight);
+        return new ProbeResult(success, text, latencyMillis, hostResponded, weak, weight, timedOut);
     }
 
     /** Returns this result with another description. */
     public ProbeResult withText(String other) {
-        return new ProbeResult(success, other, latencyMillis, hostResponded, weak, reportedWeight);
+        return new ProbeResult(success, other, latencyMillis, hostResponded, weak, reportedWeight, timedOut);
     }
 
     /** Returns the text with the latency, for example {@code 200 in 2 ms}. */

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.install.state;
 
+import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
@@ -14,9 +15,11 @@ import java.util.TreeSet;
  * @param number the number of the latest clock
  * @param startedAt the time at which that clock was requested
  * @param nextAt the earliest time of the next renewal
- * @param granted the IDs of the members in the latest grants
- * @param validUntil the end of the lease, or of the time allowed for the first one; empty while no pool needs a lease
- * @param expired true once that time has passed
+ * @param requested the terms of the current renewal
+ * @param granted the terms that the gate has confirmed last
+ * @param validFrom the start of their clocks, or of the wait for the first ones; empty while no pool needs a lease
+ * @param lapsed the IDs of the pools whose lease has ended
+ * @param error the kernel's error for a write since the last renewal; empty if there was none
  * @param settling whether the datapath may still use flows that the switch no longer shows
  */
 @RecordBuilder
@@ -25,9 +28,11 @@ public record LeaseState(
         long number,
         MonotonicTime startedAt,
         MonotonicTime nextAt,
-        SortedSet<Integer> granted,
-        Optional<MonotonicTime> validUntil,
-        boolean expired,
+        LeaseTerms requested,
+        LeaseTerms granted,
+        Optional<MonotonicTime> validFrom,
+        SortedSet<Integer> lapsed,
+        String error,
         Settling settling)
         implements LeaseStateBuilder.With {
     /** The steps of a renewal, in order. */
@@ -51,15 +56,37 @@ public record LeaseState(
     }
 
     public LeaseState {
-        granted = Collections.unmodifiableSortedSet(new TreeSet<>(granted));
+        lapsed = Collections.unmodifiableSortedSet(new TreeSet<>(lapsed));
     }
 
     static LeaseState initial(MonotonicTime now) {
-        return new LeaseState(Phase.IDLE, 0, now, now, new TreeSet<>(), Optional.empty(), false, new Settling.Unread());
+        return new LeaseState(
+                Phase.IDLE,
+                0,
+                now,
+                now,
+                LeaseTerms.NONE,
+                LeaseTerms.NONE,
+                Optional.empty(),
+                new TreeSet<>(),
+                "",
+                new Settling.Unread());
     }
 
-    /** Returns true if a fence that was read back may not be in effect yet. */
+    /**
+     * Returns true if no request can reach a former primary of a generation whose flows are verified. That depends on the
+     * gate, and for a pool that is being converted also on the datapath.
+     */
+    public boolean enforces(PoolGeneration generation) {
+        return generation
+                .primacy()
+                .map(primacy -> granted.generations().getOrDefault(generation.poolId(), 0L) == generation.number()
+                        && !(primacy.unleased() && isSettling()))
+                .orElse(true);
+    }
+
+    /** Returns true if flows that were read back may not be in effect yet. */
     public boolean isSettling() {
-        return validUntil.isPresent() && !(settling instanceof Settling.Done);
+        return validFrom.isPresent() && !(settling instanceof Settling.Done);
     }
 }

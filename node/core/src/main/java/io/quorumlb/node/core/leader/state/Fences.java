@@ -14,8 +14,13 @@ import java.util.SortedMap;
  * @param byPool the pools without a primary, by ID
  * @param nodes the committed membership
  * @param nodesSince the time since which this node knows that no node has left it
+ * @param formerLeases for each revision that has former leases, a time by which they have ended
  */
-public record Fences(IdMap<Fence> byPool, SortedMap<NodeId, ClusterNode> nodes, MonotonicTime nodesSince) {
+public record Fences(
+        IdMap<Fence> byPool,
+        SortedMap<NodeId, ClusterNode> nodes,
+        MonotonicTime nodesSince,
+        SortedMap<Long, MonotonicTime> formerLeases) {
     /**
      * One fence.
      *
@@ -26,6 +31,6 @@ public record Fences(IdMap<Fence> byPool, SortedMap<NodeId, ClusterNode> nodes, 
     public record Fence(long generation, long revision, MonotonicTime seenAt) {}
 
     static Fences initial(MonotonicTime now) {
-        return new Fences(IdMap.empty(), Collections.emptySortedMap(), now);
+        return new Fences(IdMap.empty(), Collections.emptySortedMap(), now, Collections.emptySortedMap());
     }
 }

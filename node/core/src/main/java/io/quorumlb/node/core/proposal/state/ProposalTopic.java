@@ -24,6 +24,8 @@ public enum ProposalTopic {
 
     /** The end of the conversion of a single-primary pool, by pool ID. */
     LEASE_CONFIRMATION(new Interval(ofMillis(500))),
+    /** The end of former leases, by revision. */
+    LEASE_END(new Interval(ofMillis(500))),
     /** The end of UDP learning. */
     LEARNING_END(new Interval(ofSeconds(1))),
 

@@ -38,6 +38,11 @@ public record Condition(FindingCode code, Subject subject, String text) {
         return ofNode("", code, text);
     }
 
+    /** Returns true unless this condition is narrowed to another object. */
+    public boolean concerns(Kind kind, String name) {
+        return subject.object().isEmpty() || equals(about(kind, name));
+    }
+
     /** Returns this condition, narrowed to one object. */
     public Condition about(Kind kind, String name) {
         return new Condition(

@@ -32,8 +32,8 @@ public enum FindingCode {
     NO_LEASE(
             "no-lease",
             Severity.ERROR,
-            "The node could not renew its lease for 3 s, so it forwards nothing to [single-primary pools](../configuration/single-primary.md).",
-            "Restore the node's contact with a majority of the voters and with its switch. Other pools are not affected."),
+            "The node could not renew its lease in time, so it forwards nothing to [single-primary pools](../configuration/single-primary.md).",
+            "Restore the node's contact with a majority of the voters and with its switch. The kernel needs the modules veth, nf_tables and nft_fwd_netdev. On an overloaded host, run 'lbctl pool set POOL --lease 10s'. Other pools are not affected."),
     SECOND_PRIMARY(
             "second-primary",
             Severity.ERROR,

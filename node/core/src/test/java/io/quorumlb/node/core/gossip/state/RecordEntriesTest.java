@@ -87,7 +87,8 @@ class RecordEntriesTest {
 
     private static EntryContent seen(Health health, Suspicion suspicion) {
         return new EntryContent.OfMember(
-                new Observation(ClusterFixture.N1, 1, health, suspicion, Duration.ZERO, "", false, OptionalInt.empty()),
+                new Observation(
+                        ClusterFixture.N1, 1, health, suspicion, Duration.ZERO, "", false, OptionalInt.empty(), false),
                 Duration.ofSeconds(1));
     }
 

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.linux.nftables.ClientRateTable;
 import io.quorumlb.net.ClientRateTag;
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.node.setup.ClientRateLimiter.Demand;
+import io.quorumlb.node.setup.FilterPairReconciler.Demand;
 import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.install.PortType;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the host's part of the rate limits per client on a real switch. */
 @Tag("slow")
-class ClientRateLimiterTest {
+class FilterPairReconcilerTest {
     private final AtomicInteger passes = new AtomicInteger();
     private volatile Demand demand = Demand.NEEDED;
 
@@ -33,7 +33,7 @@ class ClientRateLimiterTest {
     private Path directory;
 
     /** The limiter's thread inherits the namespace. */
-    private ClientRateLimiter start(Namespace host) {
+    private FilterPairReconciler start(Namespace host) {
         var settings = new NetworkSettings(
                 PrivateSwitch.BRIDGE,
                 directory,
@@ -41,7 +41,7 @@ class ClientRateLimiterTest {
                 PortType.AF_PACKET,
                 List.of(),
                 IpAddress.parse("192.0.2.10"));
-        return host.call(() -> ClientRateLimiter.start(settings, () -> {
+        return host.call(() -> FilterPairReconciler.start(FilterPair.CLIENT_RATE, settings, () -> {
             passes.incrementAndGet();
             return demand;
         }));

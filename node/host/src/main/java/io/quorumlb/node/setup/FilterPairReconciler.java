@@ -4,9 +4,6 @@ import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.network.NetworkChanges;
 import io.quorumlb.linux.network.NetworkChanges.Part;
 import io.quorumlb.linux.network.NetworkDevice;
-import io.quorumlb.linux.nftables.ClientRateTable;
-import io.quorumlb.linux.redirect.PlainVeth;
-import io.quorumlb.net.ClientRateTag;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.ovsdb.DatabaseChange;
 import io.quorumlb.ovs.ovsdb.SwitchLayout;
@@ -19,19 +16,18 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the host's part of the rate limits per client while a listener has one: a veth pair, whose ends are both ports of
- * the bridge, and the {@link ClientRateTable} on it. They outlive the controller, and a correct one is never written again.
+ * Keeps a {@link FilterPair} and its table while the switch needs them. They outlive the controller, and a correct one is never
+ * written again.
  * Thread-safe.
  */
-public final class ClientRateLimiter implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientRateLimiter.class);
+public final class FilterPairReconciler implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FilterPairReconciler.class);
     private static final Duration PERIOD = Duration.ofSeconds(2);
-    private static final List<String> PORTS = List.of(ClientRateTag.SEND_PORT, ClientRateTag.RETURN_PORT);
-    private static final PlainVeth VETH = new PlainVeth(ClientRateTag.SEND_PORT, ClientRateTag.RETURN_PORT);
     private static final MacAddress MAC = MacAddress.parse("02:51:55:00:00:02");
 
     /** Covers jumbo frames on links that the operator manages. */
@@ -39,51 +35,54 @@ public final class ClientRateLimiter implements AutoCloseable {
 
     /** The switch's need for the veth pair. */
     public enum Demand {
-        /** No listener has a limit. The pair is absent, or flows still use it. */
+        /** The configuration does not need it. The pair is absent, or flows still use it. */
         NONE,
-        /** No listener has a limit, and no flow uses the pair. */
+        /** The configuration does not need it, and no flow uses the pair. */
         UNUSED,
-        /** A listener has a limit. */
+        /** The configuration needs it. */
         NEEDED,
-        /** A listener has a limit, and the switch lacks a port. */
+        /** The configuration needs it, and the switch lacks a port. */
         PORTS_MISSING
     }
 
+    private final FilterPair pair;
     private final NetworkSettings settings;
     private final Supplier<Demand> demand;
     private final NetworkChanges changes;
     private final Thread thread =
-            Thread.ofPlatform().daemon().name("client-rate").unstarted(this::run);
+            Thread.ofPlatform().daemon().name("filter-pair").unstarted(this::run);
 
-    /** True if the last pass found a listener with a limit. */
+    /** True if the last pass found the pair needed. */
     private volatile boolean active;
 
     /** The error of the last pass; empty after a success. */
     private volatile String error = "";
 
-    private ClientRateLimiter(NetworkSettings settings, Supplier<Demand> demand) {
+    private FilterPairReconciler(FilterPair pair, NetworkSettings settings, Supplier<Demand> demand) {
+        this.pair = pair;
         this.settings = settings;
         this.demand = demand;
-        List<String> interfaces = new ArrayList<>(PORTS);
+        List<String> interfaces =
+                new ArrayList<>(List.of(pair.veth().first(), pair.veth().second()));
         interfaces.addAll(links());
         this.changes = new NetworkChanges(interfaces, Set.of(Part.INGRESS_RULES), System::nanoTime);
     }
 
     /** Starts reconciling every two seconds. The kernel is read only after it has reported a change. */
-    public static ClientRateLimiter start(NetworkSettings settings, Supplier<Demand> demand) {
-        var limiter = new ClientRateLimiter(settings, demand);
-        limiter.thread.start();
-        return limiter;
+    public static FilterPairReconciler start(FilterPair pair, NetworkSettings settings, Supplier<Demand> demand) {
+        var reconciler = new FilterPairReconciler(pair, settings, demand);
+        reconciler.thread.start();
+        return reconciler;
     }
 
-    /** Adds the ports for the first limit at once, so that the flow dump after an install has them. */
+    /** Adds the ports for their first use at once, so that the flow dump after an install has them. */
     public void beforeInstall() {
         if (!active && demand.get() == Demand.PORTS_MISSING) {
             reconcile();
         }
     }
 
-    /** Returns the reason why the limits are not enforced; empty if they are, or if there are none. */
+    /** Returns the reason why the pair does not work; empty if it does, or is not needed. */
     public Optional<String> error() {
         return Optional.of(error).filter(reason -> active && !reason.isEmpty());
     }
@@ -105,7 +104,7 @@ public final class ClientRateLimiter implements AutoCloseable {
         try {
             if (now == Demand.UNUSED) {
                 try (var configuration = OvsdbSession.open(settings)) {
-                    remove(configuration);
+                    remove(pair, configuration);
                 }
             } else if (active
                     && (!changes.take().isEmpty() || !wasActive || !error.isEmpty() || now == Demand.PORTS_MISSING)) {
@@ -115,38 +114,37 @@ public final class ClientRateLimiter implements AutoCloseable {
             failure = String.valueOf(e.getMessage());
         }
         if (!failure.isEmpty() && !failure.equals(error)) {
-            LOG.warn("event=network-not-corrected client rate limits: {}", failure);
+            LOG.warn("event=network-not-corrected {}: {}", pair.purpose, failure);
         }
         error = failure;
     }
 
     /** The table comes before the ports, so that a kernel without it gets no flows that use them. */
     private void repair(Demand now) throws IOException, LinuxException {
-        boolean missing = !VETH.exists();
+        boolean missing = !pair.veth().exists();
         if (missing) {
             // The userspace datapath would keep reading from the deleted interfaces.
             try (var configuration = OvsdbSession.open(settings)) {
-                removePorts(configuration);
+                removePorts(pair, configuration);
             }
         }
         int mtu = mtu();
-        String drift = VETH.drift(mtu);
+        String drift = pair.veth().drift(mtu);
         if (!drift.isEmpty()) {
-            VETH.repair(MAC, mtu);
+            pair.veth().repair(MAC, mtu);
             logRepair(drift);
         }
-        drift = ClientRateTable.drift();
+        drift = pair.repairTable();
         if (!drift.isEmpty()) {
-            ClientRateTable.load();
-            logRepair("nftables table %s: %s".formatted(ClientRateTable.NAME, drift));
+            logRepair(drift);
         }
         if (missing || now == Demand.PORTS_MISSING) {
             addPorts();
         }
     }
 
-    private static void logRepair(String drift) {
-        LOG.info("event=network-corrected client rate limits: {}; repaired", drift);
+    private void logRepair(String drift) {
+        LOG.info("event=network-corrected {}: {}; repaired", pair.purpose, drift);
     }
 
     private List<String> links() {
@@ -168,7 +166,7 @@ public final class ClientRateLimiter implements AutoCloseable {
     private void addPorts() throws IOException {
         try (var configuration = OvsdbSession.open(settings)) {
             // Even an empty transaction makes the switch try a rejected port again.
-            configuration.change(PORTS.stream()
+            configuration.change(pair.ports().stream()
                     .filter(name -> configuration.layout().port(name).isEmpty())
                     .map(name -> new DatabaseChange.AddPort(
                             name,
@@ -177,7 +175,7 @@ public final class ClientRateLimiter implements AutoCloseable {
                             new TreeMap<>(),
                             PortUndoRecord.NONE.withCreated().entries()))
                     .toArray(DatabaseChange[]::new));
-            for (String name : PORTS) {
+            for (String name : pair.ports()) {
                 Optional<SwitchLayout.Port> port = configuration.layout().port(name);
                 if (port.filter(SwitchLayout.Port::attached).isEmpty()) {
                     throw new IOException("the switch rejected port %s: %s"
@@ -187,8 +185,8 @@ public final class ClientRateLimiter implements AutoCloseable {
         }
     }
 
-    private static void removePorts(OvsdbSession configuration) throws IOException {
-        DatabaseChange[] removals = PORTS.stream()
+    private static void removePorts(FilterPair pair, OvsdbSession configuration) throws IOException {
+        DatabaseChange[] removals = pair.ports().stream()
                 .filter(name -> configuration.layout().port(name).isPresent())
                 .map(DatabaseChange.RemovePort::new)
                 .toArray(DatabaseChange[]::new);
@@ -197,26 +195,29 @@ public final class ClientRateLimiter implements AutoCloseable {
         }
     }
 
-    private static void remove(OvsdbSession configuration) throws IOException, LinuxException {
-        ClientRateTable.remove();
-        removePorts(configuration);
-        VETH.delete();
+    private static void remove(FilterPair pair, OvsdbSession configuration) throws IOException, LinuxException {
+        pair.removeTable();
+        removePorts(pair, configuration);
+        pair.veth().delete();
     }
 
     /** Returns the ports that setup must leave in the bridge. After a reboot only their rows in the database remain. */
     static List<String> portsInUse() {
-        return PORTS.stream().filter(HostInterfaces::has).toList();
+        return Stream.of(FilterPair.values())
+                .flatMap(pair -> pair.ports().stream())
+                .filter(HostInterfaces::has)
+                .toList();
     }
 
     /** Returns the task with which {@code --undo} removes the veth pair and the table. */
-    static SetupTask undo(OvsdbSession configuration) {
+    static SetupTask undo(FilterPair pair, OvsdbSession configuration) {
         return new SetupTask(
-                "the veth pair and the nftables table of client rate limits are removed",
-                () -> !VETH.exists() && !ClientRateTable.isLoaded(),
-                () -> remove(configuration));
+                "the veth pair and the nftables table of %s are removed".formatted(pair.purpose),
+                () -> !pair.veth().exists() && !pair.hasTable(),
+                () -> remove(pair, configuration));
     }
 
-    /** Stops reconciling, and leaves the limits in force. */
+    /** Stops reconciling, and leaves the pair in place. */
     @Override
     public void close() {
         thread.interrupt();
