@@ -7,9 +7,10 @@ from typing import NamedTuple
 
 from kuberig import controller, traffic
 from kuberig.kubernetes import DEFAULT, api
-from kuberig.network import BALANCERS, WORKERS
-from kuberig.system import Daemon, until
+from kuberig.network import WORKERS
 from kuberig.workloads import Pod, Service
+from nsrig.hosts import BALANCERS
+from nsrig.system import Daemon, until
 
 ROUNDS = 7
 POLL_SECONDS = 0.05

@@ -4,8 +4,9 @@ import signal
 import urllib.request
 
 from kuberig import kubernetes
-from kuberig.network import BALANCERS, CONTROL_PLANE, Host
-from kuberig.system import ROOT, WORK, Daemon, run, until
+from kuberig.network import CONTROL_PLANE
+from nsrig.hosts import BALANCERS, Host
+from nsrig.system import ROOT, WORK, Daemon, run, until
 
 CLUSTER = "rig"
 FIRST, SECOND = CONTROL_PLANE[:2]

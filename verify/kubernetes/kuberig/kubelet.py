@@ -8,7 +8,7 @@ from pathlib import Path
 
 from kuberig import kubernetes
 from kuberig.network import REMOTE_WORKER
-from kuberig.system import ROOT, WORK, Daemon, Json, run, until
+from nsrig.system import ROOT, WORK, Daemon, Json, run, until
 
 HOST = REMOTE_WORKER
 IMAGE = ROOT / "packaging/target/kubernetes/lbkube.oci.tar"

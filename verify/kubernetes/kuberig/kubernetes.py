@@ -2,8 +2,9 @@
 
 import json
 
-from kuberig.network import API_VIP, CONTROL_PLANE, WORKERS, Host
-from kuberig.system import WORK, Daemon, Json, https, run, until
+from kuberig.network import API_VIP, CONTROL_PLANE, WORKERS
+from nsrig.hosts import Host
+from nsrig.system import WORK, Daemon, Json, https, run, until
 
 ADMIN_TOKEN = "rig-admin"
 CA = "apiserver.crt"

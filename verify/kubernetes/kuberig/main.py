@@ -6,8 +6,9 @@ import sys
 from pathlib import Path
 
 import scenarios
-from kuberig import bench, kubernetes, network, quorumlb
-from kuberig.system import WORK
+from kuberig import bench, kubernetes, network
+from nsrig import cluster
+from nsrig.system import WORK
 
 SERVING = WORK / "serving"
 
@@ -22,7 +23,8 @@ def main(command: str, *arguments: str) -> None:
     if not SERVING.exists():
         print(f"starting quorumlb and Kubernetes; logs: {WORK}", file=sys.stderr)
         network.create()
-        quorumlb.start()
+        # All hosts share a few CPUs.
+        cluster.start(election={"min": "4s", "max": "8s"})
         kubernetes.start()
     if command == "serve":
         SERVING.touch()

@@ -5,9 +5,9 @@ import unittest
 from typing import Any
 
 from kuberig import controller, quorumlb, traffic
-from kuberig.network import Host
-from kuberig.system import until
 from kuberig.workloads import Pod, Service
+from nsrig.hosts import Host
+from nsrig.system import until
 
 
 class Scenario(unittest.TestCase):

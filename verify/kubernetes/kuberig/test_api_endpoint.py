@@ -5,8 +5,10 @@ import sys
 import unittest
 
 from kuberig import kubernetes, quorumlb
-from kuberig.network import API_VIP, CONTROL_PLANE, Host
-from kuberig.system import ROOT, run, until
+from kuberig.network import API_VIP, CONTROL_PLANE
+from nsrig import cluster
+from nsrig.hosts import Host
+from nsrig.system import ROOT, run, until
 
 POOL = "kube-api"
 # Opens enough connections to reach every server, the host's own included.
@@ -17,7 +19,7 @@ class ApiEndpoint(unittest.TestCase):
     def test_control_plane_hosts_reach_the_vip_while_servers_come_and_go(self) -> None:
         create, check = (ROOT / "docs/configuration/kube-apiserver.md").read_text().split("```")[1::2]
         first, second, third = CONTROL_PLANE
-        self.addCleanup(quorumlb.call, "DeleteCascade", {"kind": "OBJECT_KIND_POOL", "name": POOL})
+        self.addCleanup(cluster.call, "DeleteCascade", {"kind": "OBJECT_KIND_POOL", "name": POOL})
         run("sh", "-ec", create.replace("lbctl", "lbctl --timeout=120s"))
 
         # As during 'kubeadm init', the only member calls itself through the VIP.
@@ -35,7 +37,7 @@ class ApiEndpoint(unittest.TestCase):
         kubernetes.api_server(second).stop()
         kubernetes.api_server(third).stop()
         self.assert_served_by(first)
-        until("the VIP to move to another node", lambda: quorumlb.call("MoveVip", {"address": API_VIP}))
+        until("the VIP to move to another node", lambda: cluster.call("MoveVip", {"address": API_VIP}))
         self.assert_served_by(first)
 
     def assert_served_by(self, *servers: Host) -> None:

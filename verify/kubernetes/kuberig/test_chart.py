@@ -4,9 +4,10 @@ import json
 import unittest
 
 from kuberig import controller, kubelet, kubernetes
-from kuberig.network import BALANCERS, WORKERS
+from kuberig.network import WORKERS
 from kuberig.scenario import Scenario
-from kuberig.system import ROOT, Json, RigError, run, until
+from nsrig.hosts import BALANCERS
+from nsrig.system import ROOT, Json, RigError, run, until
 
 CHART = str(ROOT / "integrations/kubernetes/chart")
 EXAMPLE = str(ROOT / "integrations/kubernetes/example-values.yaml")

@@ -7,9 +7,11 @@ from urllib.error import HTTPError
 from urllib.request import Request, urlopen
 
 from kuberig import controller, kubernetes, quorumlb, traffic
-from kuberig.network import BALANCERS, WORKERS
+from kuberig.network import WORKERS
 from kuberig.scenario import Scenario
-from kuberig.system import WORK, until
+from nsrig import cluster
+from nsrig.hosts import BALANCERS
+from nsrig.system import WORK, until
 
 W1, W2, _ = WORKERS
 
@@ -52,10 +54,10 @@ class Outages(Scenario):
             self.served(after.vip())
             self.assertNotEqual(leader, controller.lease_holder())
             quorumlb.await_checks()
-            configuration = quorumlb.call("Export")
+            configuration = cluster.call("Export")
             controller.daemon().send(signal.SIGCONT)
             until("the old leader to exit", lambda: not controller.daemon().running())
-            self.assertEqual(configuration, quorumlb.call("Export"))
+            self.assertEqual(configuration, cluster.call("Export"))
 
     def test_unreachable_api_server_changes_nothing(self) -> None:
         self.pod(W1)
@@ -65,7 +67,7 @@ class Outages(Scenario):
         self.addCleanup(controller.start)
         self.addCleanup(kubernetes.start_api_server)
         with traffic.Load(vip):
-            configuration = quorumlb.call("Export")
+            configuration = cluster.call("Export")
             kubernetes.api_server().stop()
             until("the controller to give up its lease", lambda: not controller.daemon().running())
             controller.launch()
@@ -73,13 +75,13 @@ class Outages(Scenario):
             self.assertRaisesRegex(OSError, "503", controller.page, "/readyz")
             kubernetes.start_api_server()
             controller.start()
-            self.assertEqual(configuration, quorumlb.call("Export"))
+            self.assertEqual(configuration, cluster.call("Export"))
             self.served(self.service("after").vip())
         self.assertEqual(vip, service.vip())
 
     def test_credential_cannot_delete_a_foreign_pool(self) -> None:
-        quorumlb.call("CreatePool", {"pool": {"name": "foreign"}})
-        self.addCleanup(quorumlb.call, "DeletePool", {"name": "foreign"})
+        cluster.call("CreatePool", {"pool": {"name": "foreign"}})
+        self.addCleanup(cluster.call, "DeletePool", {"name": "foreign"})
         files = WORK / controller.CREDENTIALS
         context = ssl.create_default_context(cafile=files / "ca.crt")
         context.load_cert_chain(files / "client.crt", files / "client.key")

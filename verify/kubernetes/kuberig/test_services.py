@@ -4,10 +4,12 @@ import socket
 from collections import Counter
 
 from kuberig import kubernetes, quorumlb, traffic
-from kuberig.network import GATEWAYS, REMOTE_WORKER, SOURCES, WORKERS
+from kuberig.network import REMOTE_WORKER, SOURCES, WORKERS
 from kuberig.scenario import Scenario
-from kuberig.system import Daemon, run, until
 from kuberig.workloads import TCP, UDP, Pod
+from nsrig import cluster
+from nsrig.hosts import GATEWAYS
+from nsrig.system import Daemon, run, until
 
 W1, W2, W3 = WORKERS
 DIRECT: dict[str, str] = {}
@@ -111,9 +113,9 @@ class Addresses(Scenario):
     def test_rejected_service_gets_an_event_and_blocks_no_other(self) -> None:
         self.pod(W1)
         vip = "10.20.17.8"
-        quorumlb.call("CreateLoadBalancer", {"loadBalancer": {"name": "by-hand", "vip": vip, "labels": {"by": "hand"}}})
+        cluster.call("CreateLoadBalancer", {"loadBalancer": {"name": "by-hand", "vip": vip, "labels": {"by": "hand"}}})
         release = {"prune": True, "labelSelector": "by=hand"}
-        self.addCleanup(quorumlb.call, "Apply", release)
+        self.addCleanup(cluster.call, "Apply", release)
         taken = self.service("taken", {"addresses": vip})
         foreign = self.service("other-class", loadBalancerClass="example.org/lb")
         self.served(self.service("web").vip())
@@ -121,7 +123,7 @@ class Addresses(Scenario):
         until("the condition", lambda: taken.condition("Programmed") == "False")
         self.assertEqual([], taken.addresses())
         self.assertEqual(foreign.created, foreign.get())
-        quorumlb.call("Apply", release)
+        cluster.call("Apply", release)
         self.assertEqual(vip, taken.vip())
         self.served(vip)
 

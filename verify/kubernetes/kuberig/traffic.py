@@ -4,7 +4,8 @@ import socket
 import threading
 from typing import NamedTuple
 
-from kuberig.network import SOURCES, Host
+from kuberig.network import SOURCES
+from nsrig.hosts import Host
 
 
 class Reply(NamedTuple):

@@ -4,10 +4,10 @@ import itertools
 import sys
 from typing import Any
 
-from kuberig import network, quorumlb, traffic
+from kuberig import quorumlb, traffic
 from kuberig.kubernetes import DEFAULT, api
-from kuberig.network import Host, ip
-from kuberig.system import Daemon, Json, run, until
+from nsrig.hosts import Host, add_namespace, ip
+from nsrig.system import Daemon, Json, run, until
 
 TCP = {"name": "tcp", "protocol": "TCP", "port": 80, "targetPort": 8080}
 UDP = {"name": "udp", "protocol": "UDP", "port": 80, "targetPort": 8080}
@@ -24,7 +24,7 @@ class Pod:
         self.link = f"pod{number}"
         self.removed = False
         v4, v6 = f"10.244.{worker.number}.", f"fd00:244:{worker.number}::"
-        network.add_namespace(self.name)
+        add_namespace(self.name)
         ip(worker.name, f"link add {self.link} type veth peer name eth0 netns {self.name}", f"link set {self.link} up",
            f"address add {v4}1/32 dev {self.link}", f"address add {v6}1/128 dev {self.link} nodad",
            f"route add {v4}{number} dev {self.link}", f"route add {v6}{number} dev {self.link}")

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any, TypeVar
 
 ROOT = Path(__file__).resolve().parents[3]
-WORK = ROOT / "target/kubernetes"
+WORK = Path(os.environ["QUORUMLB_RIG"])
 # Only ends a hang; an idle host needs seconds.
 PATIENCE = 240.0
 
