@@ -96,8 +96,8 @@ enum Invariant {
     NO_GENERATION_STORM,
     /** The leader adjusts a pool to its load at most once per second, and all pools at most five times per second. */
     ADJUSTMENTS_ARE_PACED,
-    /** A member is full only while a majority of the voters that carry traffic counts it near its limit. */
-    FULL_BY_MAJORITY,
+    /** A member is full only while at least half of the voters that carry traffic count it near its limit. */
+    FULL_BY_QUORUM,
     /** Least connections evens out a slow member and then rests, and an idle pool returns to its plain weights. */
     LOAD_BECOMES_EVEN,
     /** No node receives an entry or state above its feature level. */

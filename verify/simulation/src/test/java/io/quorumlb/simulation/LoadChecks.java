@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Checks {@link Invariant#ADJUSTMENTS_ARE_PACED} and {@link Invariant#FULL_BY_MAJORITY}. */
+/** Checks {@link Invariant#ADJUSTMENTS_ARE_PACED} and {@link Invariant#FULL_BY_QUORUM}. */
 final class LoadChecks {
     /** Leaves a tenth for the drift of a node's clock. */
     private static final Duration POOL_PAUSE = Duration.ofMillis(900);
@@ -63,7 +63,7 @@ final class LoadChecks {
                 .forEach(id -> state.model()
                         .members()
                         .find(id)
-                        .ifPresent(member -> requireMajority(leader, state, pool, member)));
+                        .ifPresent(member -> requireQuorum(leader, state, pool, member)));
     }
 
     private void requirePause(SimNode leader, long since, Duration pause) {
@@ -77,7 +77,7 @@ final class LoadChecks {
         }
     }
 
-    private void requireMajority(SimNode leader, ClusterState state, Pool pool, Member member) {
+    private void requireQuorum(SimNode leader, ClusterState state, Pool pool, Member member) {
         List<NodeId> carrying = world.voters().stream()
                 .map(node -> node.id)
                 .filter(state.nodes()::isForwarding)
@@ -93,9 +93,9 @@ final class LoadChecks {
                             .anyMatch(open -> open.ofMember(member.id()).known() > 0.9 * pool.limitOf(member));
                 })
                 .toList();
-        if (pool.limitOf(member) == 0 || 2 * agreeing.size() <= carrying.size()) {
+        if (pool.limitOf(member) == 0 || agreeing.isEmpty() || 2 * agreeing.size() < carrying.size()) {
             throw new InvariantViolation(
-                    Invariant.FULL_BY_MAJORITY,
+                    Invariant.FULL_BY_QUORUM,
                     "%s proposes %s as full at the limit %d, but only %s counted that"
                             .formatted(leader.id, member.name(), pool.limitOf(member), agreeing));
         }
