@@ -92,6 +92,9 @@ public enum Feature {
 
     /** The state lists the leases that may outlast a change, and a pool may set its lease's length. */
     FORMER_LEASES(4),
+    /** Least connections may give a member no slots. */
+    SKIPPED_MEMBERS(4),
+
     /** A listener may limit the connection rate of each client. */
     CLIENT_RATE_LIMIT(4);
 

@@ -337,7 +337,14 @@ public final class Planner {
         next.stream()
                 .filter(member -> member.effectiveWeight() > 0 && !eligibility.panic())
                 .forEach(member -> adjusted.add(member.id()));
-        LoadWeights nextLoad = load.retain(adjusted::contains, adjusted::contains);
+        // Among other members the percentages give other shares, and a lost member's clients are about to reconnect.
+        boolean sameMembers = current.stream()
+                .flatMap(generation -> generation.eligible().stream())
+                .map(TableMember::id)
+                .sorted()
+                .toList()
+                .equals(List.copyOf(adjusted));
+        LoadWeights nextLoad = load.retain(_ -> sameMembers, adjusted::contains);
         var change = new TableChange(current, nextLoad.adjust(definition));
         SortedMap<Integer, Integer> weights = new TreeMap<>();
         next.forEach(member -> weights.put(member.id(), member.effectiveWeight()));

@@ -9,12 +9,13 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 
 /**
  * The adjustment of a generation's effective weights to the members' open connections. It changes only the slot table: a
  * member stays eligible whatever its load, so guards, status and retention ignore it.
  *
- * @param percents the part of its effective weight that a member uses, 1..99, by ID; an absent member uses all of it
+ * @param percents the part of its effective weight that a member uses, 0..99, by ID; an absent member uses all of it
  * @param full the members that have reached their connection limit
  */
 public record LoadWeights(SortedMap<Integer, Integer> percents, SortedSet<Integer> full) {
@@ -28,12 +29,12 @@ public record LoadWeights(SortedMap<Integer, Integer> percents, SortedSet<Intege
     public LoadWeights {
         SortedMap<Integer, Integer> clamped = new TreeMap<>(percents);
         clamped.values().removeIf(percent -> percent >= ALL);
-        clamped.replaceAll((_, percent) -> Math.max(1, percent));
+        clamped.replaceAll((_, percent) -> Math.max(0, percent));
         percents = Collections.unmodifiableSortedMap(clamped);
         full = Collections.unmodifiableSortedSet(new TreeSet<>(full));
     }
 
-    /** Returns the part of its effective weight that a member uses, 1..100. */
+    /** Returns the part of its effective weight that a member uses, 0..100. */
     public int percent(int member) {
         return percents.getOrDefault(member, ALL);
     }
@@ -58,7 +59,8 @@ public record LoadWeights(SortedMap<Integer, Integer> percents, SortedSet<Intege
     }
 
     /**
-     * Returns the adjusted table inputs. A full member gets no slot unless all are full, so no adjustment empties a table.
+     * Returns the adjusted table inputs. A full member gets no slot unless all are full, and one at 0 % gets none
+     * unless no other member would have any, so no adjustment empties a table.
      * All weights are first multiplied by one factor, which keeps the base table and lets a weight of 1 be divided.
      */
     public PoolDefinition adjust(PoolDefinition definition) {
@@ -69,6 +71,8 @@ public record LoadWeights(SortedMap<Integer, Integer> percents, SortedSet<Intege
         int scale = TableMember.WEIGHT_MAX
                 / members.stream().map(TableMember::weight).reduce(1, Math::max);
         boolean limits = !allFull(members);
+        Predicate<TableMember> open = member -> member.effectiveWeight() > 0 && !(limits && full.contains(member.id()));
+        boolean skips = members.stream().filter(open).anyMatch(member -> percent(member.id()) > 0);
         return PoolDefinition.of(
                 definition.version(),
                 definition.poolId(),
@@ -78,7 +82,7 @@ public record LoadWeights(SortedMap<Integer, Integer> percents, SortedSet<Intege
                                 member.id(),
                                 member.key(),
                                 member.weight() * scale,
-                                member.effectiveWeight() == 0 || (limits && full.contains(member.id()))
+                                !open.test(member) || (skips && percent(member.id()) == 0)
                                         ? 0
                                         : Math.max(1, member.effectiveWeight() * scale * percent(member.id()) / ALL)))
                         .toList());

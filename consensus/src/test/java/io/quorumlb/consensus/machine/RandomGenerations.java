@@ -39,6 +39,8 @@ final class RandomGenerations {
         int pool = random.nextInt(state.lastIds().pool() + 2);
         var weights = new TreeMap<Integer, Integer>();
         state.model().membersOf(pool).forEach(member -> weights.put(member.id(), random.nextInt(-1, 50)));
+        var percents = new TreeMap<>(weights.headMap(pool + 3));
+        percents.replaceAll((_, percent) -> state.featureLevel() > 3 ? percent - 10 : Math.max(1, percent));
         return new Command.CommitGeneration(
                 pool,
                 state.generationNumber(pool) + (objects.rarely() ? random.nextInt(-1, 3) : 1),
@@ -61,7 +63,7 @@ final class RandomGenerations {
                 state.featureLevel() > 1 ? new ReportedWeights(weights.tailMap(pool + 2)) : ReportedWeights.NONE,
                 state.featureLevel() > 2
                         ? new LoadWeights(
-                                weights.headMap(pool + 3),
+                                percents,
                                 new TreeSet<>(weights.tailMap(pool + 3).keySet()))
                         : LoadWeights.NONE);
     }

@@ -77,6 +77,24 @@ class LoadPlanTest {
     }
 
     @Test
+    void memberAtZeroPercentGetsSlotsOnlyIfNoOtherCan() {
+        adjust(Map.of(1, 0, 2, 0));
+        assertEquals(Map.of(3, 512, 4, 512), pool.current().build().slotsByMember());
+        assertEquals(pool.state, SnapshotCodec.fromWire(SnapshotCodec.toWire(pool.state)));
+
+        adjust(Map.of(1, 0, 2, 0), 3, 4);
+        assertEquals(Map.of(1, 512, 2, 512), pool.current().build().slotsByMember());
+    }
+
+    @Test
+    void lossOfAMemberEndsThePercentagesButNotTheLimits() {
+        adjust(Map.of(3, 10), 4);
+        pool.see(DOWN, 1);
+        pool.commit();
+        assertEquals(Map.of(2, 512, 3, 512), pool.current().build().slotsByMember());
+    }
+
+    @Test
     void adjustmentsNeitherReachWatchersNorPushOutOtherGenerations() {
         ClusterState before = pool.state;
         for (int i = 0; i < 2 * ClusterState.HISTORY_MAX; i++) {
