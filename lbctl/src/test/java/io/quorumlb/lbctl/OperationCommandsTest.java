@@ -263,7 +263,7 @@ class OperationCommandsTest {
                 .endsWith(ExitCode.SUCCESS)
                 .out();
         assertTrue(out.contains("""
-                open connections: 52, as counted by a majority
+                open connections: 52, as counted by a quorum
                 least connections: uses 40 % of its effective weight
                 full (limit 50): still gets new connections, because all members are full
                 """), out);

@@ -11,10 +11,10 @@ final class BalanceText {
     static void show(MemberBalance balance, Page page) {
         page.line(
                 balance.hasOpenConnections()
-                        ? Cell.of("open connections: %d, as counted by a majority"
-                                .formatted(balance.getOpenConnections()))
+                        ? Cell.of(
+                                "open connections: %d, as counted by a quorum".formatted(balance.getOpenConnections()))
                         : new Cell(
-                                "open connections: no majority has a count, so they do not affect the weights",
+                                "open connections: no quorum has a count, so they do not affect the weights",
                                 Cell.Tone.WARNING));
         if (balance.hasWeightPercent()) {
             page.line("least connections: uses %d %% of its effective weight".formatted(balance.getWeightPercent()));

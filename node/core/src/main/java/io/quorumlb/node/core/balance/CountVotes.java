@@ -14,33 +14,34 @@ import java.util.TreeSet;
 
 /**
  * The nodes' counts of one pool. Every node counts the whole cluster's connections, so each count is a vote, and a figure
- * is believed only as far as a majority of the voters that carry traffic supports it.
+ * is believed as far as a <em>quorum</em> supports it: at least half of the voters that carry traffic. In a tie the higher
+ * count wins, because lost copies and reports make a node count too few, and a limit must hold despite them.
  */
 public final class CountVotes {
     private static final Duration FRESH_FOR = Duration.ofSeconds(2);
 
     private final List<PoolCounts> votes;
-    private final int majority;
+    private final int quorum;
 
-    private CountVotes(List<PoolCounts> votes, int majority) {
+    private CountVotes(List<PoolCounts> votes, int quorum) {
         this.votes = votes;
-        this.majority = majority;
+        this.quorum = quorum;
     }
 
-    /** Returns the fresh votes; empty unless a majority has one. */
+    /** Returns the fresh votes; empty unless a quorum has one. */
     public static Optional<CountVotes> of(NodeState state, int poolId, MonotonicTime now) {
         List<PoolCounts> votes = new ArrayList<>();
         SortedSet<NodeId> counting = countingVoters(state);
         for (NodeId voter : counting) {
             vote(state, voter, poolId, now).ifPresent(votes::add);
         }
-        int majority = counting.size() / 2 + 1;
-        return votes.size() < majority ? Optional.empty() : Optional.of(new CountVotes(votes, majority));
+        int quorum = Math.max(1, Math.ceilDiv(counting.size(), 2));
+        return votes.size() < quorum ? Optional.empty() : Optional.of(new CountVotes(votes, quorum));
     }
 
     /**
      * Leaves out witnesses and the nodes that the cluster has taken out of traffic or failed over, so that limits hold on
-     * the last of two hosts. That is committed state, so no single node can shrink the majority.
+     * the last of two hosts. That is committed state, so no single node can shrink the quorum.
      */
     private static SortedSet<NodeId> countingVoters(NodeState state) {
         SortedSet<NodeId> counting = new TreeSet<>(state.settings().voters());
@@ -59,14 +60,14 @@ public final class CountVotes {
                 : record.age(now).filter(age -> age.compareTo(FRESH_FOR) <= 0).flatMap(_ -> record.counts(poolId));
     }
 
-    /** Returns the highest count that a majority reaches. */
+    /** Returns the highest count that a quorum reaches. */
     public int atLeast(int member) {
-        return sorted(member)[votes.size() - majority];
+        return sorted(member)[votes.size() - quorum];
     }
 
-    /** Returns the lowest count that a majority does not exceed. */
+    /** Returns the lowest count that a quorum does not exceed, and no less than {@link #atLeast}. */
     int atMost(int member) {
-        return sorted(member)[majority - 1];
+        return sorted(member)[Math.max(quorum - 1, votes.size() - quorum)];
     }
 
     /** Returns true if no voter counts any connection. */
