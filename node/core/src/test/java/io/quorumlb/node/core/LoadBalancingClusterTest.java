@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -116,20 +117,70 @@ class LoadBalancingClusterTest {
     }
 
     @Test
-    void emptyMemberGetsMostSlotsUntilItHasCaughtUp() {
+    void emptyMemberGetsMoreSlotsUntilItHasCaughtUp() {
         long before = current().number();
         useLeastConnections();
         assertEquals(before, current().number());
 
         count(0, 133, 133, 134);
-        cluster.until(() -> slots(1) > 900, PROMPT);
+        cluster.until(() -> slots(1) > 370, PROMPT);
         awaitVerified();
         assertEquals(4, current().eligible().size());
         assertFalse(cluster.log.state().isInHandover(WEB));
 
-        count(95, 102, 101, 102);
+        count(97, 101, 101, 101);
         cluster.until(() -> current().load().equals(LoadWeights.NONE), PROMPT);
         cluster.until(() -> cluster.verified(ClusterFixture.FOUR_UP, N1, N2, N3), PROMPT);
+        assertNoGeneration();
+    }
+
+    @Test
+    void returnedMemberGetsAShareThatAReconnectStormCannotOverload() {
+        set(PoolFields.BALANCE.to(BalanceMethod.LEAST_CONNECTIONS));
+        limit(60);
+        count(40, 40, 40, 0);
+        cluster.run(LONG);
+        assertEquals(1024 / 3.0, slots(4), 8);
+        assertNoGeneration();
+    }
+
+    @Test
+    void poolNearItsLimitsIsStillCorrectedALittle() {
+        set(PoolFields.BALANCE.to(BalanceMethod.LEAST_CONNECTIONS));
+        limit(60);
+        count(58, 58, 58, 20);
+        cluster.run(LONG.multipliedBy(2));
+        assertEquals(1.12 * 256, slots(4), 8);
+    }
+
+    @Test
+    void slowArrivalsCanReachOnlyTheMembersWithTheFewestConnections() {
+        set(PoolFields.BALANCE.to(BalanceMethod.LEAST_CONNECTIONS));
+        int[] open = new int[4];
+        for (int arrivals = 1; arrivals <= 8; arrivals++) {
+            open[current().build().owner(100 * arrivals) - 1]++;
+            count(open);
+            cluster.run(Duration.ofSeconds(2));
+            for (int i = 0; i < open.length; i++) {
+                assertEquals(open[i] == arrivals / 4, slots(i + 1) > 0, current()::reason);
+            }
+            awaitVerified();
+        }
+    }
+
+    @Test
+    void limitHoldsWhileOneOfTwoHostsCountsTooFewOrNothing() {
+        cluster.log.operator(new Command.SetMaintenance(N3, Command.Service.OUT, "", "", new TreeSet<>(), 0));
+        cluster.run(PROMPT);
+        limit(100);
+        count(5, 5, 5, 5);
+        countOn(N2, 100, 5, 5, 5);
+        awaitFull(1);
+
+        loseCounts(N1);
+        countOn(N2, 5, 100, 5, 5);
+        awaitFull(2);
+        assertNoGeneration();
         assertNoGeneration();
     }
 
@@ -253,7 +304,7 @@ class LoadBalancingClusterTest {
     void newLeaderKeepsTheCorrectionAndEndsIt() {
         useLeastConnections();
         count(0, 133, 133, 134);
-        cluster.until(() -> slots(1) > 900, PROMPT);
+        cluster.until(() -> slots(1) > 370, PROMPT);
         cluster.log.elect(N2);
         cluster.run(Duration.ofSeconds(2));
         assertNotEquals(LoadWeights.NONE, current().load());

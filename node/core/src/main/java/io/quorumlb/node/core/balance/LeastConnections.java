@@ -1,272 +1,197 @@
 package io.quorumlb.node.core.balance;
 
 import io.quorumlb.consensus.pool.LoadWeights;
-import io.quorumlb.node.core.balance.state.ControlState;
-import io.quorumlb.node.core.balance.state.ControlState.Track;
-import java.util.Arrays;
-import java.util.Collection;
+import io.quorumlb.node.core.balance.state.TrafficEstimate;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.function.IntToDoubleFunction;
-import java.util.stream.IntStream;
 
 /**
- * The control law of least connections, in steps of one second.
+ * The control law of least connections.
  *
- * <p>It rests while every member is within the spread that hashing alone causes. Otherwise it multiplies each member's
- * weight by {@code exp(-gain * error)}, where the error is the relative distance from the member's target. The gain
- * follows the connections' lifetime, because a delay destabilises the loop sooner when they are short. A correction ends
- * with the weights that offset the measured differences between the members' lifetimes, which normally are the plain ones.
+ * <p>A table decides all connections that arrive until its effect has been counted. The law divides that batch so that
+ * it brings the members nearest to their targets, within the {@link BurstBound}. A batch of one goes to the members
+ * with the fewest connections, and a batch that is large against the errors is divided almost by the plain weights.
  */
 final class LeastConnections {
-    /** Sets the dead band, in standard deviations, to {@code sqrt(2 ln(RARITY * members))}: 3.5 for four members. */
-    private static final double RARITY = 100;
+    /** A batch has the arrivals of this many delays. With fewer, the loop overshoots. */
+    private static final double BATCH_DELAYS = 2;
 
-    /** A correction ends within this part of the target, and none begins within it. */
-    private static final double EVEN = 0.10;
+    /** No correction begins within this part of the target. */
+    private static final double TOLERANCE = 0.07;
 
-    /** An error beyond this part of the target is corrected if it lasts, even inside the dead band. */
-    private static final double TOLERANCE = 0.15;
+    /** A correction ends within this part of the dead band. */
+    private static final double END_OF_CORRECTION = 0.7;
 
-    private static final int TOLERATED_STEPS = 30;
+    /** The change of a member's share, relative to its fair one, that justifies a generation. */
+    private static final double LARGE_CHANGE = 0.3;
 
-    /** The gain is the lifetime divided by this multiple of the delay. */
-    private static final double DELAY_MARGIN = 1.6;
-
-    private static final double GAIN_MIN = 0.2;
-    private static final double GAIN_MAX = 8;
-
-    /** The time constants with which swings and the ends of connections are forgotten. */
-    private static final double SWING_LIFETIMES = 4;
-
-    private static final double BIAS_LIFETIMES = 8;
-
-    /** The greatest lasting factor, in either direction. */
-    private static final double BIAS_MAX = 12;
-
-    private static final int TURNOVER_SAMPLES = 60;
-
-    /** The relative change of a member's share that justifies a generation during a correction. */
-    private static final double LARGE_CHANGE = 0.25;
-
-    private static final double SMALL_CHANGE = 0.05;
+    private static final double SMALL_CHANGE = 0.1;
 
     /** The pause after which a small change suffices. */
     private static final double SMALL_CHANGE_SECONDS = 10;
 
-    private final ControlState last;
-    private final List<MemberLoad> members;
-    private final double[] targets;
-    private final double[] counts;
-    private final double total;
+    /** The factor by which whole percentages and moving estimates may take a share beyond its bound. */
+    private static final double BOUND_TOLERANCE = 1.05;
 
-    /** The change of the total since the last step. */
-    private final double growth;
-
-    /** True if the last step had the same members, weights and limits, so that the counts can be compared. */
-    private final boolean comparable;
-
-    private final boolean wasCorrecting;
-
-    private LeastConnections(ControlState last, List<MemberLoad> members) {
-        this.last = last;
-        this.members = members;
-        this.wasCorrecting = last.correcting();
-        this.targets = LoadTargets.of(members);
-        this.counts = indices()
-                .mapToDouble(i -> members.get(i).countNearest(targets[i]))
-                .toArray();
-        this.total = Arrays.stream(counts).sum();
-        this.growth = total - sum(i -> before(i).count());
-        this.comparable = last.members().size() == members.size()
-                && indices()
-                        .allMatch(i -> before(i).weight() == members.get(i).weight()
-                                && before(i).limit() == members.get(i).limit());
-    }
+    private static final int BISECTIONS = 40;
 
     /**
-     * Advances the law by one step.
+     * The conditions under which a pool is adjusted.
      *
      * @param delaySeconds the time from a change of the load until a correction takes effect
+     * @param pauseSeconds the time since the pool's last adjustment
+     * @param percentMin the lowest percentage that all nodes support
      */
-    static ControlState step(ControlState last, List<MemberLoad> members, double delaySeconds) {
-        var law = new LeastConnections(last, members);
-        if (members.size() < 2 || law.total < 1) {
-            return new ControlState(last.turnover(), last.samples(), 0, new TreeMap<>(), new TreeMap<>());
-        }
-        return law.step(delaySeconds);
+    record Conditions(double delaySeconds, double pauseSeconds, int percentMin) {}
+
+    private final PoolLoad load;
+    private final BurstBound bound;
+    private final Conditions conditions;
+    private final double batch;
+
+    /** The shares that keep even counts even. They offset the differences between the members' lifetimes. */
+    private final double[] restingShares;
+
+    private LeastConnections(TrafficEstimate estimate, PoolLoad load, Conditions conditions) {
+        this.load = load;
+        this.bound = new BurstBound(estimate, load);
+        this.conditions = conditions;
+        this.batch = Math.max(
+                1, TrafficEstimator.arrivalRate(estimate, load) * BATCH_DELAYS * conditions.delaySeconds() - 1);
+        double[] endRates = TrafficEstimator.endRates(estimate, load);
+        this.restingShares = normalise(i -> load.fairShare(i) * endRates[i]);
     }
 
     /**
-     * Returns true if the goal is far enough from the committed weights to justify a generation.
+     * Returns the next load weights, which are the committed ones unless a change justifies a generation.
      *
-     * @param seconds the time since the pool's last adjustment
+     * @param members the eligible members
+     * @param failing true for the ID of a member that fails its probes
      */
-    static boolean justifiesGeneration(ControlState state, LoadWeights committed, double seconds) {
-        if (state.goal().isEmpty() && !state.correcting()) {
-            return !committed.percents().isEmpty();
-        }
-        double weights = 0;
-        double present = 0;
-        double desired = 0;
-        for (var member : state.members().entrySet()) {
-            int weight = member.getValue().weight();
-            weights += weight;
-            present += weight * committed.percent(member.getKey());
-            desired += weight * state.goal().getOrDefault(member.getKey(), LoadWeights.ALL);
-        }
-        double change = 0;
-        for (int id : state.members().keySet()) {
-            double from = committed.percent(id) / present;
-            double to = state.goal().getOrDefault(id, LoadWeights.ALL) / desired;
-            change = Math.max(change, Math.abs(to - from) / Math.max(Math.max(from, to), 1 / weights));
-        }
-        return change >= (state.correcting() && seconds < SMALL_CHANGE_SECONDS ? LARGE_CHANGE : SMALL_CHANGE);
-    }
-
-    private ControlState step(double delaySeconds) {
-        int samples = comparable ? Math.min(TURNOVER_SAMPLES, last.samples() + 1) : last.samples();
-        double turnover = last.turnover() + (comparable ? (sampleTurnover() - last.turnover()) / samples : 0);
-        double lifetimes = Math.min(1, turnover);
-        double tableWeights = Math.max(1, sum(i -> members.get(i).tableWeight()));
-        List<Track> tracks = indices()
-                .mapToObj(i -> track(i, lifetimes, members.get(i).tableWeight() / tableWeights))
+    static LoadWeights adjust(
+            TrafficEstimate estimate,
+            List<MemberLoad> members,
+            IntPredicate failing,
+            LoadWeights committed,
+            Conditions conditions) {
+        SortedSet<Integer> full = MemberLoad.fullOf(members, committed);
+        List<MemberLoad> open = members.stream()
+                .filter(member -> full.size() == members.size() || !full.contains(member.id()))
                 .toList();
-        SortedMap<Integer, Track> byId = new TreeMap<>();
-        indices().forEach(i -> byId.put(members.get(i).id(), tracks.get(i)));
-        double reversal = indices()
-                .mapToDouble(i -> -tracks.get(i).correcting() * before(i).corrected())
-                .reduce(0, Math::max);
-        double swings = comparable ? last.swings() * StrictMath.exp(-lifetimes / SWING_LIFETIMES) + reversal : 0;
-        var next = new ControlState(turnover, samples, swings, byId, last.goal());
-        if (!next.correcting() && !wasCorrecting && comparable) {
-            return next;
+        var load = new PoolLoad(
+                open.stream().filter(member -> !failing.test(member.id())).toList());
+        if (load.size() < 2 || load.total() < 1) {
+            return new LoadWeights(new TreeMap<>(), full);
         }
-        double gain = next.correcting() ? gain(turnover, swings, delaySeconds) : 0;
-        return new ControlState(turnover, samples, swings, byId, goal(tracks, gain));
+        var law = new LeastConnections(estimate, load, conditions);
+        double[] present = law.sharesOf(committed);
+        boolean plain = committed.percents().isEmpty();
+        double[] resting = plain ? present : law.divide(_ -> 0);
+        boolean corrects = law.isUneven(law.distance(present, resting) < SMALL_CHANGE ? 1 : END_OF_CORRECTION);
+        SortedMap<Integer, Integer> percents =
+                law.percentsOf(corrects ? law.divide(i -> load.target(i) - load.count(i)) : resting);
+        // A failing member has lost its connections, and must not attract new ones while it is still eligible.
+        int lowest = percents.values().stream().reduce(LoadWeights.ALL, Math::min);
+        int lowestCommitted = percents.keySet().stream().map(committed::percent).reduce(LoadWeights.ALL, Math::min);
+        boolean favoursFailing = open.stream()
+                .map(MemberLoad::id)
+                .anyMatch(id -> !percents.containsKey(id) && committed.percent(id) > lowestCommitted);
+        open.forEach(member -> percents.putIfAbsent(member.id(), lowest));
+        var next = new LoadWeights(percents, full);
+        return favoursFailing || !full.equals(committed.full()) || law.justifiesGeneration(present, next)
+                ? next
+                : committed;
     }
 
     /**
-     * Estimates the turnover from the noise of the counts: each connection that ends or begins moves one of them. The
-     * second difference removes trends, and the cap removes jumps such as a member's restart.
+     * Returns true if an error exceeds the given part of its dead band. The band grows with the part of the connections
+     * that a batch replaces, because the noise of short connections is gone before a correction takes effect.
      */
-    private double sampleTurnover() {
-        double squares = sum(i -> square(drift(i) - before(i).drift()));
-        double spread = Math.max(1, sum(this::variance));
-        return Math.min(squares / (4 * spread), Math.max(5 * last.turnover(), 2 / total));
+    private boolean isUneven(double part) {
+        double replaced = Math.min(1, (batch - 1) / load.total());
+        // The greatest of n normal deviates is about sqrt(2 ln n).
+        double deviations = Math.sqrt(2 * StrictMath.log(load.size())) + 2 * replaced;
+        return load.indices().anyMatch(i -> {
+            double target = load.target(i);
+            double noise = Math.sqrt(replaced * target * (1 - load.fairShare(i)));
+            // The last term covers the long tail of small counts.
+            double band = Math.max(TOLERANCE * target, deviations * noise + replaced);
+            return Math.abs(load.count(i) - target) > part * band;
+        });
     }
 
-    private double drift(int i) {
-        return comparable ? counts[i] - before(i).count() - growth * targets[i] / total : 0;
-    }
-
-    /** Returns the variance of a member's count under hashing alone. */
-    private double variance(int i) {
-        return targets[i] * Math.max(0, 1 - targets[i] / total);
-    }
-
-    private Track track(int i, double lifetimes, double share) {
-        Track before = before(i);
-        double error = counts[i] - targets[i];
-        int side = (int) Math.signum(error);
-        int uneven = Math.abs(error) <= Math.max(TOLERANCE * targets[i], 1.5)
-                ? 0
-                : Math.clamp(
-                        (before.uneven() * side > 0 ? before.uneven() : 0L) + side, -TOLERATED_STEPS, TOLERATED_STEPS);
-        double band = Math.max(deviations() * Math.sqrt(variance(i)), Math.max(EVEN * targets[i], 2));
-        boolean begins = Math.abs(error) > band || Math.abs(uneven) == TOLERATED_STEPS;
-        boolean continues = before.correcting() * error > Math.max(1, Math.min(EVEN * targets[i], band / 2));
-        int correcting = begins || continues ? side : 0;
-        double corrected =
-                correcting != 0 || !comparable ? correcting : before.corrected() * StrictMath.exp(-lifetimes);
-        double kept = StrictMath.exp(-lifetimes / BIAS_LIFETIMES);
-        double expected = comparable ? counts[i] * lifetimes : 0;
-        double opened = (total * lifetimes + growth) * share;
-        return new Track(
-                members.get(i).weight(),
-                members.get(i).limit(),
-                counts[i],
-                drift(i),
-                uneven,
-                correcting,
-                corrected,
-                before.expectedEnds() * kept + expected,
-                before.ends() * kept + (comparable ? ends(i, expected, opened) : 0),
-                before.steered() * kept + (comparable && wasCorrecting ? opened - expected : 0));
-    }
-
-    /** Returns the member's connections that ended in this step. The cap removes jumps such as a reset of all of them. */
-    private double ends(int i, double expected, double opened) {
-        double cap = 4 * Math.sqrt(expected + 1) + 3 * expected;
-        return Math.clamp(opened - (counts[i] - before(i).count()), expected - cap, expected + cap);
-    }
-
-    private double deviations() {
-        return Math.sqrt(2 * StrictMath.log(RARITY * members.size()));
-    }
-
-    /** Swings lower the gain, because connections of equal duration would otherwise keep the loop oscillating. */
-    private static double gain(double turnover, double swings, double delaySeconds) {
-        double gain = Math.clamp((1 / turnover - delaySeconds) / (DELAY_MARGIN * delaySeconds), GAIN_MIN, GAIN_MAX);
-        return Math.max(Math.min(gain, 1), gain / square(1 + swings));
-    }
-
-    private SortedMap<Integer, Integer> goal(List<Track> tracks, double gain) {
-        double ordinary = endRate(indices()
-                .filter(i -> !differs(tracks.get(i), targets[i]))
-                .mapToObj(tracks::get)
-                .toList());
-        double[] factors = new double[members.size()];
-        for (int i = 0; i < factors.length; i++) {
-            Track track = tracks.get(i);
-            double bias = differs(track, targets[i]) ? endRate(List.of(track)) / ordinary : 1;
-            double error = Math.clamp((counts[i] - targets[i]) / Math.max(1, targets[i]), -1, 1);
-            factors[i] = targets[i]
-                    / track.weight()
-                    * Math.clamp(bias, 1 / BIAS_MAX, BIAS_MAX)
-                    * StrictMath.exp(-gain * error);
+    /** Returns the shares of a batch that make up for the deficits as far as possible, by water-filling. */
+    private double[] divide(IntToDoubleFunction deficit) {
+        double[] max = load.indices().mapToDouble(bound::shareMax).toArray();
+        // While the bound delays one member's correction, the others need not be corrected sooner.
+        double arrivals = load.indices()
+                .mapToDouble(i -> deficit.applyAsDouble(i) / max[i])
+                .reduce(batch, Math::max);
+        double[] desired = load.indices()
+                .mapToDouble(i -> restingShares[i] + deficit.applyAsDouble(i) / arrivals)
+                .toArray();
+        if (load.indices().allMatch(i -> desired[i] >= 0 && desired[i] <= max[i])) {
+            return desired;
         }
-        double highest = Arrays.stream(factors).max().orElseThrow();
-        SortedMap<Integer, Integer> goal = new TreeMap<>();
-        for (int i = 0; i < factors.length; i++) {
-            int percent = highest > 0 ? (int) Math.round(LoadWeights.ALL * factors[i] / highest) : LoadWeights.ALL;
-            if (percent < LoadWeights.ALL) {
-                goal.put(members.get(i).id(), Math.max(1, percent));
+        double high = 1
+                + load.indices()
+                        .mapToDouble(i -> Math.abs(desired[i]) / load.fairShare(i))
+                        .reduce(0, Math::max);
+        double low = -high;
+        double[] shares = new double[load.size()];
+        for (int step = 0; step < BISECTIONS; step++) {
+            double level = (low + high) / 2;
+            double sum = 0;
+            for (int i = 0; i < shares.length; i++) {
+                shares[i] = Math.clamp(desired[i] + level * load.fairShare(i), 0, max[i]);
+                sum += shares[i];
+            }
+            if (sum < 1) {
+                low = level;
+            } else {
+                high = level;
             }
         }
-        return goal;
+        return shares;
     }
 
-    /** Returns true if the member's connections end sooner or later than chance explains, over at least a lifetime. */
-    private static boolean differs(Track track, double target) {
-        double noise = Math.sqrt(Math.max(track.ends(), track.expectedEnds()) + 1);
-        // An inexact turnover misjudges the connections that a correction has moved.
-        double error = (EVEN * track.expectedEnds() + Math.abs(track.steered())) / 2;
-        return track.expectedEnds() >= target && Math.abs(track.ends() - track.expectedEnds()) > 3 * noise + error;
+    private boolean justifiesGeneration(double[] present, LoadWeights next) {
+        return next.percents().isEmpty()
+                || load.indices().anyMatch(i -> present[i] > BOUND_TOLERANCE * bound.shareMax(i))
+                || distance(present, sharesOf(next))
+                        >= (conditions.pauseSeconds() < SMALL_CHANGE_SECONDS ? LARGE_CHANGE : SMALL_CHANGE);
     }
 
-    /** Returns how fast the members' connections end, relative to the pool. Few observations give a value near 1. */
-    private static double endRate(Collection<Track> tracks) {
-        double prior = 10;
-        return (Math.max(0, tracks.stream().mapToDouble(Track::ends).sum()) + prior)
-                / (tracks.stream().mapToDouble(Track::expectedEnds).sum() + prior);
+    private double distance(double[] shares, double[] others) {
+        return load.indices()
+                .mapToDouble(i -> Math.abs(shares[i] - others[i]) / load.fairShare(i))
+                .reduce(0, Math::max);
     }
 
-    private Track before(int i) {
-        Track known = last.members().get(members.get(i).id());
-        return known == null ? new Track(0, 0, counts[i], 0, 0, 0, 0, 0, 0, 0) : known;
+    private SortedMap<Integer, Integer> percentsOf(double[] shares) {
+        IntToDoubleFunction perWeight = i -> shares[i] / load.member(i).weight();
+        double highest = load.indices().mapToDouble(perWeight).reduce(0, Math::max);
+        SortedMap<Integer, Integer> percents = new TreeMap<>();
+        for (int i = 0; i < shares.length; i++) {
+            long percent = Math.round(LoadWeights.ALL * perWeight.applyAsDouble(i) / highest);
+            percents.put(load.member(i).id(), Math.clamp(percent, conditions.percentMin(), LoadWeights.ALL));
+        }
+        return percents;
     }
 
-    private IntStream indices() {
-        return IntStream.range(0, members.size());
+    private double[] sharesOf(LoadWeights weights) {
+        return normalise(
+                i -> load.member(i).weight() * weights.percent(load.member(i).id()));
     }
 
-    private double sum(IntToDoubleFunction term) {
-        return indices().mapToDouble(term).sum();
-    }
-
-    private static double square(double value) {
-        return value * value;
+    private double[] normalise(IntToDoubleFunction part) {
+        double sum = load.sum(part);
+        return load.indices()
+                .mapToDouble(i -> sum > 0 ? part.applyAsDouble(i) / sum : 0)
+                .toArray();
     }
 }

@@ -13,8 +13,8 @@ import io.quorumlb.consensus.pool.Suspicion;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.node.core.balance.state.BalanceState;
 import io.quorumlb.node.core.balance.state.BalanceState.PoolState;
-import io.quorumlb.node.core.balance.state.ControlState;
 import io.quorumlb.node.core.balance.state.PoolCounts;
+import io.quorumlb.node.core.balance.state.TrafficEstimate;
 import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.sourcenat.SourceNatCounts;
 import io.quorumlb.node.core.state.Containment;
@@ -26,12 +26,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Counts the connections of the pools that are balanced by them, and runs the control law once per second. */
+/** Counts the connections of the pools that are balanced by them, and estimates their traffic once per second. */
 public final class LoadBalancing {
     private static final Duration STEP = Duration.ofSeconds(1);
-
-    /** The usual age of a count when the table that follows from it is installed, without the wait for a generation. */
-    private static final double COUNT_DELAY_SECONDS = 1.5;
 
     private static final IdFilter<Pool> BALANCED = new IdFilter<>(
             pool -> pool.balance() == BalanceMethod.LEAST_CONNECTIONS || pool.memberMaxConnections() > 0);
@@ -56,7 +53,7 @@ public final class LoadBalancing {
             // Keeps the average period although an idle node's timers are late.
             boolean behind = step.now.reached(state.nextStepAt().plus(STEP.dividedBy(2)));
             step.setBalance(step.balance().withNextStepAt((behind ? step.now : state.nextStepAt()).plus(STEP)));
-            control(step, model);
+            estimate(step, model);
         }
         LoadGenerations.tick(step);
     }
@@ -64,7 +61,7 @@ public final class LoadBalancing {
     /** Keeps a state for exactly the balanced pools, and returns true if they changed. */
     private static boolean followConfiguration(StepContext step, Model model) {
         IdMap<PoolState> known = step.balance().pools();
-        var initial = new PoolState(ControlState.INITIAL, step.now, step.now);
+        var initial = new PoolState(TrafficEstimate.INITIAL, step.now, step.now);
         SortedMap<Integer, PoolState> pools = new TreeMap<>();
         BALANCED.ids(model.pools()).forEach(id -> pools.put(id, known.getOrDefault(id, initial)));
         LIMITED.values(model.members())
@@ -96,40 +93,31 @@ public final class LoadBalancing {
         step.setBalance(step.balance().with().counted(counted).own(own).build());
     }
 
-    private static void control(StepContext step, Model model) {
-        Duration round = LoadGenerations.round(step);
+    private static void estimate(StepContext step, Model model) {
         var observations = new Observations(step.state(), step.now);
         step.balance()
                 .pools()
                 .forEach((id, state) -> model.pools()
                         .find(id)
                         .ifPresent(pool -> Containment.pool(
-                                step, id, "least connections", () -> control(step, pool, state, round, observations))));
+                                step, id, "least connections", () -> estimate(step, pool, state, observations))));
     }
 
-    private static void control(
-            StepContext step, Pool pool, PoolState state, Duration round, Observations observations) {
+    private static void estimate(StepContext step, Pool pool, PoolState state, Observations observations) {
         Optional<CountVotes> votes = CountVotes.of(step.state(), pool.id(), step.now);
         if (votes.isEmpty()) {
             return;
         }
-        ControlState control = ControlState.INITIAL;
-        if (pool.balance() == BalanceMethod.LEAST_CONNECTIONS) {
-            List<MemberLoad> members = step
-                    .log()
-                    .cluster()
-                    .generation(pool.id())
-                    .filter(_ -> !votes.get().areZero())
-                    .map(generation -> loads(step, pool, generation, votes.get()))
-                    .orElse(List.of())
-                    .stream()
+        TrafficEstimate traffic = TrafficEstimate.INITIAL;
+        boolean idle = votes.get().areZero() && state.traffic().peak().connections() == 0;
+        if (pool.balance() == BalanceMethod.LEAST_CONNECTIONS && !idle) {
+            List<MemberLoad> members = step.log().cluster().generation(pool.id()).stream()
+                    .flatMap(generation -> loads(step, pool, generation, votes.get()).stream())
                     .filter(member -> !isFailing(step, pool, member.id(), observations))
                     .toList();
-            long waitMillis =
-                    Math.max(round.toMillis(), LoadGenerations.pause(pool).toMillis());
-            control = LeastConnections.step(state.control(), members, COUNT_DELAY_SECONDS + waitMillis / 1e3);
+            traffic = TrafficEstimator.step(state.traffic(), members);
         }
-        var next = new PoolState(control, step.now, state.proposedAt());
+        var next = new PoolState(traffic, step.now, state.proposedAt());
         step.setBalance(step.balance().withPools(step.balance().pools().with(pool.id(), next)));
     }
 
@@ -151,8 +139,8 @@ public final class LoadBalancing {
                 .toList();
     }
 
-    /** A member that fails its probes has lost its connections, and must not attract new ones while it is still eligible. */
-    private static boolean isFailing(StepContext step, Pool pool, int member, Observations observations) {
+    /** Returns true if a majority sees the member down or suspects it. */
+    static boolean isFailing(StepContext step, Pool pool, int member, Observations observations) {
         return Verdicts.fresh(observations.of(member), step.settings().voters(), pool.monitor()).stream()
                         .filter(seen -> seen.health() == Health.DOWN || seen.suspicion() == Suspicion.SUSPECT)
                         .count()

@@ -7,22 +7,21 @@ import io.quorumlb.consensus.plan.Plan;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.LoadWeights;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.node.core.balance.state.BalanceState.PoolState;
-import io.quorumlb.node.core.balance.state.ControlState;
 import io.quorumlb.node.core.forwarding.DigestAgreement;
 import io.quorumlb.node.core.leader.GenerationProposer;
 import io.quorumlb.node.core.proposal.Proposals;
 import io.quorumlb.node.core.proposal.state.ProposalTopic;
+import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** Proposes the generations that adjust the weights to the load, on the leader, and bounds their rate. */
 final class LoadGenerations {
@@ -32,13 +31,19 @@ final class LoadGenerations {
     /** The minimum time between two adjustments of any pools. */
     static final Duration CLUSTER_PAUSE = Duration.ofMillis(200);
 
+    /** The usual age of a count when the table that follows from it is installed, without the wait for a generation. */
+    static final Duration COUNT_DELAY = Duration.ofSeconds(1);
+
+    /** A pool whose counts have risen within this many steps competes for adjustments. */
+    private static final int BUSY_STEPS = 10;
+
     /** A larger table counts as several adjustments, because the switches replace most of its flows. */
     private static final int SLOTS_PER_PAUSE = 4096;
 
     /** An upgrade needs one generation to last until all nodes have built its new table. */
     private static final Duration UPGRADE_PAUSE = Duration.ofSeconds(5);
 
-    /** Without counts from a majority for this time, a pool returns to its plain weights. */
+    /** Without counts from a quorum for this time, a pool returns to its plain weights. */
     private static final Duration BLIND_MAX = Duration.ofSeconds(10);
 
     /** A pool with a newly full member goes ahead of those that were adjusted up to this much earlier. */
@@ -58,15 +63,22 @@ final class LoadGenerations {
             return;
         }
         step.setBalance(step.balance().withNextProposalAt(step.now.plus(CLUSTER_PAUSE)));
-        step.balance().pools().entrySet().stream()
-                .flatMap(entry -> step
-                        .log()
-                        .cluster()
-                        .model()
-                        .pools()
-                        .find(entry.getKey())
-                        .flatMap(pool -> adjustment(step, pool, entry.getValue()))
-                        .stream())
+        Duration round = round(step);
+        List<Adjustment> due = new ArrayList<>();
+        step.balance()
+                .pools()
+                .forEach((id, state) -> Containment.pool(
+                        step,
+                        id,
+                        "load weights",
+                        () -> step.log()
+                                .cluster()
+                                .model()
+                                .pools()
+                                .find(id)
+                                .flatMap(pool -> adjustment(step, pool, state, round))
+                                .ifPresent(due::add)));
+        due.stream()
                 .max(Comparator.comparing(adjustment -> adjustment.priority(step.now)))
                 .filter(_ -> DigestAgreement.outvoted(step.state()).isEmpty())
                 .ifPresent(adjustment -> propose(step, adjustment));
@@ -81,16 +93,21 @@ final class LoadGenerations {
                         .isPresent();
     }
 
-    /** Returns the time in which each pool that is being corrected gets one adjustment. */
-    static Duration round(StepContext step) {
+    /** Returns the time in which each busy pool that is being corrected gets one adjustment. */
+    private static Duration round(StepContext step) {
         return step.balance().pools().entrySet().stream()
-                .filter(entry -> entry.getValue().control().correcting())
+                .filter(entry -> entry.getValue().traffic().quietSteps() < BUSY_STEPS)
+                .filter(entry -> step.log()
+                        .cluster()
+                        .generation(entry.getKey())
+                        .filter(current -> !current.load().percents().isEmpty())
+                        .isPresent())
                 .flatMap(entry -> step.log().cluster().model().pools().find(entry.getKey()).stream())
                 .map(LoadGenerations::cost)
                 .reduce(Duration.ZERO, Duration::plus);
     }
 
-    static Duration pause(Pool pool) {
+    private static Duration pause(Pool pool) {
         return pool.upgrade().isPresent() ? UPGRADE_PAUSE : POOL_PAUSE;
     }
 
@@ -99,7 +116,7 @@ final class LoadGenerations {
     }
 
     /** Changes of health and configuration go first. */
-    private static Optional<Adjustment> adjustment(StepContext step, Pool pool, PoolState state) {
+    private static Optional<Adjustment> adjustment(StepContext step, Pool pool, PoolState state, Duration round) {
         if (!step.now.reached(state.proposedAt().plus(pause(pool)))
                 || Proposals.isInFlight(step, ProposalTopic.GENERATION.key(pool.id()))
                 || step.planning().pool(pool.id()).hasPendingCommit()) {
@@ -109,11 +126,12 @@ final class LoadGenerations {
                 .cluster()
                 .generation(pool.id())
                 .filter(current -> current.cause() != GenerationCause.PANIC)
-                .map(current -> new Adjustment(pool, state, current, desired(step, pool, state, current)))
+                .map(current -> new Adjustment(pool, state, current, desired(step, pool, state, current, round)))
                 .filter(next -> !next.load().equals(next.current().load()));
     }
 
-    private static LoadWeights desired(StepContext step, Pool pool, PoolState state, PoolGeneration current) {
+    private static LoadWeights desired(
+            StepContext step, Pool pool, PoolState state, PoolGeneration current, Duration round) {
         LoadWeights committed = current.load();
         Optional<CountVotes> votes = CountVotes.of(step.state(), pool.id(), step.now);
         if (votes.isEmpty()) {
@@ -122,44 +140,27 @@ final class LoadGenerations {
         if (votes.get().areZero()) {
             return LoadWeights.NONE;
         }
-        SortedSet<Integer> full = new TreeSet<>();
-        LoadBalancing.loads(step, pool, current, votes.get()).stream()
-                .filter(member -> member.isFull(committed.full().contains(member.id())))
-                .forEach(member -> full.add(member.id()));
-        double seconds = step.now.since(state.proposedAt()).toMillis() / 1e3;
-        boolean reweights = pool.balance() == BalanceMethod.LEAST_CONNECTIONS
-                && (!full.equals(committed.full())
-                        || favoursOutsider(state.control(), current)
-                        || LeastConnections.justifiesGeneration(state.control(), committed, seconds));
-        return new LoadWeights(reweights ? percents(state.control(), current) : committed.percents(), full);
-    }
-
-    /** Returns true if a member still gets most connections although it has begun to fail during its correction. */
-    private static boolean favoursOutsider(ControlState control, PoolGeneration current) {
-        int highest = control.members().keySet().stream()
-                .map(current.load()::percent)
-                .reduce(Math::max)
-                .orElse(LoadWeights.ALL);
-        return current.eligible().stream().anyMatch(member -> current.load().percent(member.id()) > 2 * highest);
-    }
-
-    /** A member that the control law has left out, because it is failing or new, is not favoured over any other. */
-    private static SortedMap<Integer, Integer> percents(ControlState control, PoolGeneration current) {
-        int lowest = control.goal().values().stream().reduce(LoadWeights.ALL, Math::min);
-        SortedMap<Integer, Integer> percents = new TreeMap<>();
-        current.eligible()
-                .forEach(member -> percents.put(
-                        member.id(),
-                        control.members().containsKey(member.id())
-                                ? control.goal().getOrDefault(member.id(), LoadWeights.ALL)
-                                : lowest));
-        return percents;
+        List<MemberLoad> members = LoadBalancing.loads(step, pool, current, votes.get());
+        if (pool.balance() != BalanceMethod.LEAST_CONNECTIONS) {
+            return new LoadWeights(committed.percents(), MemberLoad.fullOf(members, committed));
+        }
+        var observations = new Observations(step.state(), step.now);
+        var conditions = new LeastConnections.Conditions(
+                (COUNT_DELAY.toMillis() + Math.max(round.toMillis(), pause(pool).toMillis())) / 1e3,
+                step.now.since(state.proposedAt()).toMillis() / 1e3,
+                step.log().cluster().supports(Feature.SKIPPED_MEMBERS) ? 0 : 1);
+        return LeastConnections.adjust(
+                state.traffic(),
+                members,
+                id -> LoadBalancing.isFailing(step, pool, id, observations),
+                committed,
+                conditions);
     }
 
     private static void propose(StepContext step, Adjustment adjustment) {
         Pool pool = adjustment.pool();
         var proposed =
-                new PoolState(adjustment.state().control(), adjustment.state().countedAt(), step.now);
+                new PoolState(adjustment.state().traffic(), adjustment.state().countedAt(), step.now);
         step.setBalance(step.balance()
                 .with()
                 .pools(step.balance().pools().with(pool.id(), proposed))

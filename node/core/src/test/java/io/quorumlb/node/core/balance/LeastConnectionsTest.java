@@ -1,20 +1,18 @@
 package io.quorumlb.node.core.balance;
 
-import static io.quorumlb.node.core.balance.TrafficModel.Balancer.IDEAL;
-import static io.quorumlb.node.core.balance.TrafficModel.Balancer.LAW;
-import static io.quorumlb.node.core.balance.TrafficModel.Lifetimes.EXPONENTIAL;
+import static io.quorumlb.node.core.balance.TrafficModel.ENDLESS;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.pool.LoadWeights;
 import io.quorumlb.node.core.balance.TrafficModel.Balancer;
 import io.quorumlb.node.core.balance.TrafficModel.Lifetimes;
-import io.quorumlb.node.core.balance.state.ControlState;
+import io.quorumlb.node.core.balance.state.TrafficEstimate;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.function.LongToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -22,129 +20,200 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks the control law against {@link TrafficModel}. Each figure is a mean over ten seeds. */
+/** Checks the control law, mostly against {@link TrafficModel}. */
 class LeastConnectionsTest {
+    private static final int SEEDS = 5;
+
     private static double mean(LongToDoubleFunction figure) {
-        return LongStream.rangeClosed(1, 10).mapToDouble(figure).average().orElseThrow();
+        return LongStream.range(0, SEEDS).mapToDouble(figure).average().orElseThrow();
     }
 
     private static void assertAtMost(double limit, double actual, String figure) {
         assertTrue(actual <= limit, () -> "%s is %.2f, above %.2f".formatted(figure, actual, limit));
     }
 
-    private static TrafficModel restarted(long seed, Balancer balancer, int lifetime, Lifetimes lifetimes) {
-        var model = new TrafficModel(seed, balancer, 4, 400, lifetime, lifetimes);
-        model.run(Math.max(60, lifetime));
-        model.restart(0);
+    private static TrafficModel pool(long seed, int members, double lifetime) {
+        return new TrafficModel(seed, Balancer.LEAST_CONNECTIONS, members, lifetime);
+    }
+
+    private static TrafficModel restarted(long seed, int lifetime, Lifetimes lifetimes) {
+        TrafficModel model = pool(seed, 4, lifetime);
+        model.lifetimes = lifetimes;
+        model.addClients(400, lifetime);
+        model.run(30);
+        model.stop(0);
+        model.run(5);
+        model.start(0);
         return model;
     }
 
-    private static double refill(TrafficModel model) {
-        return model.until(() -> model.allWithin(0.15), 1000);
+    private static int generationsInAMinute(TrafficModel model) {
+        model.generations = 0;
+        model.run(60);
+        return model.generations;
     }
 
     @ParameterizedTest
-    @CsvSource({"20, EXPONENTIAL", "60, EXPONENTIAL", "300, EXPONENTIAL", "60, FIXED"})
-    void restartedMemberIsRefilledInAtMostTwiceTheIdealTime(int lifetime, Lifetimes lifetimes) {
+    @CsvSource({"4, 120, 60, 25", "4, 120, 60, 3", "3, 120, 80, 25", "4, 2000, 750, 25", "10, 400, 80, 60"})
+    void reconnectStormAfterAMembersReturnExceedsNoLimit(int members, int clients, int limit, int seconds) {
+        for (long seed = 0; seed < 20; seed++) {
+            TrafficModel model = pool(seed, members, ENDLESS);
+            Arrays.fill(model.limits, limit);
+            model.stop(0);
+            model.addClients(clients, 5);
+            model.start(0);
+            model.run(seconds);
+            model.reconnectAll();
+            assertAtMost(limit, model.highest(), "the highest count of seed " + seed);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 8, 3", "2, 8, 3", "4, 16, 3", "10, 12, 3", "4, 8, 20"})
+    void slowArrivalsStayWithinOneOfEachOther(int members, int clients, int interval) {
+        TrafficModel model = pool(1, members, ENDLESS);
+        for (int round = 0; round < 10; round++) {
+            for (int i = 0; i < clients; i++) {
+                model.addClients(1, interval);
+                assertAtMost(1, model.highest() - model.lowest(), "the spread in round " + round);
+            }
+            model.removeClients();
+            model.run(3);
+        }
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"a limit, 200, 0, 0", "an earlier burst, 0, 400, 0", "a pause, 0, 0, 35"})
+    void smallPoolIsPreparedForABurstBy(String evidence, int limit, int earlierClients, int pause) {
+        for (long seed = 0; seed < SEEDS; seed++) {
+            TrafficModel model = pool(seed, 4, ENDLESS);
+            Arrays.fill(model.limits, limit);
+            model.addClients(earlierClients, 1);
+            model.run(5);
+            model.removeClients();
+            model.run(60);
+            model.addClients(7, 21);
+            model.run(pause);
+            model.addClients(400, 1);
+            assertAtMost(200, model.highest(), "the highest count after " + evidence);
+        }
+    }
+
+    @Test
+    void peakIsForgottenAfterFiveMinutes() {
+        TrafficModel model = pool(1, 4, ENDLESS);
+        model.addClients(400, 5);
+        model.removeClients();
+        model.run(305);
+        model.addClients(12, 36);
+        assertArrayEquals(new int[] {3, 3, 3, 3}, model.counts);
+    }
+
+    @ParameterizedTest(name = "installed after {0} s")
+    @CsvSource({"0.3", "1"})
+    void steadyLoadOfTheBenchmarkIsEven(double installSeconds) {
+        for (long seed = 0; seed < 20; seed++) {
+            TrafficModel model = pool(seed, 4, 20);
+            model.installSeconds = installSeconds;
+            model.addClients(400, 8);
+            model.run(15);
+            assertAtMost(
+                    0.2,
+                    model.sample(60, () -> model.isEven() ? 0 : 1).getAverage(),
+                    "the uneven time of seed " + seed);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, EXPONENTIAL, 14", "60, EXPONENTIAL, 55", "60, FIXED, 50"})
+    void restartedMemberIsRefilledWithinALifetime(int lifetime, Lifetimes lifetimes, int seconds) {
         assertAtMost(
-                2 * mean(seed -> refill(restarted(seed, IDEAL, lifetime, lifetimes))),
-                mean(seed -> refill(restarted(seed, LAW, lifetime, lifetimes))),
+                seconds,
+                mean(seed -> {
+                    TrafficModel model = restarted(seed, lifetime, lifetimes);
+                    return model.until(model::isEven, 1000);
+                }),
                 "the time to refill");
     }
 
     @ParameterizedTest
-    @CsvSource({"2, 1.25", "20, 1.2", "60, 1.2"})
-    void refillHardlyOvershoots(int lifetime, double peakMax) {
+    @CsvSource({"2, 125", "20, 115", "60, 115"})
+    void refillHardlyOvershoots(int lifetime, int peakMax) {
         assertAtMost(
                 peakMax,
                 mean(seed -> {
-                    TrafficModel model = restarted(seed, LAW, lifetime, EXPONENTIAL);
-                    double peak = 0;
-                    for (int second = 0; second < Math.max(10, lifetime); second++) {
-                        model.run(1);
-                        peak = Math.max(peak, model.relativeToMean(0));
-                    }
-                    return peak;
+                    TrafficModel model = restarted(seed, lifetime, Lifetimes.EXPONENTIAL);
+                    return model.sample(Math.max(10, 2 * lifetime), () -> model.counts[0])
+                            .getMax();
                 }),
                 "the peak of the restarted member");
     }
 
     @ParameterizedTest
-    @CsvSource({"2, EXPONENTIAL", "2, FIXED", "20, EXPONENTIAL", "20, FIXED"})
-    void correctionComesToRest(int lifetime, Lifetimes lifetimes) {
+    @CsvSource({"2", "5", "20"})
+    void connectionsOfEqualDurationCauseNoLastingOscillation(int lifetime) {
         assertAtMost(
-                1,
+                113,
                 mean(seed -> {
-                    TrafficModel model = restarted(seed, LAW, lifetime, lifetimes);
+                    TrafficModel model = restarted(seed, lifetime, Lifetimes.FIXED);
                     model.run(Math.max(30, 5 * lifetime));
-                    model.generations = 0;
-                    model.run(60);
-                    return model.generations;
+                    return model.sample(60, model::highest).getAverage();
                 }),
-                "the number of generations in a later minute");
+                "the mean of the highest count, which is 110 with hashing,");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 400, 2", "4, 8, 1", "20, 400, 2", "4, 8000, 60"})
+    void noiseThatIsBriefOrSmallCausesFewGenerations(int members, int clients, int lifetime) {
+        assertAtMost(
+                2,
+                mean(seed -> {
+                    TrafficModel model = pool(seed, members, lifetime);
+                    model.addClients(clients, 20);
+                    return generationsInAMinute(model);
+                }),
+                "the number of generations in a minute");
     }
 
     @Test
     void evenLoadCausesNoGeneration() {
-        ControlState state = ControlState.INITIAL;
+        TrafficEstimate estimate = TrafficEstimate.INITIAL;
         for (int second = 0; second < 600; second++) {
-            int swing = second % 29 - 14;
-            state = LeastConnections.step(state, loads(100 + swing, 100 - swing, 114, 86), 2.5);
-            assertFalse(LeastConnections.justifiesGeneration(state, LoadWeights.NONE, second));
+            int swing = second % 13 - 6;
+            List<MemberLoad> members = loads(100 + swing, 100 - swing, 104, 96);
+            estimate = TrafficEstimator.step(estimate, members);
+            assertEquals(LoadWeights.NONE, adjust(estimate, members, LoadWeights.NONE));
         }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"4, 400", "4, 8", "20, 1000"})
-    void noiseOfHashingCausesFewGenerations(int members, int connections) {
-        assertAtMost(
-                2,
-                mean(seed -> {
-                    var model = new TrafficModel(seed, LAW, members, connections, 10, EXPONENTIAL);
-                    model.run(120);
-                    return model.generations;
-                }),
-                "the number of generations in two minutes");
     }
 
     @ParameterizedTest
     @CsvSource({"3, 2", "20, 2", "20, 4", "20, 0.5"})
     void unequalMemberGetsALastingCorrection(int lifetime, double slowness) {
         assertAtMost(
-                0.12,
+                10,
                 mean(seed -> {
-                    double[] counts =
-                            settledWithOneUnequal(seed, lifetime, slowness).average(5 * lifetime);
-                    return Math.abs(counts[1] / Arrays.stream(counts).average().orElseThrow() - 1);
+                    TrafficModel model = pool(seed, 4, lifetime);
+                    model.slowness[1] = slowness;
+                    model.addClients(400, 8);
+                    model.run(100);
+                    return Math.abs(model.sample(60, () -> model.counts[1]).getAverage() - 100);
                 }),
                 "its distance from the mean");
-        assertAtMost(
-                3,
-                mean(seed -> {
-                    TrafficModel model = settledWithOneUnequal(seed, lifetime, slowness);
-                    model.generations = 0;
-                    model.run(60);
-                    return model.generations;
-                }),
-                "the number of generations in a minute");
-    }
-
-    private static TrafficModel settledWithOneUnequal(long seed, int lifetime, double slowness) {
-        var model = new TrafficModel(seed, LAW, 4, 400, lifetime, EXPONENTIAL);
-        model.slowness[1] = slowness;
-        model.run(Math.max(60, 15 * lifetime));
-        return model;
     }
 
     @Test
     void resetOfAllConnectionsOfAMemberLeavesNoLastingCorrection() {
-        for (long seed = 1; seed <= 5; seed++) {
-            var model = new TrafficModel(seed, LAW, 4, 400, 100, EXPONENTIAL);
-            model.run(150);
-            model.reset(0);
-            refill(model);
-            assertTrue(model.until(model::hasPlainWeights, 60) < 60, "seed " + seed);
-        }
+        assertAtMost(
+                2,
+                mean(seed -> {
+                    TrafficModel model = pool(seed, 4, 60);
+                    model.addClients(8000, 8);
+                    model.run(90);
+                    model.reset(0);
+                    model.run(120);
+                    return generationsInAMinute(model);
+                }),
+                "the number of generations in a later minute");
     }
 
     @Test
@@ -152,28 +221,46 @@ class LeastConnectionsTest {
         assertAtMost(
                 150,
                 mean(seed -> {
-                    var model = new TrafficModel(seed, LAW, 4, 20, 300, EXPONENTIAL);
-                    model.run(120);
-                    model.restart(0);
-                    return model.until(() -> model.relativeToMean(0) >= 0.75, 3000);
+                    TrafficModel model = pool(seed, 4, 300);
+                    model.stop(0);
+                    model.addClients(20, 120);
+                    model.start(0);
+                    return model.until(() -> model.counts[0] >= 4, 3000);
                 }),
                 "the time to refill, for which hashing alone needs 1.4 lifetimes,");
     }
 
     @Test
     void countsFollowTheWeightsUpToTheLimits() {
-        var model = new TrafficModel(1, LAW, 4, 1000, 20, EXPONENTIAL);
+        TrafficModel model = pool(1, 4, 20);
         model.weights[0] = 300;
         model.limits[1] = 100;
-        model.run(100);
-        double[] counts = model.average(200);
-        assertEquals(540, counts[0], 40);
-        assertEquals(95, counts[1], 10);
-        assertEquals(180, counts[2], 20);
+        model.addClients(1000, 20);
+        model.run(60);
+        assertEquals(540, model.sample(60, () -> model.counts[0]).getAverage(), 40);
+        assertEquals(95, model.sample(60, () -> model.counts[1]).getAverage(), 10);
+        assertEquals(180, model.sample(60, () -> model.counts[2]).getAverage(), 20);
 
         model.limits[1] = 0;
         model.run(40);
-        assertEquals(167, model.average(100)[1], 15);
+        assertEquals(167, model.sample(60, () -> model.counts[1]).getAverage(), 15);
+    }
+
+    @Test
+    void noCountsGiveAMemberOfALargePoolMuchMoreThanTwiceItsShare() {
+        var random = new SplittableRandom(1);
+        TrafficEstimate estimate = TrafficEstimator.step(TrafficEstimate.INITIAL, loads(500, 500));
+        LoadWeights weights = LoadWeights.NONE;
+        for (int step = 0; step < 2000; step++) {
+            int size = 2 + step / 100;
+            List<MemberLoad> members = loads(IntStream.range(0, size)
+                    .map(_ -> random.nextInt(1 << random.nextInt(12)))
+                    .toArray());
+            estimate = TrafficEstimator.step(estimate, members);
+            weights = adjust(estimate, members, weights);
+            var percents = IntStream.range(0, size).map(weights::percent).summaryStatistics();
+            assertAtMost(2.1, percents.getMax() / percents.getAverage(), "the highest share in step " + step);
+        }
     }
 
     @Test
@@ -185,25 +272,29 @@ class LeastConnectionsTest {
     }
 
     @Test
-    void emptyMemberIsFavouredInTheFirstStepButNoMemberLosesAllTraffic() {
-        ControlState state = ControlState.INITIAL;
-        for (int second = 0; second < 60; second++) {
-            state = LeastConnections.step(state, loads(100, 100, 100, 100), 2.5);
-        }
-        assertEquals(
-                Map.of(1, 1, 2, 1, 3, 1),
-                LeastConnections.step(state, loads(0, 133, 133, 133), 2.5).goal());
+    void noMemberIsSkippedBesideOlderNodes() {
+        assertEquals(Map.of(1, 1), firstPercents(loads(0, 1), 2, 1));
+        assertEquals(Map.of(1, 0), firstPercents(loads(0, 1), 2, 0));
     }
 
     @Test
-    void longWaitForAGenerationLowersTheGain() {
-        int prompt = LeastConnections.step(ControlState.INITIAL, loads(0, 133, 133, 133), 2.5)
-                .goal()
-                .getOrDefault(1, 100);
-        int queued = LeastConnections.step(ControlState.INITIAL, loads(0, 133, 133, 133), 20)
-                .goal()
-                .getOrDefault(1, 100);
-        assertTrue(prompt < 20 && queued > 70, () -> prompt + " and " + queued);
+    void longWaitForAGenerationMakesTheCorrectionMilder() {
+        int prompt = firstPercents(loads(0, 133, 133, 133), 2, 0).getOrDefault(1, 100);
+        int queued = firstPercents(loads(0, 133, 133, 133), 20, 0).getOrDefault(1, 100);
+        assertTrue(prompt < 40 && queued > 70, () -> prompt + " and " + queued);
+    }
+
+    private static Map<Integer, Integer> firstPercents(List<MemberLoad> members, double delaySeconds, int percentMin) {
+        TrafficEstimate estimate =
+                TrafficEstimator.step(TrafficEstimator.step(TrafficEstimate.INITIAL, members), members);
+        var conditions = new LeastConnections.Conditions(delaySeconds, 60, percentMin);
+        return LeastConnections.adjust(estimate, members, _ -> false, LoadWeights.NONE, conditions)
+                .percents();
+    }
+
+    private static LoadWeights adjust(TrafficEstimate estimate, List<MemberLoad> members, LoadWeights committed) {
+        return LeastConnections.adjust(
+                estimate, members, _ -> false, committed, new LeastConnections.Conditions(2, 1, 0));
     }
 
     private static List<MemberLoad> loads(int... counts) {

@@ -1,24 +1,39 @@
 package io.quorumlb.node.core.balance;
 
 import io.quorumlb.consensus.pool.LoadWeights;
-import io.quorumlb.node.core.balance.state.ControlState;
+import io.quorumlb.maglev.HashAlgoVersion;
+import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.maglev.PoolDefinition;
+import io.quorumlb.maglev.TableMember;
+import io.quorumlb.node.core.balance.state.TrafficEstimate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
-import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.DoubleSupplier;
 import java.util.stream.IntStream;
 
 /**
- * A pool under the control law, without a cluster. Connections arrive as a Poisson process. The law sees counts that are
- * 0.8 to 1.4 s old and off by up to one, and its weights take effect 0.2 s later.
+ * A pool and its clients on virtual time, with the real estimator, control law and table weights. As in {@code
+ * bench-balance}, a client replaces its connection as soon as it ends.
+ *
+ * <p>The delays are those of a cluster: a connection counts after 0.5 s, counts are taken twice per second and wait up
+ * to 0.5 s for a heartbeat, the leader checks five times per second, and a table is installed 0.3 s after its proposal.
  */
 final class TrafficModel {
+    /** A lifetime, in seconds, with which no connection ends during a test. */
+    static final double ENDLESS = 1e9;
+
     private static final int TICKS_PER_SECOND = 10;
-    private static final int WEIGHT_MAX = 300;
+    private static final int HALF_SECOND = TICKS_PER_SECOND / 2;
+    private static final long POOL_PAUSE = LoadGenerations.POOL_PAUSE.toMillis() * TICKS_PER_SECOND / 1000;
+    private static final long CLUSTER_PAUSE = LoadGenerations.CLUSTER_PAUSE.toMillis() * TICKS_PER_SECOND / 1000;
+    private static final double DELAY_SECONDS =
+            LoadGenerations.COUNT_DELAY.plus(LoadGenerations.POOL_PAUSE).toMillis() / 1e3;
 
     enum Lifetimes {
         EXPONENTIAL,
@@ -26,76 +41,111 @@ final class TrafficModel {
     }
 
     enum Balancer {
-        LAW,
-        /** Decides for each connection from exact counts, as HAProxy's leastconn does. */
-        IDEAL
+        LEAST_CONNECTIONS,
+        HASH
     }
 
-    private record Connection(int member, long endTick) {}
+    private static final class Connection {
+        final int member;
+        boolean counted;
+        boolean closed;
+
+        Connection(int member) {
+            this.member = member;
+        }
+    }
+
+    private record Event(long tick, long sequence, Runnable action) {}
 
     final int[] weights;
     final int[] limits;
+    final int[] counts;
 
     /** By member, the factor by which its connections last longer. */
     final double[] slowness;
 
+    Lifetimes lifetimes = Lifetimes.EXPONENTIAL;
+    double installSeconds = 0.3;
     int generations;
 
     private final SplittableRandom random;
     private final Balancer balancer;
-    private final Lifetimes lifetimes;
     private final double lifetimeSeconds;
-    private final double arrivalsPerTick;
-    private final int[] counts;
+    private final double heartbeatWait;
+    private final List<MemberKey> keys;
+    private final int[] lasting;
     private final boolean[] down;
-    private final List<int[]> history = new ArrayList<>();
-    private final PriorityQueue<Connection> open = new PriorityQueue<>(Comparator.comparingLong(Connection::endTick));
-    private ControlState control = ControlState.INITIAL;
+    private final List<Connection> connections = new ArrayList<>();
+    private final PriorityQueue<Event> events =
+            new PriorityQueue<>(Comparator.comparingLong(Event::tick).thenComparingLong(Event::sequence));
+    private TrafficEstimate estimate = TrafficEstimate.INITIAL;
     private LoadWeights committed = LoadWeights.NONE;
-    private LoadWeights installed = LoadWeights.NONE;
+    private int[] committedTable;
+    private int[] installedTable;
+    private int[] votes;
     private long tick;
+    private long scheduled;
     private long adjustedAt;
 
-    /** Starts with the connections spread evenly over members of weight 100. */
-    TrafficModel(
-            long seed, Balancer balancer, int members, int connections, double lifetimeSeconds, Lifetimes lifetimes) {
+    /** Starts without clients. Members have the weight 100, and their IDs are their indices plus one. */
+    TrafficModel(long seed, Balancer balancer, int members, double lifetimeSeconds) {
         this.random = new SplittableRandom(seed);
         this.balancer = balancer;
-        this.lifetimes = lifetimes;
         this.lifetimeSeconds = lifetimeSeconds;
-        this.arrivalsPerTick = connections / lifetimeSeconds / TICKS_PER_SECOND;
+        this.heartbeatWait = random.nextDouble(0.5);
+        this.tick = random.nextInt(TICKS_PER_SECOND);
+        this.keys = IntStream.rangeClosed(1, members)
+                .mapToObj(id -> MemberKey.parse("10.0.0.1:" + id))
+                .toList();
         this.counts = new int[members];
+        this.lasting = new int[members];
+        this.votes = new int[members];
         this.down = new boolean[members];
         this.limits = new int[members];
         this.weights = new int[members];
         this.slowness = new double[members];
         Arrays.fill(weights, 100);
         Arrays.fill(slowness, 1);
-        for (int i = 0; i < connections; i++) {
-            connect(i % members, lifetimes == Lifetimes.FIXED ? random.nextDouble() : 1);
-        }
+        this.committedTable = weights;
+        this.installedTable = weights;
     }
 
-    /** Takes a member out for five seconds. */
-    void restart(int member) {
+    /** Adds clients at even intervals, and runs until that time has passed. */
+    void addClients(int clients, double seconds) {
+        for (int i = 0; i < clients; i++) {
+            after(seconds * i / clients, this::connect);
+        }
+        run(seconds);
+    }
+
+    void removeClients() {
+        connections.forEach(this::close);
+    }
+
+    /** Lets all clients reconnect within a second. */
+    void reconnectAll() {
+        connections.forEach(connection -> after(random.nextDouble(), () -> replace(connection)));
+        run(1);
+    }
+
+    /** Takes a member out. Its clients reconnect to the others. */
+    void stop(int member) {
         down[member] = true;
+        commitMembers();
         reset(member);
-        run(5);
+    }
+
+    void start(int member) {
         down[member] = false;
+        commitMembers();
     }
 
     /** Ends a member's connections. Their clients reconnect at once. */
     void reset(int member) {
-        int lost = counts[member];
-        counts[member] = 0;
-        open.removeIf(connection -> connection.member() == member);
-        for (int i = 0; i < lost; i++) {
-            connect(choose(), 1);
-        }
-    }
-
-    boolean hasPlainWeights() {
-        return committed.equals(LoadWeights.NONE);
+        connections.stream()
+                .filter(connection -> connection.member == member)
+                .toList()
+                .forEach(this::replace);
     }
 
     void run(double seconds) {
@@ -111,90 +161,117 @@ final class TrafficModel {
         return (tick - start) / (double) TICKS_PER_SECOND;
     }
 
-    /** Returns each member's count, averaged over the next seconds. */
-    double[] average(double seconds) {
-        int from = history.size();
-        run(seconds);
-        return IntStream.range(0, counts.length)
-                .mapToDouble(member -> history.subList(from, history.size()).stream()
-                        .mapToInt(past -> past[member])
-                        .average()
-                        .orElseThrow())
-                .toArray();
+    /** Runs, and samples a figure ten times per second. */
+    DoubleSummaryStatistics sample(double seconds, DoubleSupplier figure) {
+        var samples = new DoubleSummaryStatistics();
+        while (samples.getCount() < seconds * TICKS_PER_SECOND) {
+            advance();
+            samples.accept(figure.getAsDouble());
+        }
+        return samples;
     }
 
-    double relativeToMean(int member) {
-        return counts[member] / Arrays.stream(counts).average().orElseThrow();
+    int highest() {
+        return Arrays.stream(counts).max().orElseThrow();
     }
 
-    boolean allWithin(double part) {
-        return IntStream.range(0, counts.length).allMatch(member -> Math.abs(relativeToMean(member) - 1) <= part);
+    int lowest() {
+        return Arrays.stream(counts).min().orElseThrow();
+    }
+
+    /** Returns true if all members are within 15 % of the mean, which is the measure of {@code bench-balance}. */
+    boolean isEven() {
+        double mean = Arrays.stream(counts).average().orElseThrow();
+        return highest() / mean - 1 <= 0.15 && 1 - lowest() / mean <= 0.15;
+    }
+
+    private void after(double seconds, Runnable action) {
+        events.add(new Event(tick + Math.max(1, Math.round(seconds * TICKS_PER_SECOND)), scheduled++, action));
     }
 
     private void advance() {
         tick++;
-        while (!open.isEmpty() && open.element().endTick() <= tick) {
-            counts[open.remove().member()]--;
+        while (!events.isEmpty() && events.element().tick() <= tick) {
+            events.remove().action().run();
         }
-        for (double at = random.nextExponential(); at < arrivalsPerTick; at += random.nextExponential()) {
-            connect(choose(), 1);
+        if (tick % HALF_SECOND == 0) {
+            int[] counted = lasting.clone();
+            after(heartbeatWait, () -> votes = counted);
         }
-        history.add(counts.clone());
-        if (tick % TICKS_PER_SECOND == 3 && balancer == Balancer.LAW) {
-            control(history.get(Math.max(0, history.size() - 1 - random.nextInt(8, 15))));
-        } else if (tick % TICKS_PER_SECOND == 5) {
-            installed = committed;
+        if (tick % TICKS_PER_SECOND == 0 && balancer == Balancer.LEAST_CONNECTIONS) {
+            estimate = TrafficEstimator.step(estimate, loads());
+        }
+        if (tick % CLUSTER_PAUSE == 0 && tick - adjustedAt >= POOL_PAUSE) {
+            adjust();
         }
     }
 
-    private void control(int[] seen) {
-        List<MemberLoad> members = new ArrayList<>();
-        var full = new TreeSet<Integer>();
-        for (int id : up().toArray()) {
-            int count = Math.max(0, seen[id] + (seen[id] >= 50 ? random.nextInt(-1, 2) : 0));
-            members.add(new MemberLoad(id, weights[id], limits[id], count, count, tableWeight(id)));
-            if (members.getLast().isFull(committed.full().contains(id))) {
-                full.add(id);
-            }
-        }
-        control = LeastConnections.step(control, members, 2.5);
-        boolean reweights = !full.equals(committed.full())
-                || LeastConnections.justifiesGeneration(
-                        control, committed, (tick - adjustedAt) / (double) TICKS_PER_SECOND);
-        if (reweights) {
-            committed = new LoadWeights(control.goal(), full);
+    private void adjust() {
+        var conditions =
+                new LeastConnections.Conditions(DELAY_SECONDS, (tick - adjustedAt) / (double) TICKS_PER_SECOND, 0);
+        LoadWeights next = balancer == Balancer.HASH
+                ? new LoadWeights(committed.percents(), MemberLoad.fullOf(loads(), committed))
+                : LeastConnections.adjust(estimate, loads(), _ -> false, committed, conditions);
+        if (!next.equals(committed)) {
             adjustedAt = tick;
-            generations++;
+            commit(next);
         }
     }
 
-    private IntStream up() {
-        return IntStream.range(0, counts.length).filter(member -> !down[member]);
+    private List<MemberLoad> loads() {
+        return IntStream.range(0, counts.length)
+                .filter(i -> !down[i])
+                .mapToObj(i -> new MemberLoad(i + 1, weights[i], limits[i], votes[i], votes[i], committedTable[i]))
+                .toList();
     }
 
-    private int tableWeight(int member) {
-        return installed.full().contains(member) ? 0 : weights[member] * installed.percent(member);
+    private void commitMembers() {
+        commit(committed.retain(_ -> false, id -> !down[id - 1]));
+        run(installSeconds);
     }
 
-    private int choose() {
-        if (balancer == Balancer.IDEAL) {
-            return up().boxed()
-                    .min(Comparator.comparingInt(member -> counts[member]))
-                    .orElseThrow();
+    private void commit(LoadWeights next) {
+        List<TableMember> members = IntStream.range(0, counts.length)
+                .mapToObj(i -> new TableMember(i + 1, keys.get(i), weights[i], down[i] ? 0 : weights[i]))
+                .toList();
+        int[] table = new int[counts.length];
+        next.adjust(PoolDefinition.of(HashAlgoVersion.V2, 1, 4096, members))
+                .members()
+                .forEach(member -> table[member.id() - 1] = member.effectiveWeight());
+        committed = next;
+        committedTable = table;
+        generations++;
+        after(installSeconds, () -> installedTable = table);
+    }
+
+    private void connect() {
+        int member = 0;
+        for (int slot = random.nextInt(Arrays.stream(installedTable).sum()); slot >= installedTable[member]; member++) {
+            slot -= installedTable[member];
         }
-        int highest = WEIGHT_MAX * LoadWeights.ALL;
-        while (true) {
-            int member = random.nextInt(counts.length);
-            if (!down[member] && random.nextInt(highest) < tableWeight(member)) {
-                return member;
-            }
-        }
-    }
-
-    private void connect(int member, double remainingPart) {
-        double lifetime = lifetimes == Lifetimes.FIXED ? remainingPart : random.nextExponential();
+        var connection = new Connection(member);
+        connections.add(connection);
         counts[member]++;
-        open.add(new Connection(
-                member, tick + 1 + (long) (lifetime * lifetimeSeconds * slowness[member] * TICKS_PER_SECOND)));
+        after(0.5, () -> {
+            connection.counted = !connection.closed;
+            lasting[connection.member] += connection.counted ? 1 : 0;
+        });
+        double lifetime = lifetimes == Lifetimes.FIXED ? 1 : random.nextExponential();
+        after(lifetime * lifetimeSeconds * slowness[member], () -> replace(connection));
+    }
+
+    private void replace(Connection connection) {
+        if (!connection.closed) {
+            close(connection);
+            connect();
+        }
+    }
+
+    private void close(Connection connection) {
+        if (!connection.closed) {
+            connection.closed = true;
+            counts[connection.member]--;
+            lasting[connection.member] -= connection.counted ? 1 : 0;
+        }
     }
 }

@@ -7,13 +7,13 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 
 /**
- * The state of balancing by connection counts. Every node runs the control law, so that a new leader continues where the
+ * The state of balancing by connection counts. Every node estimates the traffic, so that a new leader continues where the
  * last one stopped.
  *
  * @param counted the switch's counts that {@code own} reflects
  * @param own this node's counts of the balanced pools, by ID; empty while it has none
  * @param pools by ID
- * @param nextStepAt the time of the control law's next step
+ * @param nextStepAt the time of the estimates' next step
  * @param nextProposalAt the earliest time of this node's next adjustment of any pool
  */
 @RecordBuilder
@@ -27,10 +27,10 @@ public record BalanceState(
     /**
      * The state of one pool.
      *
-     * @param countedAt the time of the last step with counts from a majority, or else of the first step
+     * @param countedAt the time of the last step with counts from a quorum, or else of the first step
      * @param proposedAt the time of this node's last adjustment, or else of the first step
      */
-    public record PoolState(ControlState control, MonotonicTime countedAt, MonotonicTime proposedAt) {}
+    public record PoolState(TrafficEstimate traffic, MonotonicTime countedAt, MonotonicTime proposedAt) {}
 
     public static BalanceState initial(MonotonicTime now) {
         return new BalanceState(Optional.empty(), IdMap.empty(), IdMap.empty(), now, now);
