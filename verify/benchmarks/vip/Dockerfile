@@ -1,7 +1,7 @@
-# The peer of bench-vip: keepalived with its default timers, and HAProxy in TCP mode. Redis is the server of --primary.
+# The peer of bench-vip: keepalived with its default timers, and HAProxy in TCP mode.
 FROM quorumlb/base
-RUN apt-get update && apt-get install -y --no-install-recommends keepalived haproxy redis-server && apt-get clean && rm -rf /var/lib/apt/lists/*
-COPY haproxy.cfg haproxy-primary.cfg keepalived.conf leastconn.cfg /opt/lab/
+RUN apt-get update && apt-get install -y --no-install-recommends keepalived haproxy && apt-get clean && rm -rf /var/lib/apt/lists/*
+COPY haproxy.cfg keepalived.conf leastconn.cfg /opt/lab/
 # cluster-compose/down removes containers with this label.
 LABEL quorumlb.benchmark=vip
 ENTRYPOINT ["haproxy", "-db", "-f", "/opt/lab/haproxy.cfg"]

@@ -1,0 +1,1 @@
+"""Compares a single-primary pool with HAProxy in front of real databases."""
