@@ -155,7 +155,7 @@ public final class Admission implements ServerInterceptor {
             String caller = CallContext.author()
                     .map(author -> author.caller().quotaKey())
                     .orElse("");
-            var key = new RateLimiter.Key(caller, known.kind());
+            var key = RateLimiter.Key.of(caller, known.kind(), method);
             try {
                 switch (decide(key, known, withinDeadline(RateLimiter.WAIT_MAX))) {
                     case RateLimiter.Decision.Admit(Duration delay) -> {

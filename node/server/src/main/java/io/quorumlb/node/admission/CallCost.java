@@ -11,6 +11,7 @@ import java.util.Set;
  * @param units the cost without the response, in small writes
  */
 record CallCost(CallClass kind, boolean write, double units) {
+    /** Includes the reads by which a client learns that an urgent write has taken effect. */
     static final Set<String> URGENT = Set.of(
             "GetClusterStatus",
             "GetNodeStatus",
@@ -26,7 +27,11 @@ record CallCost(CallClass kind, boolean write, double units) {
             "OverrideGuards",
             "SetNodeMaintenance",
             "MoveVip",
-            "TransferLeadership");
+            "TransferLeadership",
+            "StepMemberRun",
+            "ExplainMember",
+            "ListGuardHolds",
+            "WaitForGeneration");
 
     /** The reads whose work does not show in the size of their response. */
     static final Set<String> EXPENSIVE_READS = Set.of(

@@ -41,8 +41,17 @@ final class RateLimiter {
     private boolean overloadedInWindow;
     private long lastNeeded;
 
-    /** The owner of an allowance. */
-    record Key(String caller, CallClass kind) {}
+    /**
+     * The owner of an allowance.
+     *
+     * @param method empty if all methods of the class share the allowance
+     */
+    record Key(String caller, CallClass kind, String method) {
+        /** Urgent methods share nothing, so that polling one cannot block another. */
+        static Key of(String caller, CallClass kind, String method) {
+            return new Key(caller, kind, kind == CallClass.URGENT ? method : "");
+        }
+    }
 
     /** The decision about a call. */
     sealed interface Decision {

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import com.google.rpc.RetryInfo;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
@@ -25,8 +27,12 @@ import io.quorumlb.node.json.JsonGateway;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.DrainMemberRequest;
 import io.quorumlb.proto.v1.DrainMemberResponse;
+import io.quorumlb.proto.v1.ListMembersRequest;
+import io.quorumlb.proto.v1.ListServicesRequest;
 import io.quorumlb.proto.v1.SetMemberWeightRequest;
 import io.quorumlb.proto.v1.SetMemberWeightResponse;
+import io.quorumlb.proto.v1.StepMemberRunRequest;
+import io.quorumlb.proto.v1.WaitForGenerationRequest;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -41,6 +47,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -125,6 +132,38 @@ class AdmissionTest {
         assertEquals(1, started.availablePermits());
         assertEquals(1, admission.rejected(CallClass.WRITE));
         var _ = stub.drainMember(DrainMemberRequest.getDefaultInstance());
+    }
+
+    @Test
+    void floodOfOneMethodBlocksNoOtherStepOfADrain() {
+        starved.set(true);
+        var _ = stub.setMemberWeight(LARGE);
+        String large = LARGE.getPool();
+        var padding = UnknownFieldSet.newBuilder()
+                .mergeLengthDelimitedField(9999, ByteString.copyFromUtf8(large))
+                .build();
+        for (Supplier<?> flood : List.<Supplier<?>>of(
+                () -> stub.listServices(ListServicesRequest.newBuilder()
+                        .setUnknownFields(padding)
+                        .build()),
+                () -> stub.listMembers(
+                        ListMembersRequest.newBuilder().setPool(large).build()))) {
+            assertAdmitted(flood);
+            assertEquals(Status.Code.UNAVAILABLE, errorOf(flood));
+        }
+
+        var _ = stub.drainMember(DrainMemberRequest.getDefaultInstance());
+        assertAdmitted(() -> stub.stepMemberRun(StepMemberRunRequest.getDefaultInstance()));
+        assertAdmitted(() -> stub.waitForGeneration(WaitForGenerationRequest.getDefaultInstance()));
+    }
+
+    /** The call reaches its handler, which this test's service lacks. */
+    private static void assertAdmitted(Supplier<?> call) {
+        assertEquals(Status.Code.UNIMPLEMENTED, errorOf(call));
+    }
+
+    private static Status.Code errorOf(Supplier<?> call) {
+        return assertThrows(StatusRuntimeException.class, call::get).getStatus().getCode();
     }
 
     @Test

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class RateLimiterTest {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
-    private static final RateLimiter.Key FLOOD = new RateLimiter.Key("flood", CallClass.WRITE);
+    private static final RateLimiter.Key FLOOD = new RateLimiter.Key("flood", CallClass.WRITE, "");
     private static final Decision AT_ONCE = new Decision.Admit(Duration.ZERO);
 
     private long now = -7 * SECOND;
@@ -47,10 +47,10 @@ class RateLimiterTest {
         for (int second = 0; second < 20; second++) {
             var _ = offer(1, 100, true);
         }
-        assertInstanceOf(Decision.Reject.class, exhaust(new RateLimiter.Key("0", CallClass.WRITE)));
+        assertInstanceOf(Decision.Reject.class, exhaust(new RateLimiter.Key("0", CallClass.WRITE, "")));
         for (int i = 0; i < RateLimiter.BURST; i++) {
-            assertEquals(AT_ONCE, call(new RateLimiter.Key("other", CallClass.WRITE), true));
-            assertEquals(AT_ONCE, call(new RateLimiter.Key("0", CallClass.URGENT), true));
+            assertEquals(AT_ONCE, call(new RateLimiter.Key("other", CallClass.WRITE, ""), true));
+            assertEquals(AT_ONCE, call(new RateLimiter.Key("0", CallClass.URGENT, "DrainMember"), true));
         }
     }
 
@@ -97,10 +97,10 @@ class RateLimiterTest {
         int admitted = 0;
         for (int i = 0; i < calls; i++) {
             now = start + i * SECOND / calls;
-            admitted +=
-                    call(new RateLimiter.Key("" + i % callers, CallClass.WRITE), overloaded) instanceof Decision.Admit
-                            ? 1
-                            : 0;
+            admitted += call(new RateLimiter.Key("" + i % callers, CallClass.WRITE, ""), overloaded)
+                            instanceof Decision.Admit
+                    ? 1
+                    : 0;
         }
         now = start + SECOND;
         return admitted;
