@@ -95,6 +95,8 @@ public enum Feature {
     /** Least connections may give a member no slots. */
     SKIPPED_MEMBERS(4),
 
+    /** A run keeps the members that an empty pool needs, and starts no panic mode. */
+    RUN_OUTAGE_GUARD(4),
     /** A listener may limit the connection rate of each client. */
     CLIENT_RATE_LIMIT(4);
 

@@ -8,6 +8,7 @@ import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.pool.Retention;
+import io.quorumlb.consensus.revision.MemberClaim;
 import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.Forwarding;
@@ -22,6 +23,8 @@ import java.util.TreeSet;
 
 /** Decides which members outside a pool's table keep their established connections, and when they lose them. */
 public final class RetentionRules {
+    private static final String FAILS_CHECK = "it fails its check";
+
     private final ClusterState state;
     private final Pool pool;
     private final PoolView view;
@@ -75,6 +78,19 @@ public final class RetentionRules {
                         .isPresent();
     }
 
+    /** Returns true if a member outside the table still gets requests, from its UDP flows or by client affinity. */
+    public static boolean keepsClients(ClusterState state, Pool pool, Member member) {
+        return pinsClients(state, pool)
+                && state.generation(pool.id())
+                        .filter(current -> !current.serves(member.id()) && current.isDraining(member.id()))
+                        .filter(current -> !current.retention().failed().contains(member.id()))
+                        .isPresent();
+    }
+
+    private static boolean pinsClients(ClusterState state, Pool pool) {
+        return state.receives(pool.id(), Protocol.UDP) || pool.affinityTimeout().isPresent();
+    }
+
     /** Returns true if the member reports weight 0, or an operator has taken it out other than by a hold. */
     static boolean isDrained(Member member, ReportedWeights reported) {
         return !member.acceptsTraffic() || member.ceiling() == 0 || reported.drains(member.id());
@@ -99,7 +115,7 @@ public final class RetentionRules {
                 if (reason.isPresent()) {
                     release(id, "deleted member " + name, reason.get());
                 } else if (stopped) {
-                    releaseFlows(current, id, "deleted member " + name);
+                    releaseFlows(current, id, "deleted member " + name, FAILS_CHECK);
                 }
             }
         }
@@ -123,7 +139,14 @@ public final class RetentionRules {
             if (leaves && !drained) {
                 failed.add(member.id());
             } else if (failsCheck(member.id())) {
-                releaseFlows(current, member.id(), member.name());
+                releaseFlows(current, member.id(), member.name(), FAILS_CHECK);
+            } else {
+                state.timers()
+                        .of(state.model(), member)
+                        .claim()
+                        .filter(MemberClaim::movesClients)
+                        .ifPresent(claim -> releaseFlows(
+                                current, member.id(), member.name(), "run " + claim.run() + " is about to stop it"));
             }
         } else if (current.retention().kept().contains(member.id())) {
             release(
@@ -155,14 +178,14 @@ public final class RetentionRules {
     }
 
     /** Releases the UDP flows and the client affinity of a member that keeps its TCP connections. */
-    private void releaseFlows(PoolGeneration current, int member, String name) {
-        if (!current.retention().failed().contains(member)) {
-            boolean udp = state.receives(pool.id(), Protocol.UDP);
-            if (udp || pool.affinityTimeout().isPresent()) {
-                failed.add(member);
-                reasons.put(
-                        member, "%s of %s released: it fails its check".formatted(udp ? "UDP flows" : "clients", name));
-            }
+    private void releaseFlows(PoolGeneration current, int member, String name, String reason) {
+        if (!current.retention().failed().contains(member) && pinsClients(state, pool)) {
+            failed.add(member);
+            reasons.put(
+                    member,
+                    "%s of %s released: %s"
+                            .formatted(
+                                    state.receives(pool.id(), Protocol.UDP) ? "UDP flows" : "clients", name, reason));
         }
     }
 

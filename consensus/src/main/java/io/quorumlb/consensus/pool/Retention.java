@@ -14,7 +14,8 @@ import java.util.TreeSet;
  *
  * @param kept the members outside the table that keep their connections even if they fail their health check
  * @param released the members outside the table that have lost their connections even if they are drained or deleted
- * @param failed the members outside the table that fail their check and keep only their TCP connections
+ * @param failed the members outside the table that keep only their TCP connections, because they fail their check
+ *     or a run is about to stop them
  */
 public record Retention(SortedSet<Integer> kept, SortedSet<Integer> released, SortedSet<Integer> failed) {
     /** No exceptions. */

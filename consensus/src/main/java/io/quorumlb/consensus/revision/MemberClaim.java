@@ -10,9 +10,18 @@ import io.soabase.recordbuilder.core.RecordBuilder;
  * @param owner describes the process that performs the run
  * @param stopped true if the run gave up before it finished this member, so that any other run may claim it
  * @param drainedByRun true if this or an earlier run drained the member, and not an operator
+ * @param movesClients true if the drained member must lose its UDP flows and its client affinity
+ * @param indirect true if the member was not selected, but shares its server with one that was
  */
 @RecordBuilder
-public record MemberClaim(String run, String owner, Phase phase, boolean stopped, boolean drainedByRun)
+public record MemberClaim(
+        String run,
+        String owner,
+        Phase phase,
+        boolean stopped,
+        boolean drainedByRun,
+        boolean movesClients,
+        boolean indirect)
         implements MemberClaimBuilder.With {
     /** The progress of the run with this member. */
     public enum Phase {

@@ -29,6 +29,7 @@ import io.quorumlb.consensus.ownership.VipAssignment;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.consensus.wire.OriginCodec;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
@@ -140,11 +141,16 @@ public final class RandomCommands {
                 .filter(member -> state.timers().of(member.id()).claim().isPresent())
                 .toList();
         String run = "r" + running.nextInt(3);
+        boolean newest = state.supports(Feature.RUN_OUTAGE_GUARD);
+        List<String> paths = List.of(timed.pool() + "/" + timed.member());
         if (claimed.isEmpty() || running.nextInt(4) == 0) {
             return new Command.StepMemberRun(
                     run,
-                    List.of(timed.pool() + "/" + timed.member()),
-                    new RunAction.Claim("owner", running.nextInt(4) == 0 ? "r0" : ""));
+                    paths,
+                    new RunAction.Claim(
+                            "owner",
+                            running.nextInt(4) == 0 ? "r0" : "",
+                            newest && run.equals("r1") ? paths : List.of()));
         }
         Member member = claimed.get(running.nextInt(claimed.size()));
         return new Command.StepMemberRun(
@@ -154,7 +160,10 @@ public final class RandomCommands {
                     case 0 -> new RunAction.Release();
                     case 1 -> new RunAction.Stop();
                     case 2 -> new RunAction.Enable(running.nextInt(2) * 5_000L);
-                    default -> new RunAction.Drain(running.nextInt(1, 3));
+                    default ->
+                        newest && run.equals("r1")
+                                ? new RunAction.MoveClients()
+                                : new RunAction.Drain(running.nextInt(1, 3));
                 });
     }
 

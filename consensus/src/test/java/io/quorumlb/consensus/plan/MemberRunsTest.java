@@ -5,30 +5,49 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.Outcome.Cause;
 import io.quorumlb.consensus.machine.command.RunAction;
 import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.Guard;
+import io.quorumlb.consensus.model.IpPrefix;
+import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.PoolGuards;
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.consensus.pool.GenerationCause;
+import io.quorumlb.consensus.pool.LoadWeights;
 import io.quorumlb.consensus.revision.MemberClaim;
 import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.Protocol;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The steps of runs, together with the generations that the planner derives from them. */
@@ -44,7 +63,7 @@ class MemberRunsTest {
 
     private static PoolFixture pool(int members) {
         PoolFixture fixture = PoolFixture.up(members);
-        fixture.apply(new Command.SetFeatureLevel(3));
+        fixture.apply(new Command.SetFeatureLevel(FeatureLevel.known()));
         return fixture;
     }
 
@@ -148,6 +167,116 @@ class MemberRunsTest {
         assertTrue(rejected(Cause.IN_USE, step("a", DRAIN, 2)).contains("without a serving member"));
         steps("a", 1, DRAIN, STOP);
         rejected(Cause.LIMIT, step("a", DRAIN, 2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void lastMemberIsKeptWhileItsCheckFailsFromLevelFour(int level) {
+        web = PoolFixture.up(2);
+        web.apply(new Command.SetFeatureLevel(level));
+        web.apply(step("a", CLAIM, 1, 2));
+        for (int member : List.of(1, 2)) {
+            web.see(PoolFixture.DOWN, member);
+            web.commit();
+        }
+
+        steps("a", 1, DRAIN);
+        if (level == 3) {
+            steps("a", 2, DRAIN);
+        } else {
+            assertTrue(rejected(Cause.IN_USE, step("a", DRAIN, 2)).contains("the last member that served"));
+        }
+    }
+
+    @Test
+    void poolWithoutAPrimaryKeepsItsFormerPrimaryAndEverySuccessor() {
+        useSourceNat();
+        web.apply(new Command.UpdatePool("web", PoolFields.SINGLE_PRIMARY.to(true)));
+        web.commit();
+        web.apply(step("a", CLAIM, 1, 2));
+        rejected(Cause.IN_USE, step("a", DRAIN, 1));
+        web.apply(new Command.PromoteMember("web", "be2", web.current().number()));
+        assertEquals(List.of(), web.eligible());
+
+        assertTrue(rejected(Cause.IN_USE, step("a", DRAIN, 1)).contains("has no primary"));
+        rejected(Cause.IN_USE, step("a", DRAIN, 2));
+        web.commit();
+        steps("a", 1, DRAIN);
+    }
+
+    private void useSourceNat() {
+        web.apply(new Command.SetSegmentGateways(new Segment(
+                0,
+                "p2",
+                IpPrefix.parse("10.20.0.0/24"),
+                new TreeMap<>(Map.of(new NodeId("n1"), IpAddress.parse("10.20.0.251"))))));
+        web.apply(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
+    }
+
+    @Test
+    void adjustmentToTheLoadIsNoDisruption() {
+        web = pool(2);
+        useSourceNat();
+        web.apply(Command.CommitGeneration.repeating(web.current(), web.state.revision(), "load")
+                .withCause(GenerationCause.LOAD)
+                .withLoad(new LoadWeights(new TreeMap<>(Map.of(2, 10)), new TreeSet<>())));
+
+        web.apply(step("a", CLAIM, 1));
+        web.apply(step("a", DRAIN, 1));
+    }
+
+    private static Listener listener(Protocol protocol) {
+        return TestObjects.listener(0, "www", IpAddress.parse("192.0.2.10"), protocol, 80, 0);
+    }
+
+    @Test
+    void poolThatFailsOpenNeedsAnOverride() {
+        web.apply(new Command.CreateListener("web", listener(Protocol.TCP).withWhenEmpty(new EmptyPolicy.FailOpen())));
+        web.see(PoolFixture.DOWN, 1, 2, 3);
+        web.commit();
+        steps("a", 1, CLAIM);
+
+        assertTrue(rejected(Cause.IN_USE, step("a", DRAIN, 1)).contains("failing open"));
+        web.override(Guard.DISRUPTION);
+        steps("a", 1, DRAIN);
+    }
+
+    @Test
+    void drainDoesNotStartPanicMode() {
+        web.guards(new PoolGuards(50, 60, 60, PoolGuards.Flapping.DEFAULT, Duration.ZERO, Duration.ZERO));
+        web.see(PoolFixture.DOWN, 3);
+        web.commit();
+        steps("a", 1, CLAIM);
+
+        assertTrue(rejected(Cause.IN_USE, step("a", DRAIN, 1)).contains("panic mode (threshold 60 %): wait for be3"));
+        web.drain(3);
+        steps("a", 1, DRAIN);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"TCP", "UDP"})
+    void movedClientsLeaveTheMemberUntilItServesAgain(Protocol protocol) {
+        web.apply(new Command.CreateListener("web", listener(protocol)));
+        if (protocol == Protocol.TCP) {
+            web.apply(
+                    new Command.UpdatePool("web", PoolFields.AFFINITY_TIMEOUT.to(Optional.of(Duration.ofMinutes(5)))));
+        }
+        var move = new RunAction.MoveClients();
+        assertEquals(OptionalInt.of(4), FeatureLevels.unmetLevel(step("a", move, 1), 3));
+        rejected(Cause.STALE, step("a", move, 1));
+        for (int turn = 0; turn < 2; turn++) {
+            steps("a", 1, CLAIM, DRAIN);
+            web.commit();
+            assertTrue(RetentionRules.keepsClients(web.state, web.pool(), member(1)));
+
+            steps("a", 1, move, move);
+            web.commit();
+            assertFalse(RetentionRules.keepsClients(web.state, web.pool(), member(1)));
+            assertTrue(web.current().keepsConnections(1));
+            assertInstanceOf(Plan.Keep.class, web.plan());
+            steps("a", 1, ENABLE);
+            web.commit();
+        }
     }
 
     @Test

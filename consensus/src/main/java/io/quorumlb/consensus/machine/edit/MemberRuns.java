@@ -89,12 +89,14 @@ public final class MemberRuns {
             case RunAction.Claim action -> {
                 return own.isPresent() ? Optional.empty() : claim(path, member, claim, action);
             }
-            case RunAction.Drain _, RunAction.Enable _
+            case RunAction.Drain _, RunAction.MoveClients _, RunAction.Enable _
             when own.isEmpty() -> {
                 return Optional.of(lost(path, step.run()));
             }
             case RunAction.Drain _ -> drain(subject.pool(), member, own.orElseThrow());
             case RunAction.Enable(long rampMillis) -> enable(subject.pool(), member, own.orElseThrow(), rampMillis);
+            case RunAction.MoveClients _ ->
+                set(member, own.map(held -> held.withMovesClients(held.phase() == Phase.DRAINED)));
             case RunAction.Release _ ->
                 set(member, claim.filter(held -> !held.run().equals(step.run())));
             case RunAction.Stop _ -> own.ifPresent(held -> set(member, Optional.of(held.withStopped(true))));
@@ -116,7 +118,10 @@ public final class MemberRuns {
                             .formatted(path, earlier.get().describe(), advice(earlier.get()))));
         }
         boolean drained = earlier.filter(MemberClaim::drainedByRun).isPresent();
-        set(member, Optional.of(new MemberClaim(step.run(), action.owner(), Phase.RESERVED, false, drained)));
+        set(
+                member,
+                Optional.of(new MemberClaim(
+                        step.run(), action.owner(), Phase.RESERVED, false, drained, false, action.isIndirect(path))));
         return Optional.empty();
     }
 
@@ -147,7 +152,10 @@ public final class MemberRuns {
                 ramps.add(new Command.RampMember(pool, member.name(), rampMillis, RAMP_STEPS));
             }
         }
-        set(member, Optional.of(claim.withPhase(Phase.RETURNING).withDrainedByRun(false)));
+        set(
+                member,
+                Optional.of(
+                        claim.withPhase(Phase.RETURNING).withDrainedByRun(false).withMovesClients(false)));
     }
 
     private void set(Member member, Optional<MemberClaim> claim) {

@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.machine.state;
 
 import io.quorumlb.consensus.machine.edit.ObjectIds;
+import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
@@ -23,6 +24,7 @@ import io.quorumlb.consensus.pool.PoolHandover;
 import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.pool.SlotMappingChange;
 import io.quorumlb.consensus.revision.Configuration;
+import io.quorumlb.consensus.revision.MemberClaim;
 import io.quorumlb.consensus.revision.MemberTimers;
 import io.quorumlb.consensus.revision.Revision;
 import io.quorumlb.consensus.revision.RevisionHistory;
@@ -291,6 +293,15 @@ public record ClusterState(
         if (!timers.equals(before.timers)) {
             members.addAll(before.timers.members().keySet());
             members.addAll(timers.members().keySet());
+            // A member's claim also applies to its copies in linked pools.
+            timers.members().entrySet().stream()
+                    .filter(entry -> entry.getValue()
+                            .claim()
+                            .filter(MemberClaim::movesClients)
+                            .isPresent())
+                    .flatMap(entry -> model.members().find(entry.getKey()).stream())
+                    .flatMap(member -> FollowedPool.copies(model, member).stream())
+                    .forEach(copy -> members.add(copy.id()));
         }
         SortedSet<Integer> listeners = model.listeners().changedSince(before.model.listeners());
         for (Model one : List.of(before.model, model)) {
