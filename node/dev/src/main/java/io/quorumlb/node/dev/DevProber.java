@@ -9,6 +9,7 @@ import io.quorumlb.node.core.health.state.ProbeAttempt;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
 import io.quorumlb.node.probe.Prober;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -42,8 +43,15 @@ final class DevProber {
             return new ProbeAttempt.Sent<>(new ProbeResult(false, "injected fault"));
         }
         return isLoopback(target.key().address())
-                ? prober.probe(
-                        new ProbeTarget(target.memberId(), target.number(), target.key(), target.monitor(), LOOPBACK))
+                ? prober.probe(new ProbeTarget(
+                        target.memberId(),
+                        target.number(),
+                        target.key(),
+                        target.monitor(),
+                        LOOPBACK,
+                        List.of(),
+                        false,
+                        target.checksPort()))
                 : new ProbeAttempt.Sent<>(new ProbeResult(true, "simulated"));
     }
 

@@ -37,13 +37,14 @@ final class DialogueProbe {
             try {
                 probe.perform(steps.get(i));
             } catch (IOException e) {
-                String found = probe.unread.toString().isBlank()
-                        ? Prober.reason(e)
-                        : "received '%s'".formatted(probe.excerpt());
+                boolean silent = !probe.responded || probe.unread.toString().isBlank();
+                String found = silent ? Prober.reason(e) : "received '%s'".formatted(probe.excerpt());
                 String detail = "step %d (%s): %s"
                         .formatted(i + 1, PlainText.of(steps.get(i).toString(), EXCERPT_MAX), found);
                 // A wrong response also ends with the timeout, because the expected text could still follow.
-                return probe.responded ? Prober.failed(detail) : Prober.failed(detail, e);
+                return silent
+                        ? Prober.failed(detail, e)
+                        : Prober.failed(detail).withResponse("a mismatch in step " + (i + 1));
             }
         }
         return new ProbeResult(true, "expected response").withLatency(deadline.elapsedMillis());

@@ -108,23 +108,29 @@ final class DnsProbe {
     private ProbeResult evaluate(Message response) {
         String code = Rcode.string(response.getRcode());
         if (response.getRcode() != Rcode.NOERROR) {
-            return Prober.failed("%s for %s".formatted(code, check.question().name()));
+            return Prober.failed("%s for %s".formatted(code, check.question().name()))
+                    .withResponse(code);
         }
         List<Record> answers = response.getSection(Section.ANSWER).stream()
                 .filter(answer -> answer.getType() == query.getQuestion().getType())
                 .toList();
         if (answers.isEmpty()) {
             return Prober.failed("no %s record for %s"
-                    .formatted(check.question().type(), check.question().name()));
+                            .formatted(check.question().type(), check.question().name()))
+                    .withResponse(code);
         }
         if (check.expect().isEmpty() || answers.stream().anyMatch(this::matches)) {
             return new ProbeResult(true, code).withLatency(deadline.elapsedMillis());
         }
         // Sorted, because servers rotate their answers and every new detail is gossiped.
         return Prober.failed("'%s' is not among the answers: %s"
-                .formatted(
-                        check.expect(),
-                        answers.stream().map(Record::rdataToString).sorted().collect(Collectors.joining(", "))));
+                        .formatted(
+                                check.expect(),
+                                answers.stream()
+                                        .map(Record::rdataToString)
+                                        .sorted()
+                                        .collect(Collectors.joining(", "))))
+                .withResponse(code);
     }
 
     private boolean matches(Record answer) {

@@ -100,6 +100,7 @@ final class GrpcProbe implements Http2Call.Listener {
             case OK -> {
                 ServingStatus status = HealthCheckResponse.parseFrom(message()).getStatus();
                 yield new ProbeResult(status == ServingStatus.SERVING, status.name())
+                        .withResponse(status.name())
                         .withLatency(deadline.elapsedMillis());
             }
             case UNIMPLEMENTED -> Prober.failed("no health service (UNIMPLEMENTED)");

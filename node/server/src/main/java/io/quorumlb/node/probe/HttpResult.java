@@ -66,12 +66,13 @@ final class HttpResult {
     ProbeResult withoutBody() {
         return new ProbeResult(drains() || expected.statuses().contains(status), text)
                 .withLatency(latencyMillis)
-                .withReportedWeight(weight);
+                .withReportedWeight(weight)
+                .withResponse("status " + status);
     }
 
     /** Returns the result after the body has been searched. */
     ProbeResult withBody(BodySearch search) {
         ProbeResult result = search.result(text);
-        return result.success() ? withoutBody() : result;
+        return result.success() ? withoutBody() : result.withResponse("status " + status);
     }
 }

@@ -63,7 +63,21 @@ public final class Prober {
         }
         Supplier<ProbeAttempt<ProbeResult>> probe =
                 () -> target.vips().isEmpty() ? check(target) : new VipProbe(target, this::check).run();
-        return target.checksHost() ? HostProbe.alongside(target, probe) : probe.get();
+        Deadline deadline = start(target);
+        ProbeAttempt<ProbeResult> attempt = target.checksHost() ? HostProbe.alongside(target, probe) : probe.get();
+        return target.checksPort()
+                        && attempt instanceof ProbeAttempt.Sent<ProbeResult>(var result)
+                        && !result.response().isEmpty()
+                ? new ProbeAttempt.Sent<>(requireOpenPort(target, result, deadline))
+                : attempt;
+    }
+
+    private static ProbeResult requireOpenPort(ProbeTarget target, ProbeResult result, Deadline deadline) {
+        try (var _ = TcpConnector.open(target.source(), target.key(), deadline)) {
+            return result;
+        } catch (IOException e) {
+            return failed("port %d: %s; the check: %s".formatted(target.key().port(), reason(e), result.text()));
+        }
     }
 
     private ProbeAttempt<ProbeResult> check(ProbeTarget target) {

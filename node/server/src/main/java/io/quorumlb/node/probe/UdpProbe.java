@@ -64,7 +64,8 @@ final class UdpProbe {
             };
         }
         if (!check.expect().occurIn(response.getData(), response.getLength())) {
-            return Prober.failed("the response of %d bytes lacks the expected content".formatted(response.getLength()));
+            return Prober.failed("the response of %d bytes lacks the expected content".formatted(response.getLength()))
+                    .withResponse("other content");
         }
         return new ProbeResult(true, response.getLength() + " bytes").withLatency(deadline.elapsedMillis());
     }

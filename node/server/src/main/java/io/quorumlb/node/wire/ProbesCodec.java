@@ -38,6 +38,7 @@ public final class ProbesCodec {
                         .setSuccess(result.success())
                         .setTookMillis(ObservationCodec.millis(result.took()))
                         .setDetail(result.detail())
+                        .setResponse(result.response())
                         .setWeak(result.weak())));
     }
 }

@@ -166,7 +166,7 @@ class ProberTest {
             timesOut(http(full.getLocalPort(), HASTY_MILLIS), silence);
             // The host refuses a connection to another port, which shows that it is alive.
             var withHost = new ProbeTarget(
-                    1, 1, new MemberKey(SERVER, full.getLocalPort()), monitor(2_000), SOURCE, List.of(), true);
+                    1, 1, new MemberKey(SERVER, full.getLocalPort()), monitor(2_000), SOURCE, List.of(), true, false);
             timesOut(withHost, ProbeResult.timeout("no connection within 2000 ms", true));
         } finally {
             for (Socket socket : waiting) {

@@ -106,7 +106,8 @@ class UdpProbeTest {
     void unexpectedResponseFails(String address) throws Exception {
         try (var service = new Service(address, _ -> "error")) {
             assertEquals(
-                    new ProbeResult(false, "the response of 5 bytes lacks the expected content"),
+                    new ProbeResult(false, "the response of 5 bytes lacks the expected content")
+                            .withResponse("other content"),
                     probe(address, service.port(), "ok", Silence.FAILURE, PATIENT_MILLIS));
         }
     }

@@ -111,6 +111,7 @@ class VipProbeTest {
                                 .map(pair -> pair.split("=", -1))
                                 .map(pair -> new ProbeTarget.Vip(IpAddress.parse(pair[0]), IpAddress.parse(pair[1])))
                                 .toList(),
+                        false,
                         false);
                 results.println(
                         switch (prober.probe(target)) {

@@ -224,7 +224,7 @@ final class PackageTable {
         coreLogic("webhook", "proposal", "report");
         coreLogic(
                 "raft", "proposal", "discovery", "webhook", "gateway", "gossip", "health", "install", "leader", "vip");
-        coreLogic("query", "webhook", "forwarding", "leader", "network", "report");
+        coreLogic("query", "webhook", "forwarding", "gateway", "leader", "network", "report");
         coreLogic("sourcenat", "forwarding", "gateway", "query");
         coreLogic("balance", "proposal", "forwarding", "leader", "report", "sourcenat");
         pure("node.core", with(new String[] {"node.core"}, OUTSIDE_CORE));

@@ -344,7 +344,8 @@ public final class ProbeScheduler {
                 monitor,
                 route.source(),
                 route.vips(),
-                isSilent(step, member.id(), started))));
+                isSilent(step, member.id(), started),
+                StandbyPortCheck.applies(step.log().cluster(), member))));
     }
 
     private static Optional<ProbeRoute> route(StepContext step, Member member) {

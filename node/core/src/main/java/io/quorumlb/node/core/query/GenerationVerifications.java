@@ -2,6 +2,7 @@ package io.quorumlb.node.core.query;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.ownership.VipOwner;
@@ -9,6 +10,7 @@ import io.quorumlb.consensus.plan.Plan;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.VipWithdrawal;
+import io.quorumlb.node.core.gateway.NodeRatings;
 import io.quorumlb.node.core.leader.GenerationProposer;
 import io.quorumlb.node.core.leader.PoolUpgrades;
 import io.quorumlb.node.core.query.GenerationVerification.Missing;
@@ -19,6 +21,7 @@ import io.quorumlb.node.core.report.state.PoolReport;
 import io.quorumlb.node.core.report.state.VerifiedRevision;
 import io.quorumlb.node.core.report.state.VipReport;
 import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -148,6 +151,18 @@ public final class GenerationVerifications {
                 .flatMap(vip -> cluster.ownership().owner(vip).stream())
                 .map(VipOwner::node)
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /**
+     * Returns true if an unreachable node may still forward a pool's traffic. It keeps its BGP routes, but loses its owned
+     * VIPs and its lease for single-primary pools.
+     */
+    public static boolean mayForward(NodeState state, int poolId, NodeId node, MonotonicTime now) {
+        Model model = state.cluster().model();
+        return model.pools().find(poolId).filter(Pool::singlePrimary).isEmpty()
+                && model.listenersReaching(poolId).stream()
+                        .anyMatch(listener -> !model.ownedVips().containsKey(listener.vip()))
+                && !NodeRatings.isGone(new StepContext(state, now), node);
     }
 
     /** Returns the owned VIPs of the pool's listeners for which a node must answer. */

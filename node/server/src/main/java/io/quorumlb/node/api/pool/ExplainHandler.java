@@ -170,6 +170,8 @@ public final class ExplainHandler {
                 .setHeldDown(penalty.heldDown())
                 .setFlapLimit(pool.guards().flapping().limit())
                 .setFlapReuse(pool.guards().flapping().reuse())
+                .setKeepsClients(RetentionRules.keepsClients(state.cluster(), pool, member))
+                .setDisruptionAllowed(state.cluster().overriddenGuards(pool).contains(Guard.DISRUPTION))
                 .setRise(pool.monitor().rise())
                 .setFall(pool.monitor().fall())
                 .setTimers(MemberCommands.remainingTimers(state, member, now))

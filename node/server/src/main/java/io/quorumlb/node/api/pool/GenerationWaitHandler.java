@@ -124,8 +124,12 @@ public final class GenerationWaitHandler {
         NodeState last = watch.current();
         var response = toWire(GenerationVerifications.of(last, pool, target, required, now()));
         SortedSet<NodeId> owners = GenerationVerifications.vipOwners(last.cluster(), pool);
-        response.getMissingBuilderList()
-                .forEach(missing -> missing.setOwnsVip(owners.contains(new NodeId(missing.getNode()))));
+        for (MissingProof.Builder missing : response.getMissingBuilderList()) {
+            var node = new NodeId(missing.getNode());
+            missing.setOwnsVip(owners.contains(node))
+                    .setMayForward(
+                            !missing.getReachable() && GenerationVerifications.mayForward(last, pool, node, now()));
+        }
         return response.build();
     }
 

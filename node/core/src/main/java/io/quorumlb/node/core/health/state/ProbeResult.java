@@ -13,6 +13,7 @@ import java.util.OptionalLong;
  * @param weak true if the probe succeeded only because the monitor counts silence as success
  * @param reportedWeight the weight that the member reported, 0..1000
  * @param timedOut true for a failure without a response to the check, which says nothing about the member's role
+ * @param response the kind of response that failed the check, such as an HTTP status; empty if there was none
  */
 public record ProbeResult(
         boolean success,
@@ -21,10 +22,11 @@ public record ProbeResult(
         boolean hostResponded,
         boolean weak,
         OptionalInt reportedWeight,
-        boolean timedOut) {
+        boolean timedOut,
+        String response) {
     /** Creates a result without a latency or a reported weight. */
     public ProbeResult(boolean success, String text, boolean hostResponded) {
-        this(success, text, OptionalLong.empty(), hostResponded, false, OptionalInt.empty(), false);
+        this(success, text, OptionalLong.empty(), hostResponded, false, OptionalInt.empty(), false, "");
     }
 
     /** Creates a result that is not a silent failure. */
@@ -34,27 +36,34 @@ public record ProbeResult(
 
     /** Returns a success that rests only on the absence of a response. */
     public static ProbeResult weakSuccess(String text) {
-        return new ProbeResult(true, "weak: " + text, OptionalLong.empty(), true, true, OptionalInt.empty(), false);
+        return new ProbeResult(true, "weak: " + text, OptionalLong.empty(), true, true, OptionalInt.empty(), false, "");
     }
 
     /** Returns a failure in which the check got no response in time. */
     public static ProbeResult timeout(String text, boolean hostResponded) {
-        return new ProbeResult(false, text, OptionalLong.empty(), hostResponded, false, OptionalInt.empty(), true);
+        return new ProbeResult(false, text, OptionalLong.empty(), hostResponded, false, OptionalInt.empty(), true, "");
     }
 
     /** Returns this result with a response time. */
     public ProbeResult withLatency(long millis) {
-        return new ProbeResult(success, text, OptionalLong.of(millis), hostResponded, weak, reportedWeight, timedOut);
+        return new ProbeResult(
+                success, text, OptionalLong.of(millis), hostResponded, weak, reportedWeight, timedOut, response);
     }
 
     /** Returns this result with the weight that the member reported. */
     public ProbeResult withReportedWeight(OptionalInt weight) {
-        return new ProbeResult(success, text, latencyMillis, hostResponded, weak, weight, timedOut);
+        return new ProbeResult(success, text, latencyMillis, hostResponded, weak, weight, timedOut, response);
+    }
+
+    /** Returns this result with the kind of the server's response, which only a failure records. */
+    public ProbeResult withResponse(String kind) {
+        return new ProbeResult(
+                success, text, latencyMillis, hostResponded, weak, reportedWeight, timedOut, success ? "" : kind);
     }
 
     /** Returns this result with another description. */
     public ProbeResult withText(String other) {
-        return new ProbeResult(success, other, latencyMillis, hostResponded, weak, reportedWeight, timedOut);
+        return new ProbeResult(success, other, latencyMillis, hostResponded, weak, reportedWeight, timedOut, response);
     }
 
     /** Returns the text with the latency, for example {@code 200 in 2 ms}. */

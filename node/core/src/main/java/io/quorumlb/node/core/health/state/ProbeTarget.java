@@ -17,6 +17,7 @@ import java.util.List;
  * @param source the node's local address in the member's segment
  * @param vips the VIPs to probe instead of the member's address, which must all pass; none for most pools
  * @param checksHost true to also test whether the host responds at all, because the member's probes get no response
+ * @param checksPort true if a response that fails the check counts as one only while the service port is open
  */
 public record ProbeTarget(
         int memberId,
@@ -25,14 +26,15 @@ public record ProbeTarget(
         HealthMonitor monitor,
         IpAddress source,
         List<Vip> vips,
-        boolean checksHost) {
+        boolean checksHost,
+        boolean checksPort) {
     public ProbeTarget {
         vips = List.copyOf(vips);
     }
 
     /** Creates a probe of the member's own address. */
     public ProbeTarget(int memberId, long number, MemberKey key, HealthMonitor monitor, IpAddress source) {
-        this(memberId, number, key, monitor, source, List.of(), false);
+        this(memberId, number, key, monitor, source, List.of(), false, false);
     }
 
     /**
@@ -47,7 +49,7 @@ public record ProbeTarget(
     public ProbeTarget at(Vip vip) {
         IpAddress host = ProbeNetwork.host(vip.address().family()).address();
         return new ProbeTarget(
-                memberId, number, new MemberKey(vip.address(), key.port()), monitor, host, List.of(vip), false);
+                memberId, number, new MemberKey(vip.address(), key.port()), monitor, host, List.of(vip), false, false);
     }
 
     /** Returns the address that the socket connects to: the destination, or its stand-in if it is a VIP. */

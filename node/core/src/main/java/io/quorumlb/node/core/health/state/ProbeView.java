@@ -32,8 +32,9 @@ public record ProbeView(
      * @param success true if the member responded as its monitor requires
      * @param weak true if it succeeded only because no rejection arrived
      * @param detail a human-readable result
+     * @param response as in {@link ProbeResult}
      */
-    public record Result(Duration age, Duration took, boolean success, boolean weak, String detail) {}
+    public record Result(Duration age, Duration took, boolean success, boolean weak, String detail, String response) {}
 
     public ProbeView {
         results = List.copyOf(results);
@@ -52,7 +53,8 @@ public record ProbeView(
                                 end.took(),
                                 end.result().success(),
                                 end.result().weak(),
-                                end.result().detail()))
+                                end.result().detail(),
+                                end.result().response()))
                         .toList());
     }
 }
