@@ -12,7 +12,7 @@ from kernelrig.nodes import N1
 from kernelrig.scenario import REQUESTS, Scenario
 from kernelrig.servers import HTTP
 from kernelrig.system import PATIENCE, until
-from kernelrig.traffic import PROTECTED_AFTER_SECONDS, TCP, Connection, Kind, Target
+from kernelrig.traffic import PROTECTED_AFTER_SECONDS, TCP, UDP, Connection, Kind, Response, Target
 
 PORT = 8061
 DIRECTORY = "/run/deploy"
@@ -86,6 +86,35 @@ class Deploys(Scenario):
             connection.send()
             connection.receive()
             self.assertEqual("", connection.failure, connection.name)
+
+    def test_client_with_affinity_has_moved_when_the_command_starts(self) -> None:
+        target, _ = self.service("app", PORT, MEMBERS, members.PORT, affinityTimeoutMillis=600_000)
+        name = traffic.request(NEAR, target).member
+        time.sleep(PROTECTED_AFTER_SECONDS)
+        run = self.start(f"app4/{name}", [name])
+        self.await_drained("app4", name)
+        self.assertEqual(name, traffic.request(NEAR, target).member)
+        until("the command", lambda: self.started(name))
+        self.assertNotEqual(name, traffic.request(NEAR, target).member)
+        self.finish(name)
+        self.assertIn("moved the remaining clients", run.result())
+
+    def test_udp_flow_has_moved_when_the_command_starts(self) -> None:
+        target, _ = self.service("app", PORT, MEMBERS, members.PORT, "UDP")
+        flow = self.enterContext(traffic.connect(NEAR, target, UDP, PATIENCE))
+
+        def responder() -> str:
+            flow.send(b"who\n")
+            return Response.parse(flow.recv(200)).member
+
+        name = responder()
+        run = self.start(f"app4/{name} --deadline 5s", [name])
+        self.await_drained("app4", name)
+        self.assertEqual(name, responder())
+        until("the command", lambda: self.started(name))
+        self.assertNotEqual(name, responder())
+        self.finish(name)
+        self.assertIn("moved the remaining clients", run.result())
 
     def test_rolling_restart_of_nginx_fails_no_request(self) -> None:
         hosts = [self.host(f"server{number}", LAN, 30 + number) for number in (1, 2)]

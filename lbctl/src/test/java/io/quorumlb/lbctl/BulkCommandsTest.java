@@ -165,6 +165,13 @@ class BulkCommandsTest {
                 .answers(
                         "GetCounters",
                         GetCountersResponse.newBuilder().addNodes(counters).build())) {
+            // The connections last for two samples.
+            for (int i = 1; i < 2 * 3; i++) {
+                node.answers(
+                        "GetCounters",
+                        GetCountersResponse.newBuilder().addNodes(counters).build());
+            }
+            node.answers("GetCounters", GetCountersResponse.getDefaultInstance());
             // The fake returns the same counters for each of the three pools: 3 * (1 + 2 + 8).
             CommandResult.at(node, "member drain -l rack=7 --wait gone --timeout 10m")
                     .endsWith(ExitCode.SUCCESS)

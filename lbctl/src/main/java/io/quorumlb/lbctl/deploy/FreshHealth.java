@@ -9,6 +9,8 @@ import io.quorumlb.proto.v1.ProbeOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Checks a member's health by the probes that began after a given moment. The cluster's verdict is not enough: it stays up through a
@@ -30,10 +32,7 @@ final class FreshHealth {
      * @param since the time from the moment until the request for the response was sent
      */
     static Optional<String> obstacle(ExplainMemberResponse member, Duration since) {
-        List<NodeProbes> voters = member.getObserversList().stream()
-                .filter(ObserverView::getCounts)
-                .map(ObserverView::getProbes)
-                .toList();
+        List<NodeProbes> voters = voters(member);
         int needed = Math.clamp(member.getRise(), 1, RESULTS_MAX);
         long passing = member.getMonitor().getType() == MonitorType.MONITOR_TYPE_NONE
                 ? member.getVotesUp()
@@ -54,6 +53,34 @@ final class FreshHealth {
                 .map(probe -> "fails its health check: " + probe.getDetail())
                 .orElseGet(() -> "has passed %d new probe%s on %d of the %d nodes needed"
                         .formatted(needed, needed == 1 ? "" : "s", passing, member.getMajority())));
+    }
+
+    /** Returns true if {@code rise} fresh probes in a row have failed with an accepted response on a majority of the voters. */
+    static boolean responds(ExplainMemberResponse member, Duration since, Predicate<String> accepted) {
+        return voters(member).stream()
+                        .filter(probes -> probes.getResultsList().stream()
+                                        .takeWhile(probe -> isFresh(probe, since)
+                                                && !probe.getResponse().isEmpty()
+                                                && accepted.test(probe.getResponse()))
+                                        .count()
+                                >= Math.clamp(member.getRise(), 1, RESULTS_MAX))
+                        .count()
+                >= member.getMajority();
+    }
+
+    /** Returns the responses with which the member has recently failed its check. */
+    static Stream<String> responses(ExplainMemberResponse member) {
+        return voters(member).stream()
+                .flatMap(probes -> probes.getResultsList().stream())
+                .map(ProbeOutcome::getResponse)
+                .filter(response -> !response.isEmpty());
+    }
+
+    private static List<NodeProbes> voters(ExplainMemberResponse member) {
+        return member.getObserversList().stream()
+                .filter(ObserverView::getCounts)
+                .map(ObserverView::getProbes)
+                .toList();
     }
 
     private static boolean isFresh(ProbeOutcome probe, Duration since) {

@@ -91,6 +91,11 @@ public final class MemberRun implements WriteCommand {
     private String groupBy = "host";
 
     @Option(
+            names = "--selected-only",
+            description = "Do not drain the members of other pools that have a selected member's address and port.")
+    private boolean selectedOnly;
+
+    @Option(
             names = "--resume",
             paramLabel = "RUN",
             description = "Take over the members that a stopped or killed run has not finished.")
@@ -120,23 +125,26 @@ public final class MemberRun implements WriteCommand {
                 var interruption = new Interruption()) {
             // The first requests are not retried, so that a wrong endpoint fails at once.
             var targets = new RunTargets(client);
-            List<MemberStatus> members = select(targets, named, addresses, session);
-            List<MemberPath> paths = members.stream()
-                    .map(status -> Turn.path(status.getMember()))
+            List<MemberStatus> selected = select(targets, named, addresses);
+            List<MemberStatus> sharing = sharingServers(targets, selected, session);
+            List<MemberStatus> members = Stream.concat(selected.stream(), sharing.stream())
+                    .distinct()
                     .toList();
+            List<MemberPath> paths = Turn.paths(members);
+            Set<MemberPath> indirect = Set.copyOf(Turn.paths(sharing));
             String id = cancel.orElseGet(() -> HexFormat.of().toHexDigits(new SecureRandom().nextInt()));
             var cluster = new RunClient(client, id, session.timeout(TIMEOUT_DEFAULT), interruption, session::report);
             if (cancel.isPresent()) {
                 cancel(cluster, members, paths, session);
             } else if (session.isDryRun()) {
-                showTurns(session, members, Turn.of(members, group, targets));
+                showTurns(session, members, Turn.of(members, indirect, group, targets));
             } else {
                 MemberRunStep.Builder claim = cluster.step(RunAction.RUN_ACTION_CLAIM, paths)
                         .setOwner(owner())
                         .setResumes(resume.orElse(""));
                 try {
                     new Rollout(cluster, new RunTargets(cluster), options, interruption, session::report)
-                            .run(paths, claim, group, command);
+                            .run(paths, indirect, claim, group, command);
                 } catch (CommandFailure failure) {
                     // After a signal, the JVM ends as soon as the interruption is closed.
                     failure.lines().forEach(session::report);
@@ -207,9 +215,8 @@ public final class MemberRun implements WriteCommand {
         };
     }
 
-    /** Returns the selected members from their source pools, and warns of other pools that share their servers. */
-    private List<MemberStatus> select(
-            RunTargets targets, Optional<MemberPath> named, Set<String> addresses, Session session) {
+    /** Returns the selected members from their source pools. */
+    private List<MemberStatus> select(RunTargets targets, Optional<MemberPath> named, Set<String> addresses) {
         Optional<String> earlier = resume.or(() -> cancel);
         var request = ListMembersRequest.newBuilder()
                 .setPool(named.map(MemberPath::pool).or(() -> pool).orElse(""))
@@ -229,15 +236,24 @@ public final class MemberRun implements WriteCommand {
                     earlier.map("run %s has no unfinished members: 'lbctl member list' shows the runs"::formatted)
                             .orElse("no member matches: 'lbctl member list -o wide' shows addresses and labels"));
         }
-        if (earlier.isEmpty()) {
-            List<String> others = targets.othersOnSameServers(members);
-            if (!others.isEmpty()) {
-                session.report(
-                        "warning: not selected, but at the same address and port: %s; --host drains a server in all its pools"
-                                .formatted(NameList.of(others)));
-            }
-        }
         return members;
+    }
+
+    /** Returns the members that must be drained with the selected ones, because the command stops their servers too. */
+    private List<MemberStatus> sharingServers(RunTargets targets, List<MemberStatus> members, Session session) {
+        if (resume.isPresent() || cancel.isPresent()) {
+            return members.stream()
+                    .filter(status -> status.getTimers().getClaim().getIndirect())
+                    .toList();
+        }
+        List<MemberStatus> others = selectedOnly ? List.of() : targets.othersOnSameServers(members);
+        if (!others.isEmpty()) {
+            session.report("also draining %s, at the same address and port; --selected-only leaves them in service"
+                    .formatted(NameList.of(Turn.paths(others).stream()
+                            .map(MemberPath::toString)
+                            .toList())));
+        }
+        return others;
     }
 
     private static void cancel(RunClient cluster, List<MemberStatus> members, List<MemberPath> paths, Session session) {

@@ -46,17 +46,22 @@ final class Rollout {
     /**
      * Runs the command for all members.
      *
+     * @param indirect those that only share a server with a selected one
      * @param claim the step that claims them
      * @param group returns equal keys for members that share a turn
      * @throws CommandFailure at the first failure, with the way to continue
      */
     void run(
             List<MemberPath> members,
+            Set<MemberPath> indirect,
             MemberRunStep.Builder claim,
             Function<Member, String> group,
             ExternalCommand command) {
         try {
-            cluster.commit(claim);
+            if (!cluster.commitIfSupported(claim.addAllIndirectMembers(
+                    indirect.stream().map(MemberPath::toString).sorted().toList()))) {
+                cluster.commit(claim.clearIndirectMembers());
+            }
         } catch (CommandFailure failure) {
             // Only a claim whose result is unknown needs to be ended.
             if (failure.code() != ExitCode.UNKNOWN && !interruption.awaitSignal(Duration.ZERO)) {
@@ -69,12 +74,16 @@ final class Rollout {
         begun = true;
         try {
             // Another run may have changed the members while this one waited.
-            List<Turn> turns = Turn.of(targets.current(members), group, targets);
+            List<Turn> turns = Turn.of(targets.current(members), indirect, group, targets);
             begun = !claim.getResumes().isEmpty() || turns.stream().anyMatch(Turn::wasLeftDrained);
-            for (int i = 0; i < turns.size(); i++) {
+            List<Turn> pending = new ArrayList<>(turns);
+            for (int number = 1; !pending.isEmpty(); number++) {
                 interruption.pause(Duration.ZERO);
-                report.accept("run %s, turn %d of %d: %s".formatted(cluster.run(), i + 1, turns.size(), turns.get(i)));
-                perform(turns.get(i), command);
+                // A turn that must wait lets the next one pass, which may return the member that it waits for.
+                boolean passed = pending.size() > 1 && isBlocked(pending.getFirst()) && !isBlocked(pending.get(1));
+                Turn turn = pending.remove(passed ? 1 : 0);
+                report.accept("run %s, turn %d of %d: %s".formatted(cluster.run(), number, turns.size(), turn));
+                perform(turn, command);
             }
         } catch (CommandFailure failure) {
             throw stop(failure);
@@ -82,14 +91,31 @@ final class Rollout {
         report.accept("run %s has finished".formatted(cluster.run()));
     }
 
+    private boolean isBlocked(Turn turn) {
+        try {
+            return cluster.preview(cluster.step(RunAction.RUN_ACTION_DRAIN, turn.paths())
+                            .setMaxConcurrent(Integer.MAX_VALUE))
+                    .isPresent();
+        } catch (CommandFailure failure) {
+            if (failure.code() != ExitCode.FAILURE || failure.rejection().isEmpty()) {
+                throw failure;
+            }
+            // The turn itself deals with a deleted member or a final rejection.
+            return false;
+        }
+    }
+
     private void perform(Turn planned, ExternalCommand command) {
         List<MemberStatus> present = planned.members().stream()
                 .filter(status -> cluster.exists(Turn.path(status.getMember())))
                 .toList();
-        if (present.isEmpty()) {
-            report.accept("skipping %s: deleted meanwhile".formatted(planned));
+        var turn = new Turn(present, planned.indirect());
+        if (turn.selected().isEmpty()) {
+            report.accept("skipping %s: deleted or enabled meanwhile".formatted(planned));
+            // A member that a run left drained keeps its mark.
+            cluster.commit(cluster.step(
+                    turn.wasLeftDrained() ? RunAction.RUN_ACTION_STOP : RunAction.RUN_ACTION_RELEASE, planned.paths()));
         } else {
-            var turn = new Turn(present);
             var runner = new TurnRunner(cluster, targets, options, interruption, report, turn);
             current = Optional.of(turn);
             runner.drain();

@@ -8,23 +8,30 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.run.TimeBudget;
 import io.quorumlb.lbctl.session.ClusterReader;
 import io.quorumlb.lbctl.session.LongLivedClient;
+import io.quorumlb.proto.v1.ClaimPhase;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.DryRunRequest;
 import io.quorumlb.proto.v1.ExplainMemberRequest;
 import io.quorumlb.proto.v1.ExplainMemberResponse;
+import io.quorumlb.proto.v1.MemberClaim;
 import io.quorumlb.proto.v1.MemberRunStep;
 import io.quorumlb.proto.v1.RunAction;
 import io.quorumlb.proto.v1.StepMemberRunRequest;
+import io.quorumlb.proto.v1.WaitForGenerationRequest;
+import io.quorumlb.proto.v1.WaitForGenerationResponse;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** The requests of one run. All of them can be repeated, so it retries them while no node or no leader is available. */
 final class RunClient implements ClusterReader {
     private static final Duration POLL_PERIOD = Duration.ofMillis(250);
+    private static final int INSTALL_POLL_MILLIS = 1000;
     private static final Duration RETRY_PERIOD = Duration.ofSeconds(1);
     private static final Duration REPORT_PERIOD = Duration.ofSeconds(10);
 
@@ -59,13 +66,43 @@ final class RunClient implements ClusterReader {
 
     /** Commits a step, and waits while another run or a guard blocks it. */
     void commit(MemberRunStep.Builder step) {
+        if (tryCommit(step).isPresent()) {
+            await(() -> preview(step).or(() -> tryCommit(step)));
+        }
+    }
+
+    /** Commits a step, or returns the run or guard that blocks it. */
+    Optional<String> tryCommit(MemberRunStep.Builder step) {
         var request = StepMemberRunRequest.newBuilder().setStep(step).build();
-        var dryRun = DryRunRequest.newBuilder().setStepMemberRun(request).build();
-        Supplier<Optional<String>> write =
-                () -> blocker(() -> retry(() -> client.write(stub -> stub.stepMemberRun(request))));
-        if (write.get().isPresent()) {
-            // The dry run keeps the attempts out of the Raft log. Only the write decides.
-            await(() -> blocker(() -> read(stub -> stub.dryRun(dryRun))).or(write));
+        return blocker(() -> retry(() -> client.write(stub -> stub.stepMemberRun(request))));
+    }
+
+    /** Returns the run or guard that would block a step. It keeps repeated attempts out of the Raft log, but only a write decides. */
+    Optional<String> preview(MemberRunStep.Builder step) {
+        var request = DryRunRequest.newBuilder()
+                .setStepMemberRun(StepMemberRunRequest.newBuilder().setStep(step))
+                .build();
+        try {
+            return blocker(() -> read(stub -> stub.dryRun(request)));
+        } catch (CommandFailure failure) {
+            // A node that lags does not have the run's claim yet.
+            if (!hasReason(failure, "STALE")) {
+                throw failure;
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** Commits a step like {@link #commit}; returns false if the cluster's feature level is too low for it. */
+    boolean commitIfSupported(MemberRunStep.Builder step) {
+        try {
+            commit(step);
+            return true;
+        } catch (CommandFailure failure) {
+            if (!hasReason(failure, "FEATURE_LEVEL")) {
+                throw failure;
+            }
+            return false;
         }
     }
 
@@ -126,6 +163,51 @@ final class RunClient implements ClusterReader {
                 .build();
     }
 
+    /** Polls until none of the members has an obstacle, for at most the timeout. */
+    void awaitEach(List<MemberPath> members, Function<MemberPath, Optional<String>> obstacle) {
+        await(() -> firstObstacle(members, obstacle));
+    }
+
+    /** Returns the first obstacle, after its member's path. */
+    static Optional<String> firstObstacle(List<MemberPath> members, Function<MemberPath, Optional<String>> obstacle) {
+        return members.stream()
+                .flatMap(member -> obstacle.apply(member).map(reason -> member + " " + reason).stream())
+                .findFirst();
+    }
+
+    /** Returns false for a response from a node that lags behind the run. */
+    boolean hasReached(ExplainMemberResponse member, ClaimPhase phase) {
+        MemberClaim claim = member.getTimers().getClaim();
+        return claim.getRun().equals(run) && claim.getPhase() == phase;
+    }
+
+    /** Describes the nodes that may forward by an older state of the member than the given one. */
+    Optional<String> installObstacle(ExplainMemberResponse member) {
+        if (member.getGeneration() == 0) {
+            return Optional.empty();
+        }
+        // A fail-open table changes with the revision alone.
+        var request = WaitForGenerationRequest.newBuilder()
+                .setPool(member.getMember().getPool())
+                .setGeneration(member.getGeneration())
+                .setRevision(member.getMember().getRevision())
+                .setTimeoutMillis(INSTALL_POLL_MILLIS)
+                .build();
+        WaitForGenerationResponse response = read(stub -> stub.waitForGeneration(request));
+        if (!response.getProven()) {
+            return Optional.of("has a change that is not verified by "
+                    + response.getMissingList().stream()
+                            .map(node -> "%s (%s)".formatted(node.getNode(), node.getReason()))
+                            .collect(Collectors.joining(", ")));
+        }
+        return response.getMissingList().stream()
+                .filter(node -> node.getMayForward() && hasReached(member, ClaimPhase.CLAIM_PHASE_DRAINED))
+                .findFirst()
+                .map(node ->
+                        "may still get traffic from the switch of the unreachable node %1$s: reconnect or shut down %1$s, or, if no router uses it, run 'lbctl node maintenance on %1$s'"
+                                .formatted(node.getNode()));
+    }
+
     /** Returns false if the member has been deleted. */
     boolean exists(MemberPath member) {
         try {
@@ -168,6 +250,12 @@ final class RunClient implements ClusterReader {
                 interruption.pause(RETRY_PERIOD);
             }
         }
+    }
+
+    private static boolean hasReason(CommandFailure failure, String reason) {
+        return failure.rejection()
+                .filter(rejection -> rejection.reason().equals(reason))
+                .isPresent();
     }
 
     private static boolean hasCode(CommandFailure failure, Status.Code code) {

@@ -2,6 +2,7 @@ package io.quorumlb.lbctl.deploy;
 
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.option.DurationConverter;
+import io.quorumlb.lbctl.session.RemainingConnections;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -26,6 +27,20 @@ final class RunOptions {
             paramLabel = "run|stop",
             description = "Run the command although connections remain at the deadline, or stop. Default: run.")
     OnDeadline onDeadline = OnDeadline.RUN;
+
+    @Option(
+            names = "--idle-time",
+            paramLabel = "TIME",
+            converter = DurationConverter.Hold.class,
+            description = "Time without packets after which connections that are not counted are taken to have ended,"
+                    + " 1s..7d. Set it above your slowest request. Default: 30s.")
+    Duration idleTime = RemainingConnections.QUIET;
+
+    @Option(
+            names = "--cold-standbys",
+            description =
+                    "Do not wait for a standby to respond after the command, because only the primary's server runs.")
+    boolean coldStandbys;
 
     @Option(
             names = "--command-timeout",

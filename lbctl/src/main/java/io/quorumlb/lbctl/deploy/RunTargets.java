@@ -3,8 +3,8 @@ package io.quorumlb.lbctl.deploy;
 import io.quorumlb.lbctl.option.MemberPath;
 import io.quorumlb.lbctl.session.ClusterReader;
 import io.quorumlb.lbctl.session.PagedList;
-import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.ListMembersRequest;
+import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.MemberStatus;
 import io.quorumlb.proto.v1.Pool;
 import java.util.Collection;
@@ -38,25 +38,38 @@ final class RunTargets {
                 .map(MemberPath::pool)
                 .distinct()
                 .sorted()
-                .flatMap(pool ->
-                        list(ListMembersRequest.newBuilder().setPool(pool).build()).stream())
+                .flatMap(pool -> membersOf(pool).stream())
                 .filter(status -> requested.contains(Turn.path(status.getMember())))
                 .toList();
     }
 
-    /** Returns the other enabled members that have the address and port of one of these, apart from linked pools. */
-    List<String> othersOnSameServers(List<MemberStatus> members) {
+    /** Returns the other members that share a server with one of these, each from its source pool. */
+    List<MemberStatus> othersOnSameServers(List<MemberStatus> members) {
         Set<String> servers =
-                members.stream().map(status -> status.getMember().getAddress()).collect(Collectors.toSet());
-        Set<MemberPath> selected =
-                members.stream().map(status -> Turn.path(status.getMember())).collect(Collectors.toSet());
-        return list(ListMembersRequest.getDefaultInstance()).stream()
+                members.stream().flatMap(status -> servers(status.getMember())).collect(Collectors.toSet());
+        Set<MemberPath> selected = Set.copyOf(Turn.paths(members));
+        return current(list(ListMembersRequest.getDefaultInstance()).stream()
                 .map(MemberStatus::getMember)
-                .filter(member -> member.getAdmin() == AdminState.ADMIN_STATE_ENABLED
-                        && servers.contains(member.getAddress())
-                        && !selected.contains(source(Turn.path(member))))
-                .map(member -> Turn.path(member).toString())
-                .toList();
+                .filter(member -> servers.contains(member.getAddress()))
+                .map(Turn::path)
+                .filter(member -> !selected.contains(source(member)))
+                .toList());
+    }
+
+    /** Returns the addresses and ports of a member and of its copies in linked pools. */
+    Stream<String> servers(Member member) {
+        String host = member.getAddress().substring(0, member.getAddress().lastIndexOf(':') + 1);
+        return Stream.concat(
+                Stream.of(member.getAddress()), linked(member.getPool()).map(pool -> host + pool.getPort()));
+    }
+
+    private Stream<Pool> linked(String source) {
+        return pools.values().stream().filter(pool -> pool.getFollow().equals(source));
+    }
+
+    /** Returns the current status of all members of a pool. */
+    List<MemberStatus> membersOf(String pool) {
+        return list(ListMembersRequest.newBuilder().setPool(pool).build());
     }
 
     private MemberPath source(MemberPath member) {
@@ -69,8 +82,7 @@ final class RunTargets {
         return members.stream()
                 .flatMap(member -> Stream.concat(
                         Stream.of(member),
-                        pools.values().stream()
-                                .filter(pool -> pool.getFollow().equals(member.pool()))
+                        linked(member.pool())
                                 .map(Pool::getName)
                                 .sorted()
                                 .map(pool -> new MemberPath(pool, member.member()))))

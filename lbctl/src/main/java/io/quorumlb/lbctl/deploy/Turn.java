@@ -5,39 +5,65 @@ import io.quorumlb.lbctl.option.MemberPath;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.MemberStatus;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
  * The members that are out of service for one execution of the command.
  *
- * @param members not empty, and none of a linked pool
+ * @param members none of a linked pool
+ * @param indirect the members of the run that only share a server with a selected one. The command does not see them
  */
-record Turn(List<MemberStatus> members) {
+record Turn(List<MemberStatus> members, Set<MemberPath> indirect) {
     Turn {
         members = List.copyOf(members);
+        indirect = Set.copyOf(indirect);
     }
 
     /**
      * Groups members into turns, in the order of their pools and names. Turns that take no traffic come first: they cost
      * no capacity, and may return the capacity that the others need. Turns with a primary come last, so that one switchover
-     * is enough.
+     * is enough. Members that share a server also share a turn.
      */
-    static List<Turn> of(List<MemberStatus> members, Function<Member, String> group, RunTargets targets) {
-        return members.stream()
-                .sorted(Comparator.comparing(
-                                (MemberStatus status) -> status.getMember().getPool())
-                        .thenComparing(status -> status.getMember().getName()))
+    static List<Turn> of(
+            List<MemberStatus> members, Set<MemberPath> indirect, Function<Member, String> group, RunTargets targets) {
+        Comparator<Member> order = Comparator.comparing((Member member) -> indirect.contains(path(member)))
+                .thenComparing(Member::getPool)
+                .thenComparing(Member::getName);
+        List<MemberStatus> sorted = members.stream()
+                .sorted(Comparator.comparing(MemberStatus::getMember, order))
+                .toList();
+        // A union-find structure over the servers and the groups.
+        Map<String, String> parents = new HashMap<>();
+        for (MemberStatus status : sorted) {
+            Member member = status.getMember();
+            String own = root(
+                    parents, indirect.contains(path(member)) ? member.getAddress() : "group " + group.apply(member));
+            targets.servers(member).forEach(server -> parents.put(root(parents, server), own));
+        }
+        return sorted.stream()
                 .collect(Collectors.groupingBy(
-                        status -> group.apply(status.getMember()), LinkedHashMap::new, Collectors.toList()))
+                        status -> root(parents, status.getMember().getAddress()),
+                        LinkedHashMap::new,
+                        Collectors.toList()))
                 .values()
                 .stream()
-                .map(Turn::new)
+                .map(together -> new Turn(together, indirect))
                 .sorted(Comparator.comparing(Turn::serves).thenComparing(turn -> turn.hasPrimary(targets)))
                 .toList();
+    }
+
+    private static String root(Map<String, String> parents, String key) {
+        String root = key;
+        while (!parents.getOrDefault(root, root).equals(root)) {
+            root = parents.getOrDefault(root, root);
+        }
+        return root;
     }
 
     static MemberPath path(Member member) {
@@ -50,7 +76,7 @@ record Turn(List<MemberStatus> members) {
     }
 
     private boolean serves() {
-        return members.stream().anyMatch(status -> status.getEffectiveWeight() > 0);
+        return members.stream().anyMatch(SpareCapacity::serves);
     }
 
     private boolean hasPrimary(RunTargets targets) {
@@ -64,13 +90,25 @@ record Turn(List<MemberStatus> members) {
         return members.stream().anyMatch(status -> status.getTimers().getClaim().getDrainedByRun());
     }
 
+    /** Returns the members that the command is run for. */
+    List<Member> selected() {
+        return members.stream()
+                .map(MemberStatus::getMember)
+                .filter(member -> !indirect.contains(path(member)))
+                .toList();
+    }
+
     List<MemberPath> paths() {
+        return paths(members);
+    }
+
+    static List<MemberPath> paths(List<MemberStatus> members) {
         return members.stream().map(status -> path(status.getMember())).toList();
     }
 
     /** Returns the variables that describe this turn to the command. */
     Map<String, String> environment(String run) {
-        Member first = members.getFirst().getMember();
+        Member first = selected().getFirst();
         return Map.of(
                 "LB_RUN", run,
                 "LB_POOL", first.getPool(),
@@ -78,21 +116,17 @@ record Turn(List<MemberStatus> members) {
                 "LB_ADDRESS", first.getAddress(),
                 "LB_HOST", host(first),
                 "LB_PORT", first.getAddress().substring(first.getAddress().lastIndexOf(':') + 1),
-                "LB_MEMBERS", join(" ", member -> path(member).toString()),
-                "LB_HOSTS", join(" ", Turn::host));
+                "LB_MEMBERS", join(member -> path(member).toString()),
+                "LB_HOSTS", join(Turn::host));
     }
 
-    private String join(String separator, Function<Member, String> value) {
-        return members.stream()
-                .map(MemberStatus::getMember)
-                .map(value)
-                .distinct()
-                .collect(Collectors.joining(separator));
+    private String join(Function<Member, String> value) {
+        return selected().stream().map(value).distinct().collect(Collectors.joining(" "));
     }
 
     /** Returns the members' paths. */
     @Override
     public String toString() {
-        return join(", ", member -> path(member).toString());
+        return paths().stream().map(MemberPath::toString).collect(Collectors.joining(", "));
     }
 }

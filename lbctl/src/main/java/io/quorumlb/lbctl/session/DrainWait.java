@@ -20,7 +20,11 @@ final class DrainWait {
 
     DrainWait(ClusterClient client, Console console, List<MemberPath> members) {
         this.connections = new RemainingConnections(
-                client::poll, members, members.size() == 1 ? members.getFirst().toString() : "the selection");
+                client::poll,
+                members,
+                members.size() == 1 ? members.getFirst().toString() : "the selection",
+                RemainingConnections.QUIET,
+                System::nanoTime);
         this.console = console;
     }
 

@@ -1,7 +1,6 @@
 package io.quorumlb.lbctl.session;
 
 import io.quorumlb.lbctl.option.MemberPath;
-import io.quorumlb.lbctl.run.TimeBudget;
 import io.quorumlb.proto.v1.Count;
 import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.GetCountersRequest;
@@ -18,18 +17,25 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
  * Observes the connections of drained members, also in linked pools. Source NAT pools have exact counts, which include
- * idle connections. In other pools, and while a node does not report, a member is free once it has received no packet for {@link #QUIET}.
+ * idle connections. In other pools, and while a node does not report, a member is free after a time without packets in either direction.
  */
 public final class RemainingConnections {
     /** The time without packets after which connections that are not counted are taken to have ended. */
-    static final Duration QUIET = Duration.ofSeconds(30);
+    public static final Duration QUIET = Duration.ofSeconds(30);
+
+    /** Multiplies that time while a connection is known to be open. The count includes clients that have vanished. */
+    private static final int OPEN_QUIET_FACTOR = 4;
 
     /** A count can be this old, so an earlier one may lack connections that began just before the drain. */
     private static final Duration COUNT_AGE_MAX = Duration.ofMillis(2500);
+
+    /** The longest interval between two reads of a switch's counters. */
+    private static final Duration COUNTER_AGE_MAX = Duration.ofSeconds(30);
 
     private static final Duration COUNT_PERIOD = Duration.ofMillis(500);
     private static final Duration COUNTER_PERIOD = Duration.ofSeconds(2);
@@ -38,8 +44,10 @@ public final class RemainingConnections {
     private final String subject;
     private final Set<MemberPath> watched;
     private final Set<String> countedPools;
-    private final TimeBudget settling = new TimeBudget(COUNT_AGE_MAX);
-    private TimeBudget silence = new TimeBudget(QUIET);
+    private final Duration quiet;
+    private final LongSupplier nanoTime;
+    private long startNanos;
+    private long lastPacketNanos;
     private long packets = -1;
 
     /**
@@ -56,8 +64,16 @@ public final class RemainingConnections {
         }
     }
 
-    /** Starts to observe members whose drain has taken effect. */
-    public RemainingConnections(ClusterReader cluster, List<MemberPath> members, String subject) {
+    /**
+     * Starts to observe members whose drain has taken effect.
+     *
+     * @param quiet the time without packets after which connections that are not counted are taken to have ended
+     */
+    public RemainingConnections(
+            ClusterReader cluster, List<MemberPath> members, String subject, Duration quiet, LongSupplier nanoTime) {
+        this.quiet = quiet;
+        this.nanoTime = nanoTime;
+        this.startNanos = nanoTime.getAsLong();
         this.cluster = cluster;
         this.subject = subject;
         this.watched = new LinkedHashSet<>(members);
@@ -75,7 +91,16 @@ public final class RemainingConnections {
 
     /** Returns true once a count can no longer predate the drain. */
     public boolean isSettled() {
-        return !settling.remaining().isPositive();
+        return since(startNanos).compareTo(COUNT_AGE_MAX) >= 0;
+    }
+
+    /** Distrusts the counts from before this moment, because the members could get new connections until now. */
+    public void restart() {
+        startNanos = nanoTime.getAsLong();
+    }
+
+    private Duration since(long nanos) {
+        return Duration.ofNanos(nanoTime.getAsLong() - nanos);
     }
 
     /** Reads the current state. */
@@ -130,26 +155,30 @@ public final class RemainingConnections {
                 .flatMap(request -> cluster.read(stub -> stub.getCounters(request)).getNodesList().stream())
                 .filter(node -> !node.getNode().isEmpty())
                 .toList();
-        List<Count> sent = forwardedCounts(nodes, watched);
-        long now = sent.stream().mapToLong(Count::getPackets).sum();
+        List<MemberCounters> counters = memberCounters(nodes, watched);
+        List<Count> sent = counters.stream().map(MemberCounters::getForwarded).toList();
+        long now = counters.stream()
+                .mapToLong(
+                        of -> of.getForwarded().getPackets() + of.getReturned().getPackets())
+                .sum();
+        // Counters show nothing of the time since their switch was read. A switch that stays unreadable must not block.
+        Duration age = Duration.ofMillis(Math.min(
+                nodes.stream().mapToLong(NodeCounters::getAgeMillis).max().orElse(0), COUNTER_AGE_MAX.toMillis()));
+        String open = describeConnections(nodes, watched);
+        Duration needed = open.isEmpty() ? quiet : quiet.multipliedBy(OPEN_QUIET_FACTOR);
         if (now != packets) {
-            silence = new TimeBudget(QUIET);
+            lastPacketNanos = nanoTime.getAsLong();
             packets = now;
-        } else if (!silence.remaining().isPositive()) {
+        } else if (since(lastPacketNanos).minus(age).compareTo(needed) >= 0
+                && since(startNanos).compareTo(age) >= 0) {
             return new Sample(
                     true,
                     false,
                     "%s has received no packets for %d s%s"
-                            .formatted(subject, QUIET.toSeconds(), unreachableNote(nodes)));
+                            .formatted(subject, needed.toSeconds(), unreachableNote(nodes)));
         }
         return new Sample(
-                false,
-                false,
-                "%s %s%s"
-                        .formatted(
-                                subject,
-                                describeConnections(nodes, watched),
-                                describeTraffic(sent, QUIET.minus(silence.remaining()))));
+                false, false, "%s %s%s".formatted(subject, open, describeTraffic(sent, since(lastPacketNanos))));
     }
 
     /** Returns the start of a message, with the connections that have had packets since the drain; empty if there are none. */
@@ -175,11 +204,10 @@ public final class RemainingConnections {
                                 .sum());
     }
 
-    private static List<Count> forwardedCounts(List<NodeCounters> nodes, Set<MemberPath> watched) {
+    private static List<MemberCounters> memberCounters(List<NodeCounters> nodes, Set<MemberPath> watched) {
         return nodes.stream()
                 .flatMap(node -> node.getMembersList().stream())
                 .filter(of -> watched.contains(new MemberPath(of.getPool(), of.getMember())))
-                .map(MemberCounters::getForwarded)
                 .toList();
     }
 

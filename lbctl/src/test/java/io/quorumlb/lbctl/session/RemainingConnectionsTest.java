@@ -13,8 +13,13 @@ import io.quorumlb.proto.v1.Pool;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RemainingConnectionsTest {
     private static RemainingConnections.Sample sample(int open, String... missingNodes) {
@@ -34,6 +39,10 @@ class RemainingConnectionsTest {
                         .build(),
                 members.build(),
                 GetCountersResponse.getDefaultInstance()));
+        return observe(responses, () -> 0).sample();
+    }
+
+    private static RemainingConnections observe(Deque<Message> responses, LongSupplier nanoTime) {
         var cluster = new ClusterReader() {
             @Override
             @SuppressWarnings("unchecked") // The responses are in the order of the requests.
@@ -41,7 +50,35 @@ class RemainingConnectionsTest {
                 return (R) responses.remove();
             }
         };
-        return new RemainingConnections(cluster, List.of(new MemberPath("web", "be1")), "web/be1").sample();
+        return new RemainingConnections(
+                cluster, List.of(new MemberPath("web", "be1")), "web/be1", RemainingConnections.QUIET, nanoTime);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # replies until | open connections | age of the counters | free after, all in seconds
+            0  | 0 | 0  | 30
+            50 | 0 | 0  | 80
+            0  | 1 | 0  | 120
+            0  | 0 | 20 | 50
+            """)
+    void uncountedMemberIsFreeAfterAnObservedSilence(int repliesUntil, int open, int age, int expected) {
+        Deque<Message> responses = new ArrayDeque<>(List.of(ListPoolsResponse.getDefaultInstance()));
+        var seconds = new AtomicLong(-1);
+        RemainingConnections connections = observe(responses, () -> TimeUnit.SECONDS.toNanos(seconds.get()));
+        do {
+            var counters = GetCountersResponse.newBuilder();
+            var node = counters.addNodesBuilder().setNode("n1").setAgeMillis(age * 1000);
+            node.addLeavingBuilder().setPool("web").setMember("be1").setConnections(open);
+            node.addMembersBuilder()
+                    .setPool("web")
+                    .setMember("be1")
+                    .getReturnedBuilder()
+                    .setPackets(Math.min(seconds.incrementAndGet(), repliesUntil));
+            responses.add(counters.build());
+        } while (!connections.sample().ended());
+
+        assertEquals(expected, seconds.get());
     }
 
     @Test
