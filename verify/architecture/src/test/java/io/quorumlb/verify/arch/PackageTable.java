@@ -148,6 +148,7 @@ final class PackageTable {
                 "consensus.monitor",
                 "consensus.model",
                 "consensus.pool",
+                "consensus.revision",
                 "consensus.machine",
                 "maglev",
                 "net");
