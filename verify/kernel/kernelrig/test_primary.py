@@ -13,7 +13,7 @@ from kernelrig.servers import REDIS
 from kernelrig.system import until
 from kernelrig.traffic import TCP
 
-MONITOR = {"type": "MONITOR_TYPE_TCP", "steps": [r"send INFO replication\r\n", "expect role:master"]}
+MONITOR = {"type": "MONITOR_TYPE_TCP", "steps": [r"send INFO replication\r\nQUIT\r\n", "expect role:master"]}
 
 
 def writes(server: Host) -> int:

@@ -2,25 +2,34 @@
 
 import hashlib
 import json
+import re
 from pathlib import Path
 
 from nsrig.hosts import BALANCERS, GATEWAYS, Host
-from nsrig.system import WORK, Daemon, Json, https, run, until
+from nsrig.system import ROOT, WORK, Daemon, Json, https, run, until
 
 ADMIN_TOKEN = "rig-admin"
 CA = "quorumlb-ca/ca.crt"
+UNIT = ROOT / "packaging/quorumlb-node/lib/systemd/system/quorumlb-node.service"
+# The default of ovs-ctl.
+SWITCH_NICE = -10
 
 
 def call(method: str, request: Json | None = None) -> Json:
     return https(BALANCERS[0].v4, 7403, CA, ADMIN_TOKEN, "POST", f"/quorumlb.v1.ControlService/{method}", request or {})
 
 
+def nice(priority: int) -> list[str]:
+    return ["nice", f"--adjustment={priority}"]
+
+
 def start_switch(host: Host) -> None:
-    Daemon(f"{host.name}-vswitchd").start(host.name, "env", f"OVS_RUNDIR=/run/{host.name}", "ovs-vswitchd", "-vsyslog:off", "--pidfile")
+    Daemon(f"{host.name}-vswitchd").start(host.name, "env", f"OVS_RUNDIR=/run/{host.name}", *nice(SWITCH_NICE), "ovs-vswitchd", "-vsyslog:off", "--pidfile")
 
 
 def start_controller(host: Host) -> None:
-    Daemon(host.name).start(host.name, "lbnode", f"{host.name}.yaml")
+    [priority] = re.findall(r"^Nice=(.*)", UNIT.read_text(), re.MULTILINE)
+    Daemon(host.name).start(host.name, *nice(int(priority)), "lbnode", f"{host.name}.yaml")
 
 
 def start_node(host: Host, settings: Json) -> None:
