@@ -155,6 +155,12 @@ def moved_listener(trial: Trial) -> None:
     ip(CLIENT.name, f"neighbour delete {VIP} dev eth0")
 
 
+def restart(_: Trial) -> None:
+    """The controller of the VIP's owner restarts"""
+    CONTROLLER.stop(signal.SIGTERM)
+    cluster.start_controller(OWNER)
+
+
 WITH_REPLICA = [stall, long_stall, slow_check, busy_host, switchover]
 # Both servers accept writes and pass their checks, so only the load balancer prevents a late write.
-WITH_TWO_PRIMARIES = [promotion, primary_lost, split, slow_revalidator, paused_switch, restored_flows, moved_listener, dead_node]
+WITH_TWO_PRIMARIES = [promotion, primary_lost, split, slow_revalidator, paused_switch, restored_flows, moved_listener, restart, dead_node]

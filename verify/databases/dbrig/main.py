@@ -78,6 +78,7 @@ def main() -> None:
     known = [RECIPES, *EVENTS]
     parser = argparse.ArgumentParser(prog="rig", description=__doc__)
     parser.add_argument("--rounds", type=int, default=1, choices=range(1, 21), metavar="1..20", help="repetitions of each event; default: 1")
+    parser.add_argument("--lbnode", nargs=2, action="append", default=[], metavar=("NODE", "PATH"), help="start a node with another release")
     parser.add_argument("events", nargs="*", default=known, metavar="EVENT", help=f"{', '.join(known)}; default: all")
     arguments = parser.parse_args()
     if unknown := [name for name in arguments.events if name not in known]:
@@ -86,7 +87,7 @@ def main() -> None:
     network.create()
     for database in DATABASES:
         database.start()
-    cluster.start()
+    cluster.start(dict(arguments.lbnode))
     failures = []
     if RECIPES in arguments.events:
         log(RECIPES)

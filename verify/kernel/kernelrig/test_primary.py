@@ -7,7 +7,7 @@ from contextlib import AbstractContextManager, contextmanager, suppress
 from kernelrig import cluster, servers, traffic
 from kernelrig.cluster import VIP4, VIPS
 from kernelrig.network import FAR, LAN, NEAR, Host
-from kernelrig.nodes import N1, N2
+from kernelrig.nodes import N1, N2, NODES
 from kernelrig.scenario import Scenario
 from kernelrig.servers import REDIS
 from kernelrig.system import until
@@ -94,7 +94,9 @@ class SinglePrimary(Scenario):
         self.assert_fenced(killed("quorumlb-node", "ovs-vswitchd"))
 
     def test_restored_flows_and_firewall(self) -> None:
-        N2.shell("ovs-ofctl -O OpenFlow15 --no-stats --no-names dump-flows br-lb > /run/flows; nft list table netdev quorumlb_lease > /run/gate")
+        # ovs-ofctl 3.1 cannot parse its own dump of some flows with a meter. The switch still has those.
+        N2.shell("ovs-ofctl -O OpenFlow15 --no-stats --no-names dump-flows br-lb | grep -v meter: > /run/flows")
+        N2.shell("nft list table netdev quorumlb_lease > /run/gate")
         self.assert_fenced(stopped("quorumlb-node"), "ovs-ofctl -O OpenFlow15 --bundle add-flows br-lb /run/flows"
                            " && nft delete table netdev quorumlb_lease && nft -f /run/gate")
 
@@ -116,3 +118,19 @@ class SinglePrimary(Scenario):
 
         self.doCleanups()
         until("the removal of the gate", lambda: "lease" not in N2.shell("ip link; nft list tables"), interval=1)
+
+
+class Conversion(Scenario):
+    def test_primary_keeps_its_session_through_a_conversion_and_a_new_lease(self) -> None:
+        server = self.host("server1", LAN, 31)
+        self.enterContext(servers.redis(server))
+        target, _ = self.service("redis", REDIS, [server], REDIS, monitor=MONITOR)
+        until("a cluster without the gate", lambda: all("lease" not in node.shell("ip link") for node in NODES), interval=1)
+        # The guest's clock does not depend on the host's load. This allows two retransmissions.
+        connection = self.enterContext(traffic.connect(NEAR, target, TCP, 1))
+        for field, value in ("singlePrimary", True), ("leaseMillis", 10_000), ("leaseMillis", 2_000), ("singlePrimary", False):
+            N1.call("UpdatePool", {"pool": {"name": "redis4", field: value}, "updateMask": field})
+            for _ in range(60):
+                connection.sendall(b"PING\r\n")
+                self.assertEqual(b"+PONG\r\n", connection.recv(4096))
+                time.sleep(0.05)

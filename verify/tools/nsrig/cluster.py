@@ -27,12 +27,12 @@ def start_switch(host: Host) -> None:
     Daemon(f"{host.name}-vswitchd").start(host.name, "env", f"OVS_RUNDIR=/run/{host.name}", *nice(SWITCH_NICE), "ovs-vswitchd", "-vsyslog:off", "--pidfile")
 
 
-def start_controller(host: Host) -> None:
+def start_controller(host: Host, lbnode: str = "lbnode") -> None:
     [priority] = re.findall(r"^Nice=(.*)", UNIT.read_text(), re.MULTILINE)
-    Daemon(host.name).start(host.name, *nice(int(priority)), "lbnode", f"{host.name}.yaml")
+    Daemon(host.name).start(host.name, *nice(int(priority)), lbnode, f"{host.name}.yaml")
 
 
-def start_node(host: Host, settings: Json) -> None:
+def start_node(host: Host, lbnode: str, settings: Json) -> None:
     sockets = f"/run/{host.name}"
     Path(sockets).mkdir()
     ovs = ["env", f"OVS_RUNDIR={sockets}"]
@@ -52,17 +52,17 @@ def start_node(host: Host, settings: Json) -> None:
                    "clientCa": f"{WORK}/{CA}", "tokens": f"{WORK}/tokens"},
         **settings,
     }, indent=2))
-    run("lbnode", "setup", f"{host.name}.yaml", host=host.name)
-    start_controller(host)
+    run(lbnode, "setup", f"{host.name}.yaml", host=host.name)
+    start_controller(host, lbnode)
 
 
-def start(**settings: object) -> None:
-    """Starts the nodes, with further settings for their node.yaml."""
+def start(programs: dict[str, str] | None = None, **settings: object) -> None:
+    """Starts the nodes, some with another lbnode, and with further settings for their node.yaml."""
     run("lbctl", "ca", "init")
     run("lbctl", "ca", "issue", "lb", "--for", "node", "--address", ",".join(host.v4 for host in BALANCERS))
     (WORK / "tokens").write_text(f"admin admin {hashlib.sha256(ADMIN_TOKEN.encode()).hexdigest()}\n")
     for host in BALANCERS:
-        start_node(host, settings)
+        start_node(host, (programs or {}).get(host.name, "lbnode"), settings)
     # lbctl's default endpoint.
     Path("/run/quorumlb").symlink_to(BALANCERS[0].name)
     segment = {"name": "lan", "prefix": "10.20.0.0/16", "prefix6": "fd00:20::/64", "router": "10.20.0.1", "router6": "fd00:20::1",

@@ -76,7 +76,12 @@ final class LoggedEvents {
         if (argument.equals("hold.code()")) {
             return Stream.concat(
                             Stream.of(Guard.values()).map(Guard::code),
-                            Stream.of(Hold.PANIC, Hold.INTERVAL, Hold.SECOND_PRIMARY, Hold.UNFENCED_NODE))
+                            Stream.of(
+                                    Hold.PANIC,
+                                    Hold.INTERVAL,
+                                    Hold.SECOND_PRIMARY,
+                                    Hold.NO_SUCCESSOR,
+                                    Hold.UNFENCED_NODE))
                     .filter(code -> !new Hold(code, "").isTransient())
                     .toList();
         }

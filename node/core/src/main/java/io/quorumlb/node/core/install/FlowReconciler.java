@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.install;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.node.core.forwarding.LeaseIntent;
 import io.quorumlb.node.core.forwarding.SwitchIntents;
 import io.quorumlb.node.core.install.state.RevisionState;
 import io.quorumlb.node.core.install.state.SwitchComparison;
@@ -139,7 +140,13 @@ public final class FlowReconciler {
                 .comparison()
                 .attempt()
                 .flatMap(SwitchComparison.Attempt::pools)
+                .filter(_ -> !awaitsLeaseGate(step))
                 .ifPresentOrElse(pools -> requestPoolDump(step, pools), () -> requestFullDump(step));
+    }
+
+    /** The host adds the gate's port before a change, and only a full dump lists ports. Requests are dropped until then. */
+    private static boolean awaitsLeaseGate(StepContext step) {
+        return LeaseIntent.isNeeded(step.log().cluster(), step.datapath()) && !LeaseIntent.hasPort(step.datapath());
     }
 
     /**
