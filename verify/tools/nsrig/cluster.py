@@ -24,7 +24,8 @@ def nice(priority: int) -> list[str]:
 
 
 def start_switch(host: Host) -> None:
-    Daemon(f"{host.name}-vswitchd").start(host.name, "env", f"OVS_RUNDIR=/run/{host.name}", *nice(SWITCH_NICE), "ovs-vswitchd", "-vsyslog:off", "--pidfile")
+    command = *nice(SWITCH_NICE), "ovs-vswitchd", "-vsyslog:off", "--pidfile"
+    Daemon(f"{host.name}-vswitchd").start(host.name, "env", f"OVS_RUNDIR=/run/{host.name}", *command)
 
 
 def start_controller(host: Host, lbnode: str = "lbnode") -> None:

@@ -222,6 +222,18 @@ class SinglePrimaryClusterTest {
     }
 
     @Test
+    void leaseHoldsWhileTheSwitchDoesNotRespond() {
+        convert();
+        NodeDriver node = sim.node(N3);
+        node.muted.add(NodeEffect.ReadSwitch.class);
+        node.deliver(new NodeEvent.SwitchFailed("no response"));
+
+        sim.run(Duration.ofSeconds(10));
+        assertTrue(node.state().datapath().snapshot().isEmpty());
+        assertEquals(List.of(), node.logged("no lease"));
+    }
+
+    @Test
     void eachPoolKeepsItsLeaseForItsOwnLength() {
         convert();
         setLease(10);

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Renews the lease under which the kernel forwards to the primaries of single-primary pools. A renewal starts its clocks,
@@ -112,7 +113,7 @@ public final class PrimaryLease {
 
     private static boolean isOverdue(StepContext step) {
         LeaseState lease = lease(step);
-        return lease.requested().lengths().values().stream()
+        return Stream.concat(Stream.of(PoolTimeout.LEASE_DEFAULT), lease.requested().lengths().values().stream())
                 .allMatch(length -> step.now.reached(lease.startedAt().plus(length)));
     }
 
