@@ -157,8 +157,7 @@ def moved_listener(trial: Trial) -> None:
 
 def restart(_: Trial) -> None:
     """The controller of the VIP's owner restarts"""
-    CONTROLLER.stop(signal.SIGTERM)
-    cluster.start_controller(OWNER)
+    cluster.restart_controller(OWNER)
 
 
 WITH_REPLICA = [stall, long_stall, slow_check, busy_host, switchover]

@@ -11,6 +11,7 @@ from dbrig.databases import DATABASES, MARIADB
 from dbrig.network import DB1, SERVERS
 from dbrig.trial import Result, Trial
 from nsrig import cluster
+from nsrig.hosts import BALANCERS
 from nsrig.system import WORK, run, until
 
 EVENTS = {event.__name__: event for event in (*events.WITH_REPLICA, *events.WITH_TWO_PRIMARIES)}
@@ -78,7 +79,7 @@ def main() -> None:
     known = [RECIPES, *EVENTS]
     parser = argparse.ArgumentParser(prog="rig", description=__doc__)
     parser.add_argument("--rounds", type=int, default=1, choices=range(1, 21), metavar="1..20", help="repetitions of each event; default: 1")
-    parser.add_argument("--lbnode", nargs=2, action="append", default=[], metavar=("NODE", "PATH"), help="start a node with another release")
+    parser.add_argument("--lbnode", nargs=2, metavar=("NODE", "PATH"), help="start with an earlier release, and upgrade all other nodes")
     parser.add_argument("events", nargs="*", default=known, metavar="EVENT", help=f"{', '.join(known)}; default: all")
     arguments = parser.parse_args()
     if unknown := [name for name in arguments.events if name not in known]:
@@ -87,7 +88,12 @@ def main() -> None:
     network.create()
     for database in DATABASES:
         database.start()
-    cluster.start(dict(arguments.lbnode))
+    old_node, lbnode = arguments.lbnode or ("", "lbnode")
+    cluster.start(lbnode)
+    for node in BALANCERS:
+        if old_node not in ("", node.name):
+            cluster.restart_controller(node)
+    balancers.await_convergence()
     failures = []
     if RECIPES in arguments.events:
         log(RECIPES)

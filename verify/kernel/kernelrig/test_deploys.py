@@ -59,7 +59,7 @@ class Deploys(Scenario):
     def test_command_waits_for_idle_connections_and_starts_when_the_last_one_closes(self) -> None:
         name = MEMBERS[0].name
         connections = self.idle_connections(self.service("app", PORT, MEMBERS, members.PORT)[:1], name)
-        run = self.start(f"app4/{name}", [name])
+        run = self.start(f"app4/{name} --selected-only", [name])
         self.await_drained("app4", name)
         time.sleep(IDLE_SECONDS)
         self.assertFalse(self.started(name))

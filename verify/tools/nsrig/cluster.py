@@ -3,6 +3,7 @@
 import hashlib
 import json
 import re
+import signal
 from pathlib import Path
 
 from nsrig.hosts import BALANCERS, GATEWAYS, Host
@@ -33,6 +34,12 @@ def start_controller(host: Host, lbnode: str = "lbnode") -> None:
     Daemon(host.name).start(host.name, *nice(int(priority)), lbnode, f"{host.name}.yaml")
 
 
+def restart_controller(host: Host) -> None:
+    """Restarts a controller with the lbnode of this checkout."""
+    Daemon(host.name).stop(signal.SIGTERM)
+    start_controller(host)
+
+
 def start_node(host: Host, lbnode: str, settings: Json) -> None:
     sockets = f"/run/{host.name}"
     Path(sockets).mkdir()
@@ -57,13 +64,13 @@ def start_node(host: Host, lbnode: str, settings: Json) -> None:
     start_controller(host, lbnode)
 
 
-def start(programs: dict[str, str] | None = None, **settings: object) -> None:
-    """Starts the nodes, some with another lbnode, and with further settings for their node.yaml."""
+def start(lbnode: str = "lbnode", **settings: object) -> None:
+    """Starts the nodes, with further settings for their node.yaml."""
     run("lbctl", "ca", "init")
     run("lbctl", "ca", "issue", "lb", "--for", "node", "--address", ",".join(host.v4 for host in BALANCERS))
     (WORK / "tokens").write_text(f"admin admin {hashlib.sha256(ADMIN_TOKEN.encode()).hexdigest()}\n")
     for host in BALANCERS:
-        start_node(host, (programs or {}).get(host.name, "lbnode"), settings)
+        start_node(host, lbnode, settings)
     # lbctl's default endpoint.
     Path("/run/quorumlb").symlink_to(BALANCERS[0].name)
     segment = {"name": "lan", "prefix": "10.20.0.0/16", "prefix6": "fd00:20::/64", "router": "10.20.0.1", "router6": "fd00:20::1",

@@ -21,6 +21,7 @@ import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.LeaseUpdate;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.install.state.LeaseState;
 import io.quorumlb.node.core.report.ServiceHealth;
@@ -28,9 +29,11 @@ import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.flow.SwitchPort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -231,6 +234,21 @@ class SinglePrimaryClusterTest {
         sim.run(Duration.ofSeconds(10));
         assertTrue(node.state().datapath().snapshot().isEmpty());
         assertEquals(List.of(), node.logged("no lease"));
+    }
+
+    @Test
+    void nodeWithoutTheGateReportsThatOnlyAfterTheTimeToCreateIt() {
+        NodeDriver node = sim.node(N3);
+        SwitchPort gate = Objects.requireNonNull(node.ovs.ports.remove(LeaseUpdate.SWITCH_PORT));
+        sim.run(Duration.ofSeconds(3));
+        convert();
+        sim.run(Duration.ofSeconds(3));
+        assertEquals(List.of(), node.logged("no lease"));
+
+        cluster.awaitMovedFrom(OF_N3, N3, LIMIT);
+        assertEquals(Set.of(APP), lease(N3).lapsed());
+        node.ovs.ports.put(gate.name(), gate);
+        sim.until(() -> service().state() == ServiceHealth.State.SERVING, LIMIT);
     }
 
     @Test

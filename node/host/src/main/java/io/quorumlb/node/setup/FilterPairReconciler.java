@@ -77,7 +77,7 @@ public final class FilterPairReconciler implements AutoCloseable {
 
     /** Adds the ports for their first use at once, so that the flow dump after an install has them. */
     public void beforeInstall() {
-        if (!active && demand.get() == Demand.PORTS_MISSING) {
+        if (error.isEmpty() && demand.get() == Demand.PORTS_MISSING) {
             reconcile();
         }
     }

@@ -31,6 +31,9 @@ public final class PrimaryLease {
 
     private static final Duration RETRY = Duration.ofMillis(100);
 
+    /** The additional time for a node's first lease, which waits for the veth pair and the first flows. */
+    private static final Duration GATE_SETUP = Duration.ofSeconds(7);
+
     /** Three of the switch's revalidation periods. */
     private static final Duration REVALIDATION = Duration.ofMillis(1500);
 
@@ -51,9 +54,10 @@ public final class PrimaryLease {
             return;
         }
         if (lease(step).validFrom().isEmpty()) {
+            boolean createsGate = step.datapath().snapshot().isPresent() && !LeaseIntent.hasPort(step.datapath());
             step.setLease(lease(step)
                     .with()
-                    .validFrom(Optional.of(step.now))
+                    .validFrom(Optional.of(createsGate ? step.now.plus(GATE_SETUP) : step.now))
                     .nextAt(step.now)
                     .build());
         }
