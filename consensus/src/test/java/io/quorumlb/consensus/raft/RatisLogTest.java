@@ -112,7 +112,7 @@ class RatisLogTest {
 
     @Test
     void leadershipIsHandedToTheNodeThatIsNamedOrToAnyOther() throws Exception {
-        try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT).open()) {
+        try (var cluster = TestCluster.withSlowElections(directory).open()) {
             cluster.commit(TestCluster.segment(1));
             TestNode first = cluster.leader();
             for (TestNode follower : cluster.followers()) {

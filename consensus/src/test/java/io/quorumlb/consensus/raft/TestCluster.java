@@ -47,6 +47,24 @@ final class TestCluster implements AutoCloseable {
         settings.forEach(of -> nodes.add(new TestNode(of, tuning, bell)));
     }
 
+    /** Returns a cluster whose leader outlasts a short stall of the host. */
+    static TestCluster withSlowElections(Path directory) {
+        SortedMap<NodeId, String> peers = freePorts();
+        return new TestCluster(
+                RaftTuning.DEFAULT,
+                peers.keySet().stream()
+                        .map(id -> new RaftSettings(
+                                id,
+                                peers,
+                                CLUSTER_ID,
+                                directory.resolve(id.value()),
+                                "",
+                                Duration.ofSeconds(3),
+                                Duration.ofSeconds(6),
+                                LogStart.FOUND))
+                        .toList());
+    }
+
     static RaftSettings settings(NodeId self, SortedMap<NodeId, String> peers, Path directory) {
         return settings(self, peers, directory, CLUSTER_ID);
     }
