@@ -136,7 +136,7 @@ class WitnessTest {
     }
 
     @Test
-    void connectionLimitNeedsTheCountsOfBothHostsUntilOneIsLost() {
+    void connectionLimitFollowsTheHigherCountOfTwoHostsAndHoldsWhenOneIsLost() {
         cluster.log.operator(new Command.UpdatePool(
                 "web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT).and(PoolFields.MEMBER_MAX_CONNECTIONS.to(10))));
         var counts = new OpenConnections(
@@ -151,10 +151,11 @@ class WitnessTest {
                 .full()
                 .contains(1);
         cluster.run(SOON.multipliedBy(2));
-        assertFalse(full.getAsBoolean());
+        assertTrue(full.getAsBoolean());
 
         lose(N2);
-        cluster.until(full, GRACE);
+        cluster.run(GRACE);
+        assertTrue(full.getAsBoolean());
     }
 
     @Test
