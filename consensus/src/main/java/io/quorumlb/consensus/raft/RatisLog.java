@@ -92,6 +92,7 @@ public final class RatisLog implements ReplicatedLog {
     private final DiskMonitor disk;
     private final StalledConnections connections;
     private final IdleSnapshots idleSnapshots;
+    private final MonitorFailures monitorFailures = new MonitorFailures();
     private final QuietSchedule configurationChecks = new QuietSchedule();
     private final ScheduledExecutorService monitor = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("raft-watch").factory());
@@ -229,9 +230,13 @@ public final class RatisLog implements ReplicatedLog {
     private void check() {
         try {
             stateMachine.info().ifPresent(this::check);
+            monitorFailures.onSuccess();
         } catch (RuntimeException e) {
-            events.fail(LogFault.OTHER, "the Raft server monitor failed (%s): restart the node".formatted(e));
-            throw e;
+            if (monitorFailures.onFailure(System.nanoTime())) {
+                events.fail(LogFault.OTHER, "the Raft server monitor failed (%s): restart the node".formatted(e));
+                throw e;
+            }
+            LOG.debug("a check of the Raft server failed and will be repeated", e);
         }
     }
 

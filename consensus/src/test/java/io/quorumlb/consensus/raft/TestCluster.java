@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.raft;
 
 import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Origin;
@@ -111,7 +112,11 @@ final class TestCluster implements AutoCloseable {
         bell.await(
                 () -> agreed().isPresent(),
                 () -> "common leader; "
-                        + running().stream().map(TestNode::leadership).toList());
+                        + running().stream().map(TestNode::leadership).toList() + "; failures: "
+                        + running().stream()
+                                .flatMap(node -> node.events().stream())
+                                .filter(LogEvent.Failed.class::isInstance)
+                                .toList());
         return agreed().orElseGet(() -> running().getFirst());
     }
 
