@@ -172,17 +172,26 @@ final class NodeFaults {
                 new Span(episode.begin(), episode.kind() == Kind.REMOVE_NODE ? from : recovery(node, from))));
     }
 
-    /** A stopped controller hands over. Only another disruption at that time can turn that into the loss of a node. */
+    /**
+     * A stopped controller hands over. That turns into the loss of a node only if another disruption affects the node
+     * itself, the Raft group, the copies of its connections, or every possible successor.
+     */
     private Impairment classifyStop(Impairment stop) {
         if (stop.kind() != Kind.REBOOT_NODE && stop.kind() != Kind.REPLACE_NODE) {
             return stop;
         }
         var handover = new Span(stop.episode().begin(), stop.episode().active());
-        boolean disturbed = impairments.stream()
-                .anyMatch(other -> !other.episode().equals(stop.episode())
+        List<Impairment> others = impairments.stream()
+                .filter(other -> !other.episode().equals(stop.episode())
                         && other.kind() != Kind.TRANSFER_LEADERSHIP
                         && other.kind() != Kind.RENEW_CERTIFICATE
-                        && other.span().overlaps(handover));
+                        && other.span().overlaps(handover))
+                .toList();
+        boolean successor = reports.nodesAt(handover.from()).keySet().stream()
+                .filter(node -> !reports.isWitness(node) && !node.equals(stop.node()))
+                .anyMatch(node -> others.stream().noneMatch(other -> other.node().equals(node)));
+        boolean disturbed = others.stream()
+                .anyMatch(other -> !other.staysInStep() || other.node().equals(stop.node()) || !successor);
         return new Impairment(
                 stop.episode(), disturbed ? Kind.REPLACE_NODE : Kind.REBOOT_NODE, stop.node(), stop.span());
     }

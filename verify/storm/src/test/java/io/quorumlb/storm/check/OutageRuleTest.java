@@ -55,6 +55,7 @@ class OutageRuleTest {
             Supplier<Scenario> stopped = () -> new Scenario().fault(stop, 30, 50, "n2");
 
             assertForbidden(stopped.get().failing(30, 31, Outcome.TIMEOUT));
+            assertForbidden(stopped.get().fault(Kind.MAINTENANCE, 10, 60, "n3").failing(30, 31, Outcome.TIMEOUT));
             assertAllowed(
                     "node fault",
                     stopped.get().fault(Kind.PARTITION_LOG, 20, 31, "n3").failing(30, 31, Outcome.TIMEOUT));
