@@ -14,7 +14,7 @@ MAVEN_TESTS = verify/tools/maven-tests $@
 ALL_SUITES := test test-system test-long test-kernel test-kubernetes test-databases test-certificates test-package test-client
 MAKEFLAGS += --no-print-directory
 BENCH := verify/benchmarks
-.PHONY: help build dev package image dist test-package test-kernel test-kubernetes test-databases test-certificates install-client test-client up down status check format docs test test-system test-all test-long fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-core bench-reconcile bench-api bench-overload bench-node bench-balance bench-vip bench-kubernetes chaos churn soak storms
+.PHONY: help build dev package image dist test-package test-kernel test-kubernetes test-databases test-certificates install-client test-client up down status check format docs site test test-system test-all test-long fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-core bench-reconcile bench-api bench-overload bench-node bench-balance bench-vip bench-kubernetes chaos churn soak storms
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -58,6 +58,9 @@ format: ## format the Java sources
 
 docs: target/versions ## regenerate docs/reference from the code
 	@TESTS='*ReferenceTest' $(MAVEN_TESTS) -Dquick -Dgenerated.update=true
+
+site: ## build the documentation with MkDocs in target/site, without root
+	@packaging/site/build
 
 # The lab runs the packaged programs, so they are built before any test starts. The modules compile mostly one
 # after another, so the linters and the format check get the idle CPU time.

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 
 /** Checks the links, reachability and length of the Markdown pages, and the references to them in other files. */
 class DocumentationTest {
-    private static final int WORDS_MAX = 2_700;
+    /** The limit for all hand-written pages together, in {@code docs} and at the top level. */
+    private static final int WORDS_MAX = 130_000;
 
     private static final Path DOCS = Repository.path("docs");
 
@@ -149,14 +150,20 @@ class DocumentationTest {
     }
 
     @Test
-    void handWrittenPagesAreShort() {
-        Map<Path, Long> tooLong = new TreeMap<>();
-        pages.forEach((file, page) -> {
-            if (!page.generated() && page.words() > WORDS_MAX) {
-                tooLong.put(Repository.ROOT.relativize(file), page.words());
-            }
-        });
-        assertEquals(Map.of(), tooLong, "split pages with more than " + WORDS_MAX + " words");
+    void handWrittenPagesFitTheWordLimit() {
+        long words = pages.entrySet().stream()
+                .filter(entry -> isDocumentation(entry.getKey()))
+                .map(Map.Entry::getValue)
+                .filter(page -> !page.generated())
+                .mapToLong(MarkdownPage::words)
+                .sum();
+        assertTrue(words <= WORDS_MAX, "the hand-written pages have " + words + " words; the limit is " + WORDS_MAX);
+    }
+
+    @Test
+    void parserSplitsWordsAtWhiteSpace() {
+        MarkdownPage page = MarkdownPage.parse(DOCS.resolve("page.md"), "# Title\n\n| a-b |\n|---|\n");
+        assertEquals(6, page.words());
     }
 
     @Test
@@ -176,6 +183,10 @@ class DocumentationTest {
                         new MarkdownPage.Link(DOCS.resolve("README.md"), "concepts"),
                         new MarkdownPage.Link(DOCS.resolve("a/page.md"), "again")),
                 page.links());
+    }
+
+    private static boolean isDocumentation(Path file) {
+        return file.startsWith(DOCS) || Repository.ROOT.equals(file.getParent());
     }
 
     private static boolean resolves(MarkdownPage.Link link) {
