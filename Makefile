@@ -57,7 +57,7 @@ format: ## format the Java sources
 	@$(MAVEN) -q spotless:apply
 
 docs: target/versions ## regenerate docs/reference from the code
-	@TESTS='*ReferenceTest' $(MAVEN_TESTS) -Dquick -Dgenerated.update=true
+	@TESTS='*ReferenceTest ProtocolDocsTest' $(MAVEN_TESTS) -Dquick -Dgenerated.update=true
 
 site: ## build the documentation with MkDocs in target/site, without root
 	@packaging/site/build

@@ -14,10 +14,12 @@ public final class Manual {
 
     private Manual() {}
 
-    /** Returns the README and every page of the manual, in a stable order. */
+    /** Returns the README, the changelog and every page of the manual, in a stable order. */
     public static List<Path> pages() throws IOException {
-        List<Path> pages =
-                new ArrayList<>(List.of(Repository.path("README.md"), Repository.path("docs/limitations.md")));
+        List<Path> pages = new ArrayList<>();
+        for (String page : List.of("README.md", "CHANGELOG.md", "docs/limitations.md")) {
+            pages.add(Repository.path(page));
+        }
         for (String section : SECTIONS) {
             pages.addAll(pages(section, ""));
         }

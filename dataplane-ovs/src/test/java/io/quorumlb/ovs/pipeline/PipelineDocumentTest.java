@@ -32,7 +32,6 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.intent.Tunnels;
 import io.quorumlb.ovs.pipeline.intent.VipProbes;
-import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.testbed.ClientRateLoop;
 import io.quorumlb.ovs.testbed.DirectFixture;
@@ -51,12 +50,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -95,7 +92,7 @@ class PipelineDocumentTest {
             EmptyPoolFixture.empty(_ -> new EmptyPolicy.Reject()),
             EmptyPoolFixture.empty(EmptyPoolFixture::fallback));
 
-    private static final List<Flow> FLOWS =
+    static final List<Flow> FLOWS =
             INTENTS.stream().flatMap(intent -> Pipeline.flows(intent).stream()).toList();
 
     /** Returns a node with a source NAT pool that has a drained member, and with two source addresses. */
@@ -201,19 +198,6 @@ class PipelineDocumentTest {
                 FlatFixture.intent(
                         node, List.of(TestIntents.listener(1, 7, vip, Traffic.port(Protocol.TCP, 80))), List.of()),
                 segment -> segment.withYielded(new TreeSet<>(List.of(vip))));
-    }
-
-    /** The flows that compare registers have one priority per bit, and are documented by that of bit 0. */
-    private static int documentedPriority(Flow flow) {
-        int table = flow.key().table();
-        return flow.key().priority()
-                - flow.key()
-                        .match()
-                        .term(table == PipelineTable.COMPARISON.id() ? Field.REG2 : Field.REG4)
-                        .filter(_ ->
-                                table == PipelineTable.CLAIM_REVISION.id() || table == PipelineTable.COMPARISON.id())
-                        .map(term -> Long.numberOfTrailingZeros(term.mask()))
-                        .orElse(0);
     }
 
     /** Returns a node that handles clients in segments, limits all listeners, and has one direct pool with a probe. */
@@ -341,61 +325,6 @@ class PipelineDocumentTest {
     }
 
     @Test
-    void eachTableHasOneSection() throws IOException {
-        List<String> expected = Stream.of(PipelineTable.values())
-                .map(table -> "## Table %d: %s".formatted(table.id(), table.name()))
-                .sorted()
-                .toList();
-        assertEquals(
-                expected,
-                document().stream()
-                        .filter(line -> line.startsWith("## Table "))
-                        .sorted()
-                        .toList());
-    }
-
-    @Test
-    void documentedOwnersMatchThePipeline() throws IOException {
-        SortedMap<Integer, String> owners = new TreeMap<>();
-        for (PipelineTable table : PipelineTable.values()) {
-            owners.put(table.id(), "`" + TableOwnershipTest.packageOf(table.owner()) + "`");
-        }
-        SortedMap<Integer, String> documented = new TreeMap<>();
-        for (List<String> row : rows("## Features")) {
-            if (row.get(1).matches("\\d.*")) {
-                for (String range : row.get(1).split(", ", -1)) {
-                    String[] ends = range.split(" to ", -1);
-                    IntStream.rangeClosed(Integer.parseInt(ends[0]), Integer.parseInt(ends[ends.length - 1]))
-                            .forEach(table -> documented.merge(table, row.getFirst(), String::concat));
-                }
-            }
-        }
-        assertEquals(owners, documented);
-    }
-
-    @Test
-    void documentedFlowsMatchThePipeline() throws IOException {
-        for (PipelineTable table : PipelineTable.values()) {
-            SortedSet<String> documented = new TreeSet<>();
-            rows("## Table %d: %s".formatted(table.id(), table.name())).stream()
-                    .filter(row -> row.getFirst().matches("\\d+"))
-                    .forEach(row -> documented.add(row.get(0) + " " + row.get(1)));
-            SortedSet<String> real = new TreeSet<>();
-            FLOWS.stream()
-                    .filter(flow -> flow.key().table() == table.id())
-                    .forEach(flow -> real.add(documentedPriority(flow) + " " + kind(flow)));
-            assertEquals(real, documented, table.name());
-        }
-    }
-
-    private static Cookie.Kind kind(Flow flow) {
-        return Stream.of(Cookie.Kind.values())
-                .filter(kind -> Cookie.isKind(flow.cookie(), kind))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    @Test
     void documentedRegisterUseMatchesThePipeline() throws IOException {
         List<List<String>> rows = rows("## Registers");
         List<Field> registers = List.of(Field.REG0, Field.REG1, Field.REG2, Field.REG3, Field.REG4, Field.REG5);
@@ -433,17 +362,5 @@ class PipelineDocumentTest {
                     case Action.Move move -> move.destination() == register;
                     default -> false;
                 });
-    }
-
-    @Test
-    void documentedCookieKindsMatchTheCode() throws IOException {
-        List<String> expected = Stream.of(Cookie.Kind.values())
-                .map(kind -> "0x%02x %s".formatted(kind.code(), kind.name()))
-                .toList();
-        List<String> documented = rows("## Cookies").stream()
-                .filter(row -> row.getFirst().startsWith("0x"))
-                .map(row -> row.get(0) + " " + row.get(1))
-                .toList();
-        assertEquals(expected, documented);
     }
 }

@@ -32,7 +32,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Checks in the compiled classes that each table has one owner, and that its priorities are declared in one place. */
@@ -44,7 +43,7 @@ class TableOwnershipTest {
     private static final List<Use> USES = new ArrayList<>();
 
     /** A constant of type {@link Priority}. */
-    private record Declaration(Class<?> holder, String name, Priority priority) {
+    record Declaration(Class<?> holder, String name, Priority priority) {
         @Override
         public String toString() {
             return holder.getSimpleName() + "." + name;
@@ -58,8 +57,15 @@ class TableOwnershipTest {
         }
     }
 
-    @BeforeAll
-    static void readClasses() throws IOException, ReflectiveOperationException, URISyntaxException {
+    static {
+        try {
+            readClasses();
+        } catch (IOException | ReflectiveOperationException | URISyntaxException e) {
+            throw new IllegalStateException("cannot read the pipeline's classes", e);
+        }
+    }
+
+    private static void readClasses() throws IOException, ReflectiveOperationException, URISyntaxException {
         Path classes = Path.of(Pipeline.class
                 .getProtectionDomain()
                 .getCodeSource()
@@ -102,7 +108,7 @@ class TableOwnershipTest {
         return ROOT + "." + packageOf(feature);
     }
 
-    private static List<Declaration> declarationsOf(PipelineTable table) {
+    static List<Declaration> declarationsOf(PipelineTable table) {
         return DECLARATIONS.stream()
                 .filter(declared -> declared.priority.table() == table)
                 .toList();

@@ -2,126 +2,218 @@ package io.quorumlb.simulation;
 
 /** The invariants that must hold after every event, under any fault. */
 enum Invariant {
-    /**
-     * A pool's generation number has one digest on every node at all times, and its definition builds to that digest.
-     */
+    /** A generation number has one digest on all nodes at all times, and its definition builds to that digest. */
     ONE_DIGEST_PER_GENERATION,
-    /** Generation numbers increase by exactly one. */
+    /** Generation numbers increase by one, on each node and across the cluster. */
     GENERATIONS_ARE_CONSECUTIVE,
-    /** Every node has the same state at the same index. */
+    /** All nodes have the same state at the same index. */
     ONE_HISTORY,
-    /** A node installs only committed generations. */
+    /**
+     * The marker and the table that a node installs belong to a committed generation. That generation was current on
+     * the node within the last 5 s.
+     */
     ONLY_COMMITTED_IS_INSTALLED,
-    /** A node reports a generation as verified only if the last flow dump showed exactly that generation. */
+    /** {@code CONVERGED} is reported only for the flows in the last dump. The test reads the flows itself. */
     VERIFIED_BY_READ_BACK,
-    /** A revision is reported as verified, and a wait for it succeeds, only if the switch holds it or a later one. */
+    /**
+     * Whenever a node reports a revision as verified, or a wait for it succeeds, the switch holds the listeners, rate
+     * limits, tc filters and generation of that revision or a later one. A switch that was just damaged is exempt.
+     */
     VERIFIED_REVISION_IS_INSTALLED,
-    /** No slot leads to a member that no committed generation made eligible. */
+    /**
+     * No slot leads to a member that no generation made eligible. The fail-open table covers the members enabled at
+     * some point, and is used only if the policy requires it and the pool was empty on that node within the last 5 s.
+     * After convergence every packet follows the table.
+     */
     ONLY_ELIGIBLE_MEMBERS,
     /** A generation admits no member that a write took out of traffic while the generation was in flight. */
     GENERATIONS_UNDO_NO_WRITE,
-    /** Nothing is committed without a connected majority. */
+    /** An entry is first applied only if a majority was recently connected. */
     NO_COMMIT_WITHOUT_QUORUM,
     /**
-     * Health changes a member's eligibility only if a majority of all voters has fresh, consecutive results that agree.
+     * Health changes a member's eligibility only if a majority of all voters had fresh, consecutive results that agree.
+     * The test counts the results itself. Only a pool with a panic threshold admits members without that.
      */
     VERDICT_BY_MAJORITY,
-    /** A serving member's reported weight changes only as far as a majority of all voters has read it. */
+    /**
+     * A serving member's reported weight changes only as far as a majority recently read it. In the profile
+     * {@code weights}, hosts change their weights and one voter reads random ones.
+     */
     WEIGHT_BY_MAJORITY,
-    /** A single dissenting observer causes no generation. */
+    /**
+     * One voter alone changes nothing. Runs with one blind observer or with stale observations have no generation at
+     * all.
+     */
     BLIND_OBSERVER_CHANGES_NOTHING,
-    /** A node that cannot reach the members that the others reach leaves service. */
+    /**
+     * A blind observer is out of service within the sum of the detection time, the grace period and the leader's grant.
+     */
     BLIND_OBSERVER_LEAVES,
-    /** A majority of blind observers does not take a pool down that another voter sees up. */
+    /** Runs with a blind majority and one healthy voter have no generation at all. */
     BLIND_MAJORITY_IS_HELD,
-    /** A pool's algorithm or slot count changes only after every node in service has built the new table. */
+    /**
+     * Before a leader activates another algorithm or slot count, every node in service has built exactly that table.
+     */
     UPGRADE_NEEDS_ALL_NODES,
-    /** An acknowledged write is never lost. */
+    /** On every node, an acknowledged revision was created by the acknowledged command. */
     ACKNOWLEDGED_WRITE_SURVIVES,
-    /** A retried write returns its first result and is not applied again. */
+    /** Every retry of a write returns the revision that the write created. */
     WRITE_APPLIED_ONCE,
-    /** Writes that share Raft log entries are applied in the order in which the leader received them. */
+    /**
+     * Writes that share Raft log entries are applied in arrival order, also when their leader is killed, frozen or
+     * replaced.
+     */
     WRITES_KEEP_THEIR_ORDER,
-    /** A packet whose slot keeps its owner goes to the same member before and after a change. */
+    /** A packet whose slot keeps its owner reaches the same member before and after each change. */
     UNMOVED_SLOTS_KEEP_THEIR_MEMBER,
-    /** The later bundles of a split change affect no packet, so a crash between them is safe. */
+    /**
+     * The later bundles of a split change affect no packet. The simulation splits small changes too, and crashes the
+     * controller between their bundles.
+     */
     FIRST_BUNDLE_CHANGES_ALL_FORWARDING,
-    /** An established connection keeps its member and stays reachable, except for a reason in {@link Exclusions}. */
+    /**
+     * Every packet of an established connection reaches the same socket of the same member, every reply comes from the
+     * VIP, and no controller resets it, unless an exclusion applies. See
+     * {@code docs/internals/protocol/simulated-connections.md#exclusions}.
+     */
     ESTABLISHED_CONNECTIONS_SURVIVE,
-    /** While no node has a fault, every switch has each lasting source NAT connection, and no node reports otherwise. */
+    /**
+     * Ten seconds after the last node fault, every switch has each source NAT connection that is older than a second,
+     * and no node reports an unprotected one, or an unknown number for 3 s.
+     */
     CONNECTIONS_BECOME_PROTECTED,
-    /** A source NAT connection that closes within half a second is never copied. */
+    /** No controller sends a source NAT connection that closed on its own node within 450 ms. */
     SHORT_CONNECTIONS_ARE_NOT_COPIED,
-    /** Both ends of a source NAT connection that the cluster ends get a reset, even if they are idle. */
+    /**
+     * Within 3 s after the cluster ends a source NAT connection, both ends have an exact reset, even if they are idle.
+     * See {@code docs/internals/protocol/simulated-connections.md#source-nat}.
+     */
     ENDED_CONNECTIONS_ARE_RESET,
-    /** The switches never forward to two members of a single-primary pool at the same time. */
+    /**
+     * In the profile {@code primary}, no two switches forward to different members, and no old connection reaches a
+     * former primary once its successor is admitted.
+     */
     NEVER_TWO_PRIMARIES,
     /** A node grants its lease to a primary only after a successful read barrier of the same renewal. */
     LEASE_NEEDS_QUORUM,
-    /** With an affinity timeout, a client's new connections reach the member of its earlier ones. */
+    /** With an affinity timeout, a client's new connection reaches the member of its earlier ones. */
     CLIENTS_KEEP_THEIR_MEMBER,
-    /** Without traffic every handover ends, and the connection tables become empty. */
+    /** Two minutes after the last packet, no handover is open and every connection table is empty. */
     HANDOVERS_END,
 
-    /** A drained or deleted member, or a failed one in a pool that drains those, loses its connections only with its host. */
+    /**
+     * A drained or deleted member, or a failed one with {@code on_failure: drain}, loses its connections only if a
+     * majority recently got no packet from its host. A pool with only UDP listeners is exempt. The lost-minority
+     * scenario checks that a silent host does lose them.
+     */
     RELEASED_ONLY_WHEN_UNREACHABLE,
     /**
-     * After a start or pause, a node changes its switch only from a state at least as new as the Raft log was at that
-     * time.
+     * After a start or pause, a switch is changed only from a state at least as new as the Raft log was at that time,
+     * except to stop dropping unknown connections. See {@code docs/internals/protocol/completeness.md#gaps}.
      */
     NO_STALE_CHANGE_AFTER_PAUSE,
     /**
-     * A node advertises a gateway only if the Raft log assigns it to that node, at an index no older than its last
-     * pause.
+     * The sender of each gateway advertisement owns the gateway at its applied index, which is no older than its last
+     * pause. After convergence only the preferred owner responds for each gateway.
      */
     GATEWAYS_FOLLOW_THE_LOG,
-    /** Only a committed owner answers for a VIP, and it stops only by a commit, also without a quorum. */
+    /**
+     * Only a node that the Raft log made the owner answers for an owned VIP. The owner stops only by a commit or a
+     * fault of its switch, so it keeps answering without a quorum.
+     */
     VIPS_FOLLOW_THE_LOG,
-    /** Within 5 s after a partition only a VIP's owner answers, and it has announced the VIP again. */
+    /**
+     * Once a VIP's owner has reached another switch for 5 s, that switch no longer answers, even without a controller.
+     * After a partition the owner announces the VIP again within those 5 s.
+     */
     ONE_VIP_OWNER_AFTER_HEALING,
-    /** A VIP does not return to a recovered node by itself. */
+    /** A VIP stays with its new owner when the old one has recovered. */
     NO_VIP_FAILBACK,
     /**
-     * No write claims an address that another host answers for. A host that starts to answer for a VIP, gateway or source
-     * address is reported, until it stops.
+     * On every fourth seed, after healing, another host takes addresses. The API rejects a new VIP or source address
+     * while that host has it, and only then. A conflict on a VIP or gateway address in use is reported within 30 s,
+     * also across a controller restart, and no longer 16 s after its end.
      */
     ADDRESS_CONFLICTS_ARE_FOUND,
-    /** A discovered member is drained only after the hold time and while another serves, and the members reach the records. */
+    /**
+     * With {@code --profile connections --clients dns}, SRV records change, rotate and fail. A discovered member was in
+     * a response, is drained only after the hold time and while another member serves, and is deleted only after the
+     * drain time. After healing, the members equal the records.
+     */
     MEMBERS_FOLLOW_DNS,
-    /** A webhook receives every event in order, unless a later message reports it as lost. */
+    /**
+     * A receiver gets every event in order, unless a later message reports it as lost. Member events match the
+     * generations ({@code --clients webhooks}).
+     */
     WEBHOOKS_IN_ORDER_WITHOUT_SILENT_LOSS,
-    /** Foreign flows are never modified. */
+    /** Foreign flows survive every change. */
     FOREIGN_FLOWS_STAY,
-    /** The rate of generations stays bounded. */
+    /** There are at most 60 generations in 10 s, plus one per write. */
     NO_GENERATION_STORM,
-    /** The leader adjusts a pool to its load at most once per second, and all pools at most five times per second. */
+    /** A pool is adjusted to its load at most once per second, and a leader adjusts at most five times per second. */
     ADJUSTMENTS_ARE_PACED,
-    /** A member is full only while at least half of the voters that carry traffic count it near its limit. */
+    /**
+     * A member is full only while at least half of the forwarding voters recently counted over 90 % of its limit. With
+     * {@code --clients load}, operators change both settings, and one voter's counts are random.
+     */
     FULL_BY_QUORUM,
-    /** Least connections evens out a slow member and then rests, and an idle pool returns to its plain weights. */
+    /**
+     * After healing, least connections evens out a slow member and rests within 90 s. An idle pool returns to its plain
+     * weights.
+     */
     LOAD_BECOMES_EVEN,
-    /** No node receives an entry or state above its feature level. */
+    /**
+     * No node applies an entry or state above its feature level. Once only new nodes remain, the cluster reaches their
+     * level.
+     */
     ENTRIES_WITHIN_FEATURE_LEVEL,
-    /** No event makes the core throw, in any state. */
+    /** No event makes the core throw, not even an exception that it contains. */
     CORE_NEVER_THROWS,
-    /** The nodes never all leave service voluntarily. */
+    /**
+     * The committed set of nodes in service is never empty, and the nodes that could serve are never all withdrawn. An
+     * empty pool exempts only the routes of its own listener. An expired lease exempts only its own node's route, and
+     * gives the others 15 s to return to service.
+     */
     ONE_NODE_STAYS_IN_SERVICE,
-    /** While a minority of the nodes is down, the others remove a dead member within the bound. */
+    /** While a minority is lost, the other nodes remove a dead member within the bound. */
     MAJORITY_MAKES_PROGRESS,
-    /** Under steady writes to a slow log, a dead member leaves every switch within the bound and a recovered one returns. */
+    /**
+     * Under 50 writes per second to a Raft log that commits more slowly, a dead member leaves every switch within the
+     * bound and returns when it recovers. The writes go to its own pool or to another.
+     */
     HEALTH_CHANGES_UNDER_WRITE_LOAD,
-    /** A reply's source is the VIP that the client addressed, whichever node the reply passes. */
+    /**
+     * With an old and a new VIP over the same members, a reply's source is the VIP that the client addressed. This
+     * holds for every pair of request and reply nodes, and after the old VIP is deleted.
+     */
     REPLIES_COME_FROM_THE_VIP,
-    /** Overflow is accepted only from its senders, is served like a client's packet, and never overflows again. */
+    /**
+     * Overflow is accepted only from its senders, reaches the same member as a client's packet, and never leaves
+     * through a tunnel fallback.
+     */
     OVERFLOW_ENDS_HERE,
-    /** A service reported as serving is reachable, and one reported as down is not, except for stale reports. */
+    /**
+     * On every node with a listener's current configuration: if the listener is reported {@code serving} or
+     * {@code degraded}, a client packet passes a BGP route and a switch to a member. If it is reported {@code down}, no
+     * packet reaches an eligible member through a node whose controller is reachable and has finished starting. A
+     * report may be stale for at most 8.2 s.
+     */
     STATUS_MATCHES_REACHABILITY,
-    /** A node in maintenance announces nothing after its withdrawal, even across restarts. */
+    /** A node in maintenance never announces its routes again before an operator ends it, even across restarts. */
     MAINTENANCE_LASTS,
-    /** A node renews its route lease only if it has caught up and read its switch since its last pause and change. */
+    /**
+     * After a start, a pause or a change of its switch, a node renews its route lease only once it has caught up with
+     * the Raft log and read the switch again.
+     */
     ROUTE_LEASE_NEEDS_VERIFICATION,
-    /** A witness requests nothing of a switch or the network, and owns no address. */
+    /**
+     * With {@code --profile witness}, the last node is a witness. It requests nothing of a switch or the network, and
+     * owns no VIP or gateway.
+     */
     WITNESS_FORWARDS_NOTHING,
-    /** After all faults have healed, the cluster converges to the correct state within the bound. */
+    /**
+     * After healing there is one leader, and the state, members, verified tables, packet paths and routes are correct
+     * and stay so. No switch keeps a flow of a deleted listener in its listener table.
+     */
     CONVERGES_WITHIN_BOUND
 }

@@ -3,7 +3,9 @@ package io.quorumlb.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.testing.GeneratedFile;
 import io.quorumlb.testing.Repository;
+import io.quorumlb.testing.SourceComments;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -12,12 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +25,17 @@ class ProtocolDocsTest {
     private static final Path ROOT = Repository.ROOT;
     private static final Path PROTOCOL = ROOT.resolve("docs/internals/protocol");
     private static final Pattern NAMED = Pattern.compile("`(\\w+Test)?(?:\\.(\\w+))?`");
-    private static final Pattern ROW = Pattern.compile("^\\| `([A-Z_]+)` \\|", Pattern.MULTILINE);
+
+    private static final String INVARIANTS = """
+            # Simulation invariants
+
+            <!-- Generated from Invariant by ProtocolDocsTest; run 'make docs'. -->
+
+            The [simulation](simulation.md) checks each invariant wherever it can break: at each applied entry, proposed command, flow change and report. An exemption covers only the node and the object of its cause, for a bounded time.
+
+            | Invariant | Check |
+            |---|---|
+            """;
 
     private static final Map<String, Path> TESTS = tests();
 
@@ -73,13 +82,12 @@ class ProtocolDocsTest {
 
     @Test
     void everySimulationInvariantIsDocumented() throws IOException {
-        SortedSet<String> rows = new TreeSet<>();
-        ROW.matcher(Files.readString(PROTOCOL.resolve("simulation-invariants.md")))
-                .results()
-                .forEach(row -> rows.add(row.group(1)));
-        SortedSet<String> invariants =
-                Stream.of(Invariant.values()).map(Enum::name).collect(Collectors.toCollection(TreeSet::new));
-        assertEquals(invariants, rows);
+        var comments = new SourceComments("verify/simulation/src/test/java", "docs/internals/protocol");
+        var page = new StringBuilder(INVARIANTS);
+        for (Invariant invariant : Invariant.values()) {
+            page.append("| `%s` | %s |\n".formatted(invariant.name(), comments.of(invariant)));
+        }
+        GeneratedFile.assertCurrent("docs/internals/protocol/simulation-invariants.md", page.toString());
     }
 
     private static Optional<String> source(String test) throws IOException {

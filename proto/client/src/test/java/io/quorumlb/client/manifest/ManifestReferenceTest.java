@@ -48,8 +48,14 @@ class ManifestReferenceTest {
         try (QuorumlbClient client = cluster.only(1).build()) {
             var _ = client.control()
                     .apply(ApplyRequest.newBuilder().setSite(minimal).build());
-            Site stored =
+            Site exported =
                     client.control().export(ExportRequest.getDefaultInstance()).getSite();
+            // The dev cluster has a segment of its own, whose values are not defaults.
+            var segments = exported.getSegmentsList().stream()
+                    .filter(segment -> segment.getName().equals("s"))
+                    .toList();
+            Site.Builder builder = exported.toBuilder().clearSegments();
+            Site stored = builder.addAllSegments(segments).build();
             GeneratedFile.assertCurrent("docs/reference/manifest.md", ManifestPage.render(comments, minimal, stored));
         } finally {
             cluster.stop();
