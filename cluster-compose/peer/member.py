@@ -17,6 +17,8 @@ from urllib.parse import SplitResult, parse_qs, urlsplit
 
 PORTS = (8080, 8081, 8090, 8091, 8092, 8093, 8094, 8095, 8096, 8100, 8101, 8102, 8103)
 UDP_PORTS = (5353, 5354, 5355)
+SO_RCVBUFFORCE = 33
+RECEIVE_BUFFER_BYTES = 2 << 20
 QUIET = b"quiet"
 DEAF = "/run/deaf"
 IP_PKTINFO = 8  # the socket module has it from Python 3.12
@@ -96,6 +98,11 @@ def echo(sock: socket.socket) -> None:
 
 def datagram_socket(family: socket.AddressFamily, port: int) -> socket.socket:
     sock = socket.socket(family, socket.SOCK_DGRAM | socket.SOCK_NONBLOCK)
+    # The default buffer overflows if this process waits half a second for a CPU, which would look like a loss in a node.
+    try:
+        sock.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, RECEIVE_BUFFER_BYTES)
+    except PermissionError:
+        sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
     if family == socket.AF_INET6:
         sock.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 1)
         sock.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_RECVPKTINFO, 1)
