@@ -10,6 +10,8 @@
 import ipaddress
 import json
 import socket
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -18,6 +20,7 @@ from kernelrig.system import STATE, namespace, run
 # The namespace of the bridges.
 SWITCHES = "switches"
 LINK_DELAY = "100us"
+ETH_P_ALL, SO_RCVBUFFORCE = 3, 33
 # Holds another IPv4 prefix for the nodes' subnet, if a job needs more addresses.
 LAN_PREFIX = STATE / "lan-prefix"
 
@@ -85,6 +88,20 @@ class Host:
         """Returns a socket of this host, in the family of the address."""
         with namespace(self.name):
             return socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET, kind)
+
+    @contextmanager
+    def capture(self) -> Iterator[list[bytes]]:
+        """After the block, the list has the headers of the frames that eth0 has sent and received in it."""
+        frames: list[bytes] = []
+        with namespace(self.name):
+            tap = socket.socket(socket.AF_PACKET, socket.SOCK_RAW | socket.SOCK_NONBLOCK)
+        with tap:
+            tap.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 16 << 20)
+            tap.bind(("eth0", ETH_P_ALL))
+            yield frames
+            with suppress(BlockingIOError):
+                while True:
+                    frames.append(tap.recv(128))
 
     def neighbour(self, address: str) -> str:
         """Returns the MAC address that this host has cached for an address, or an empty string."""

@@ -92,7 +92,9 @@ public enum Feature {
 
     /** The state lists the leases that may outlast a change, and a pool may set its lease's length. */
     FORMER_LEASES(4),
-    /** Least connections may give a member no slots. */
+    /** A node may be a member of a direct pool. */
+    DIRECT_NODE_MEMBERS(4),
+/** Least connections may give a member no slots. */
     SKIPPED_MEMBERS(4),
 
     /** A run keeps the members that an empty pool needs, and starts no panic mode. */

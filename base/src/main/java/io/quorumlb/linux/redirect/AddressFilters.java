@@ -1,5 +1,6 @@
 package io.quorumlb.linux.redirect;
 
+import io.quorumlb.net.MacAddress;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.redirect.SharedInterface.Redirects;
 import io.quorumlb.linux.redirect.TrafficControl.Installed;
@@ -17,9 +18,11 @@ import java.util.SortedSet;
  */
 public final class AddressFilters {
     private final Map<IpAddress, List<Installed>> byAddress = new HashMap<>();
-    private Redirects redirects;
+    private final SortedSet<MacAddress> senders;
+private Redirects redirects;
 
-    AddressFilters(Redirects redirects, List<Installed> installed) {
+    AddressFilters(Redirects redirects, List<Installed> installed, SortedSet<MacAddress> senders) {
+        this.senders = senders;
         this.redirects = redirects;
         installed.forEach(
                 found -> RedirectRules.address(found.filter()).ifPresent(address -> remember(address, found)));
@@ -29,7 +32,12 @@ public final class AddressFilters {
         byAddress.computeIfAbsent(address, _ -> new ArrayList<>()).add(found);
     }
 
-    public Redirects redirects() {
+    /** Returns the senders of {@link SharedInterface#deliverFrom}. */
+    public SortedSet<MacAddress> senders() {
+        return senders;
+    }
+
+public Redirects redirects() {
         return redirects;
     }
 

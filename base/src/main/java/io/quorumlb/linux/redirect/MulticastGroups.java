@@ -27,10 +27,7 @@ public final class MulticastGroups {
     private static final int RTM_GETMULTICAST = 58;
     private static final int IFA_MULTICAST = 7;
     private static final int PREFIX_LENGTH = 128;
-    private static final int IFA_F_NOPREFIXROUTE = 0x200;
     private static final int IFA_F_MCAUTOJOIN = 0x400;
-    /** Marks our groups on an interface that other programs use too. Without a prefix route it has no other effect. */
-    private static final int OWN_METRIC = 7400;
 
     private MulticastGroups() {}
 
@@ -43,7 +40,7 @@ public final class MulticastGroups {
             }
         }
         for (IpAddress group : missing) {
-            add(interfaceName, group, IFA_F_NOPREFIXROUTE, OWN_METRIC);
+            add(interfaceName, group, InterfaceAddresses.IFA_F_NOPREFIXROUTE, InterfaceAddresses.OWN_METRIC);
         }
     }
 
@@ -81,7 +78,7 @@ public final class MulticastGroups {
     }
 
     private static boolean isOwn(InterfaceAddresses.Entry entry) {
-        return entry.multicast() && entry.metric() == OWN_METRIC;
+        return entry.multicast() && entry.metric() == InterfaceAddresses.OWN_METRIC;
     }
 
     /**

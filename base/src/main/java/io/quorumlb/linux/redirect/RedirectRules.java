@@ -29,10 +29,10 @@ import java.util.stream.Stream;
  */
 record RedirectRules(MacAddress mac, int shared, NetworkDevice hostEnd, OptionalInt kernelPort) {
     private static final int ETH_P_ALL = 0x0003;
-    private static final int ETH_P_IP = 0x0800;
+    static final int ETH_P_IP = 0x0800;
     private static final int ETH_P_ARP = 0x0806;
     private static final int ETH_P_8021Q = 0x8100;
-    private static final int ETH_P_IPV6 = 0x86dd;
+    static final int ETH_P_IPV6 = 0x86dd;
     private static final int ETH_P_NSH = 0x894f;
 
     // The two hooks of a qdisc share their u32 tables, so no preference is used twice.
@@ -217,7 +217,16 @@ record RedirectRules(MacAddress mac, int shared, NetworkDevice hostEnd, Optional
                 });
     }
 
-    private List<Match> mac(int offset) {
+    /** Returns the conditions on a frame's source MAC address. */
+    static List<Match> sentBy(MacAddress sender) {
+        return mac(ETH_SOURCE, sender);
+    }
+
+private List<Match> mac(int offset) {
+        return mac(offset, mac);
+    }
+
+    private static List<Match> mac(int offset, MacAddress mac) {
         return List.of(
                 new Match(offset, (int) (mac.value() >>> Short.SIZE), -1),
                 new Match(offset + Integer.BYTES, (int) (mac.value() << Short.SIZE), 0xffff_0000));

@@ -1,5 +1,6 @@
 package io.quorumlb.linux.redirect;
 
+import io.quorumlb.net.MacAddress;
 import io.quorumlb.linux.Errno;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.network.InterfaceAddresses;
@@ -161,11 +162,11 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
                 && present.containsAll(desired)
                 && Set.copyOf(filters(onPort.filters().own())).equals(Set.copyOf(rules.fromPort()))
                 && !MulticastGroups.hasOtherOwn(name, groups(addresses));
-        return new AddressFilters(new Redirects(addresses, exact, ""), own(all));
+        return new AddressFilters(new Redirects(addresses, exact, ""), own(all), DeliveryFilters.senders(all.own()));
     }
 
     private static AddressFilters broken(String problem) {
-        return new AddressFilters(new Redirects(new TreeSet<>(), false, problem), List.of());
+        return new AddressFilters(new Redirects(new TreeSet<>(), false, problem), List.of(), new TreeSet<>());
     }
 
     /**
@@ -236,7 +237,19 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
         }
     }
 
-    /** Repairs the filters for the addresses that have any. */
+    /** Passes the balanced packets of exactly these nodes to the host, even if their destination is redirected. */
+    public void deliverFrom(Collection<MacAddress> senders) throws LinuxException {
+        CHANGING.lock();
+        try {
+            NetworkDevice device = NetworkDevice.read(name);
+            ensureQdisc(new TrafficControl(device));
+            DeliveryFilters.set(device, senders);
+        } finally {
+            CHANGING.unlock();
+        }
+    }
+
+/** Repairs the filters for the addresses that have any. */
     public void repairFilters() throws LinuxException {
         CHANGING.lock();
         try {
@@ -323,7 +336,8 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
         try {
             Optional<NetworkDevice> device = NetworkDevice.find(name);
             if (device.isPresent()) {
-                removeFilters(new TrafficControl(device.get()));
+                DeliveryFilters.set(device.get(), List.of());
+removeFilters(new TrafficControl(device.get()));
                 MulticastGroups.setOwn(name, new TreeSet<>());
             }
         } finally {

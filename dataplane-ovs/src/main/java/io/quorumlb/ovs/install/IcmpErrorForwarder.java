@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.install;
 
+import io.quorumlb.ovs.pipeline.direct.DirectFlows;
+import io.quorumlb.net.BalancedPackets;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
@@ -160,13 +162,17 @@ final class IcmpErrorForwarder {
         boolean direct = pool.forwarding().returnsDirectly();
         IpAddress sender = direct ? error.sender() : member.address();
         int senderPort = direct ? error.senderPort() : memberPort(listener, member, error);
-        return member.mac()
+        List<Action> output = List.of(new Action.Output(segment.port().number()));
+        boolean onNode = pool.forwarding() == Forwarding.DIRECT && member.mac().filter(segment::isNode).isPresent();
+        List<Action> delivery = onNode ? List.of(DirectFlows.MARK_BALANCED, output.getFirst()) : output;
+return member.mac()
+                .filter(_ -> !onNode || error.ttl() > BalancedPackets.TTL)
                 .flatMap(mac -> error.toSender(segment.port().mac(), mac, sender, senderPort))
                 .map(frame -> new OutgoingFrame(
                         frame,
                         pool.forwarding() == Forwarding.TUNNEL
                                 ? TunnelFlows.send(listener.id(), member.id())
-                                : List.of(new Action.Output(segment.port().number()))));
+                                : delivery));
     }
 
     /** Returns the port that the member serves the listener on. */

@@ -178,7 +178,16 @@ public final class IcmpError {
                 port);
     }
 
-    private boolean isIpv4() {
+    /** Returns the TTL or hop limit of the error itself. */
+    public int ttl() {
+        return packet.octet(ttlAt());
+    }
+
+    private int ttlAt() {
+        return ReceivedPacket.ETHERNET_BYTES + (isIpv4() ? 8 : 7);
+    }
+
+private boolean isIpv4() {
         return packet.family() == IpFamily.IPV4;
     }
 
@@ -190,11 +199,10 @@ public final class IcmpError {
             MacAddress from, MacAddress to, int outerAt, int addressAt, int portAt, IpAddress replacement, int port) {
         byte[] out = Arrays.copyOf(frame, packet.end());
         int ip = ReceivedPacket.ETHERNET_BYTES;
-        int ttlAt = ip + (isIpv4() ? 8 : 7);
-        if (packet.octet(ttlAt) <= 1) {
+        if (ttl() <= 1) {
             return Optional.empty();
         }
-        out[ttlAt]--;
+        out[ttlAt()]--;
         put(out, 0, to);
         put(out, 6, from);
         byte[] address = replacement.bytes();

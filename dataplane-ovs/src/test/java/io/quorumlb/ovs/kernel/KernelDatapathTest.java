@@ -11,6 +11,7 @@ import io.quorumlb.ovs.pipeline.affinity.AffinityPacketsTest;
 import io.quorumlb.ovs.pipeline.affinity.ClientLeasePacketsTest;
 import io.quorumlb.ovs.pipeline.claim.OwnedVipPacketsTest;
 import io.quorumlb.ovs.pipeline.direct.DirectPacketsTest;
+import io.quorumlb.ovs.pipeline.direct.NodeMemberPacketsTest;
 import io.quorumlb.ovs.pipeline.filter.SourceFilterPacketsTest;
 import io.quorumlb.ovs.pipeline.fragment.FragmentPacketsTest;
 import io.quorumlb.ovs.pipeline.fragment.SharedPathMtuPacketsTest;
@@ -57,6 +58,7 @@ class KernelDatapathTest {
                 SwitchLifecycleTest.class,
                 OwnedVipPacketsTest.class,
                 DirectPacketsTest.class,
+                NodeMemberPacketsTest.class,
                 ConnectionRatePacketsTest.class,
                 SegmentClientPacketsTest.class),
         HANDOVER(ConnectionTablePacketsTest.class, SweepPacketsTest.class),

@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.testbed;
 
+import java.util.Set;
+import io.quorumlb.linux.network.LoopbackVips;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.linux.conntrack.ConntrackSockets;
@@ -164,7 +166,27 @@ public final class FlatNode implements AutoCloseable {
         }
     }
 
-    /** Sends gratuitous ARP or an unsolicited neighbour advertisement for an address. */
+    /** Gives the host VIPs, as a member of a direct pool. */
+    public void holdVips(List<IpAddress> vips) {
+        host.namespace().run("sysctl", "-qw", "net.ipv4.conf.all.arp_ignore=1", "net.ipv4.conf.all.arp_announce=2");
+        assertEquals(Set.copyOf(vips), host.namespace().call(() -> {
+            for (IpAddress vip : vips) {
+                LoopbackVips.add(vip);
+            }
+            return LoopbackVips.read();
+        }));
+    }
+
+    /** Passes the balanced packets of exactly these nodes to the host. */
+    public void deliverFrom(List<FlatNode> nodes) {
+        List<MacAddress> senders = nodes.stream().map(FlatNode::mac).toList();
+        assertEquals(Set.copyOf(senders), host.namespace().call(() -> {
+            SHARED.deliverFrom(senders);
+            return SHARED.readFilters().senders();
+        }));
+    }
+
+/** Sends gratuitous ARP or an unsolicited neighbour advertisement for an address. */
     public void announce(IpAddress address) throws DatapathException {
         for (AddressFrame frame : AddressFrame.announcements(mac(), address)) {
             datapath().packetOut(FlatFixture.PORT, frame.bytes());

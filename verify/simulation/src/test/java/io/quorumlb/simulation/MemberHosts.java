@@ -39,7 +39,10 @@ final class MemberHosts {
     private final List<Impairment> impairments = new ArrayList<>();
     private final int[] macs = new int[WorldSettings.HOSTS_MAX + 1];
 
-    MemberHosts(SeededRandom dice) {
+    private final int nodeHosts;
+
+    MemberHosts(SeededRandom dice, int nodeHosts) {
+        this.nodeHosts = nodeHosts;
         this.dice = dice;
     }
 
@@ -82,7 +85,7 @@ final class MemberHosts {
     }
 
     MacAddress mac(int host) {
-        return new MacAddress(0x0200_0000_be00L + host + macs[host] * 0x1_0000L);
+        return host <= nodeHosts ? SimTopology.ownMac(new NodeId("n" + host), "p2") : new MacAddress(0x0200_0000_be00L + host + macs[host] * 0x1_0000L);
     }
 
     /** Another machine takes the host's address over. */

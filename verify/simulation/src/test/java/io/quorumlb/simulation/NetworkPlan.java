@@ -12,6 +12,7 @@ import java.util.List;
  * @param modes the modes that operators give the pool; it starts with the first
  * @param connectionRate the listener's initial limit on new connections per second; 0 for none
  * @param witness true if the last node is a witness
+ * @param nodeHosts the number of hosts, from the first on, that are a second address of the node with the same number
  */
 record NetworkPlan(
         boolean flat,
@@ -19,7 +20,7 @@ record NetworkPlan(
         boolean routedHosts,
         List<Forwarding> modes,
         int connectionRate,
-        boolean witness) {
+        boolean witness, int nodeHosts) {
     /** Dedicated links, BGP and NAT: the only plan that every feature level supports. */
     static final NetworkPlan DEDICATED_NAT = new NetworkPlan(false, false, false, List.of(Forwarding.NAT), 0);
 
@@ -38,11 +39,11 @@ record NetworkPlan(
     }
 
     NetworkPlan(boolean flat, boolean ownedVip, boolean routedHosts, List<Forwarding> modes, int connectionRate) {
-        this(flat, ownedVip, routedHosts, modes, connectionRate, false);
+        this(flat, ownedVip, routedHosts, modes, connectionRate, false, 0);
     }
 
     NetworkPlan withWitness() {
-        return new NetworkPlan(flat, ownedVip, routedHosts, modes, connectionRate, true);
+        return new NetworkPlan(flat, ownedVip, routedHosts, modes, connectionRate, true, nodeHosts);
     }
 
     static NetworkPlan drawn(SeededRandom dice) {

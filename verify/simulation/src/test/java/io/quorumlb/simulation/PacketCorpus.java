@@ -1,5 +1,6 @@
 package io.quorumlb.simulation;
 
+import io.quorumlb.net.BalancedPackets;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
@@ -49,7 +50,10 @@ final class PacketCorpus {
                         packet.address(Field.TUN_DST), packet.destinationPort(), mac, Forwarding.TUNNEL));
             }
             if (packet.destination().equals(request.destination())) {
-                return Optional.of(SimTopology.host(mac))
+                return world.lan.nodeAt(departure.port(), mac)
+                        .filter(_ -> packet.get(Field.IP_TTL) == BalancedPackets.TTL)
+                        .map(node -> SimTopology.number(node.id))
+                        .or(() -> Optional.of(SimTopology.host(mac)))
                         .filter(host -> host != 0)
                         .map(host -> new Destination(
                                 world.topology.key(host).address(), packet.destinationPort(), mac, Forwarding.DIRECT));

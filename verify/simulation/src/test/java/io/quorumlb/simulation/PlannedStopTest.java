@@ -183,7 +183,7 @@ class PlannedStopTest {
 
         Site(boolean ownedVip, Forwarding mode, boolean witness) {
             cluster = new ScriptedCluster(WorldSettings.measured(3, 3)
-                    .on(new NetworkPlan(ownedVip, ownedVip, false, List.of(mode), 0, witness)));
+                    .on(new NetworkPlan(ownedVip, ownedVip, false, List.of(mode), 0, witness, 0)));
             world = cluster.world;
         }
 

@@ -16,7 +16,8 @@ enum Profile {
     WEIGHTS,
     CHECKS,
     WITNESS,
-    LARGE;
+    LARGE,
+    NODE_MEMBERS;
 
     WorldSettings settings(long seed, int nodes) {
         return switch (this) {
@@ -29,6 +30,7 @@ enum Profile {
             case CHECKS -> WorldSettings.withOtherChecks(seed, nodes);
             case WITNESS -> WorldSettings.withWitness(seed, nodes);
             case LARGE -> WorldSettings.withNonVoters(seed, nodes);
+            case NODE_MEMBERS -> WorldSettings.withNodeMembers(seed, nodes);
         };
     }
 
@@ -41,8 +43,7 @@ enum Profile {
     List<Minimum> minimums() {
         return switch (this) {
             case ANY, CHECKS, WITNESS, LARGE -> general();
-            case CONNECTIONS ->
-                List.of(
+            case CONNECTIONS, NODE_MEMBERS -> List.of(
                         new ConnectionShare(67),
                         new PerRun(Measure.CONNECTIONS, 120),
                         new PerRun(Measure.THROUGH_FAULT, 50),

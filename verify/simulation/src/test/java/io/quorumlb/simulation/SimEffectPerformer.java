@@ -1,5 +1,6 @@
 package io.quorumlb.simulation;
 
+import java.util.SortedSet;
 import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
@@ -157,8 +158,8 @@ final class SimEffectPerformer {
                 }
             }
             case NodeEffect.ResolveNeighbours(var questions) -> ask(questions);
-            case NodeEffect.RedirectAddresses(String _, var addresses) -> {
-                node.ovs.redirect(addresses);
+            case NodeEffect.RedirectAddresses(String _, var addresses, var local) -> {
+                node.ovs.redirect(addresses, local);
                 later(dice.millis(1, 5), new NodeEvent.NetworkRead(network()));
             }
             case NodeEffect.CorrectNeighbour _, NodeEffect.JoinGroups _ -> {
@@ -288,7 +289,11 @@ final class SimEffectPerformer {
         SortedMap<String, SharedLinkView> shared = new TreeMap<>();
         SimTopology topology = world.topology;
         for (String network : topology.networks()) {
-            var own = new InterfaceAddress(SimTopology.own(node.id, network), SimTopology.ownMac(node.id, network));
+            SortedSet<IpAddress> addresses = new TreeSet<>(List.of(SimTopology.own(node.id, network)));
+            if (SimTopology.number(node.id) <= world.settings.network().nodeHosts()) {
+                addresses.add(topology.key(SimTopology.number(node.id)).address());
+            }
+            var own = new InterfaceAddress(addresses, SimTopology.ownMac(node.id, network), new TreeSet<>());
             interfaces.put(network, own);
             SortedMap<IpAddress, MacAddress> known = new TreeMap<>();
             if (network.equals(topology.uplink())) {
@@ -301,7 +306,7 @@ final class SimEffectPerformer {
             }
             neighbours.put(network, known);
             if (topology.attachment(network).shared()) {
-                shared.put(network, new SharedLinkView(node.ovs.redirected(), true, "", "", own.addresses()));
+                shared.put(network, new SharedLinkView(node.ovs.redirected(), true, "", "", own.addresses(), node.ovs.local(), ""));
             }
         }
         return new NetworkView(interfaces, neighbours).withSharedLinks(shared);

@@ -134,7 +134,7 @@ final class SimLan {
                     .filter(last -> !last.packet().isCopy())
                     .findFirst()
                     .orElse(sent.first());
-            Optional<SimNode> peer = nodeAt(departure.port(), departure.packet().destinationMac());
+            Optional<SimNode> peer = nextSwitch(departure);
             if (peer.isEmpty()) {
                 return Optional.of(departure);
             }
@@ -172,7 +172,7 @@ final class SimLan {
             return;
         }
         for (Verdict.Departure departure : sent.departures()) {
-            Optional<SimNode> peer = nodeAt(departure.port(), departure.packet().destinationMac());
+            Optional<SimNode> peer = nextSwitch(departure);
             boolean relayed = departure.packet().get(Field.IP_TTL) == RELAYED_TTL;
             if (departure.packet().isCopy()) {
                 sendCopy(node, departure);
@@ -220,7 +220,13 @@ final class SimLan {
         return departure.packet().with(Field.IN_PORT, departure.port());
     }
 
-    /** Returns the node with the MAC address on the network that a port leads to. */
+    /** Returns the node whose switch receives a packet; empty if a host does. Only the faults of hosts cut a server off. */
+    Optional<SimNode> nextSwitch(Verdict.Departure departure) {
+        return nodeAt(departure.port(), departure.packet().destinationMac())
+                .filter(node -> !node.ovs.deliversToHost(departure.packet()));
+    }
+
+/** Returns the node with the MAC address on the network that a port leads to. */
     Optional<SimNode> nodeAt(int port, MacAddress mac) {
         return SimTopology.networkAt(port)
                 .flatMap(network -> world.find(new NodeId("n" + (mac.value() & 0xff)))

@@ -1,5 +1,7 @@
 package io.quorumlb.simulation;
 
+import io.quorumlb.net.BalancedPackets;
+import io.quorumlb.node.core.network.state.LocalDelivery;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.ClientRateTag;
 import io.quorumlb.net.IpAddress;
@@ -77,6 +79,7 @@ final class SimSwitch {
     private final SimulatedSwitch model;
     private final List<Flow> foreign = new ArrayList<>();
     private SortedSet<IpAddress> redirected = new TreeSet<>();
+    private LocalDelivery local = LocalDelivery.NONE;
     private final SortedSet<Integer> removedSets = new TreeSet<>();
     private Duration slowness = Duration.ZERO;
     private int cuts;
@@ -399,7 +402,19 @@ final class SimSwitch {
         return redirected;
     }
 
-    void redirect(SortedSet<IpAddress> addresses) {
+    LocalDelivery local() {
+        return local;
+    }
+
+    /** Returns true if the tc filters pass a packet to the host, and the host has its destination. */
+    boolean deliversToHost(Packet packet) {
+        return packet.get(Field.IP_TTL) == BalancedPackets.TTL
+                && local.senders().contains(packet.sourceMac())
+                && local.vips().contains(packet.destination());
+    }
+
+    void redirect(SortedSet<IpAddress> addresses, LocalDelivery delivery) {
+        local = delivery;
         redirected = addresses;
     }
 

@@ -65,7 +65,8 @@ final class SimVipProbe {
         return send(node, Packet.tcp(PORT.number(), PORT.mac(), PORT.mac(), host, SOURCE_PORT, vip.standIn(), port))
                 .filter(out ->
                         isForMember(out.packet()) && out.packet().destination().equals(vip.address()))
-                .flatMap(this::reply)
+                .filter(out -> world.lan.nextSwitch(out).isEmpty())
+.flatMap(this::reply)
                 .filter(back -> back.port() == PORT.number()
                         && back.packet().source().equals(vip.standIn())
                         && back.packet().destination().equals(host))

@@ -64,7 +64,7 @@ final class World {
         this.gossip = new SimNetwork(dice.fork("gossip"));
         this.logLinks = new SimNetwork(dice.fork("log links"));
         this.sourceNatLinks = new SimNetwork(dice.fork("source NAT links"));
-        this.hosts = new MemberHosts(dice.fork("hosts"));
+        this.hosts = new MemberHosts(dice.fork("hosts"), settings.network().nodeHosts());
         this.weights = new ReportingHosts(this, new SeededRandom(settings.seed()).fork("reported weights"));
         this.loadScenario = new LoadScenario(this);
         this.mischief = new BugInjector(this, planted);

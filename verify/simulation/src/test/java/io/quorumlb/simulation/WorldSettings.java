@@ -222,7 +222,13 @@ record WorldSettings(
                 Duration.ZERO);
     }
 
-    /** Returns a usual world in which crashes lose unsynced writes. The bound for write load assumes no disk delay. */
+    /** Returns a world with connections whose direct pool has members on n1 and n2. Every third seed has a witness. */
+    static WorldSettings withNodeMembers(long seed, int nodes) {
+        return withConnections(seed, nodes)
+                .on(new NetworkPlan(true, seed % 4 != 0, false, List.of(Forwarding.DIRECT), 0, seed % 3 == 0, 2));
+    }
+
+/** Returns a usual world in which crashes lose unsynced writes. The bound for write load assumes no disk delay. */
     static WorldSettings withPowerLosses(long seed, int nodes) {
         WorldSettings usual = drawn(seed, nodes);
         return new WorldSettings(
@@ -339,7 +345,7 @@ record WorldSettings(
                 1,
                 false,
                 usual.load,
-                new NetworkPlan(flat, flat && dice.percent(80), false, List.of(Forwarding.SOURCE_NAT), 0, witness),
+                new NetworkPlan(flat, flat && dice.percent(80), false, List.of(Forwarding.SOURCE_NAT), 0, witness, 0),
                 usual.voters,
                 usual.syncMax);
     }

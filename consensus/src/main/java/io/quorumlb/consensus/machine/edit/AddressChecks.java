@@ -209,7 +209,7 @@ public final class AddressChecks {
                                 && model.forwardingOf(member.poolId()).returnsDirectly())
                         .findFirst()
                         .map(member ->
-                                "%s is also %s, and a node cannot be a member of a %s pool: delete the member first, or use forwarding source_nat"
+                                "%s is also %s, and a member of a %s pool cannot become a node: delete the member and remove the VIPs from its host first"
                                         .formatted(
                                                 address,
                                                 describe(model, member),

@@ -133,15 +133,8 @@ final class ForwardingChecks {
                         .reject("address %s of member '%s' is also %s: each needs its own address"
                                 .formatted(address, path(member), AddressChecks.describeSource(segment, node))));
         return source.or(() -> AddressChecks.nodeAt(transaction.before(), address)
-                .filter(_ -> pool.forwarding().returnsDirectly())
-                .flatMap(node -> blame(member)
-                        .reject(
-                                "member '%s' (%s) is node %s, but a member of a %s pool needs the VIP as a local address and a node must not have it: use forwarding source_nat"
-                                        .formatted(
-                                                path(member),
-                                                address,
-                                                node,
-                                                pool.forwarding().label()))));
+                .flatMap(node -> NodeMemberRule.violation(transaction.before(), pool, member, node))
+                .flatMap(message -> blame(member).reject(message)));
     }
 
     private Optional<ValidationError> checkRouted(Member member, Segment segment) {

@@ -1,5 +1,7 @@
 package io.quorumlb.consensus.machine.edit;
 
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.feature.Feature;
 import static io.quorumlb.consensus.machine.edit.FlatNetwork.V4;
 import static io.quorumlb.consensus.machine.edit.FlatNetwork.V6;
 import static io.quorumlb.consensus.machine.edit.FlatNetwork.batch;
@@ -164,7 +166,7 @@ class ForwardingRulesTest {
     }
 
     @Test
-    void nodeCannotBeADirectMember() {
+    void nodeIsADirectMemberOnlyFromItsFeatureLevelOn() {
         net.commit(createPool("s", SOURCE_NAT), member("s", "self", "192.0.2.11", 80), createPool("d", DIRECT));
         net.assertRejected(member("d", "self", "192.0.2.11", 80), "member.address", "is node n1");
         net.assertRejected(setMode("s", DIRECT), "pool.forwarding", "is node n1");
@@ -172,6 +174,12 @@ class ForwardingRulesTest {
         net.commit(member("d", "m", "192.0.2.21", 80));
         net.assertRejected(
                 new Command.SetNode(Optional.empty(), node("n2", "192.0.2.21")), "node.address", "member 'd/m'");
+
+        net.commit(
+                new Command.SetFeatureLevel(Feature.DIRECT_NODE_MEMBERS.level()),
+                member("d", "self", "192.0.2.11", 80),
+                setMode("s", DIRECT));
+        net.assertRejected(setMode("s", Forwarding.TUNNEL), "pool.forwarding", "is node n1", "tunnel pool");
     }
 
     @Test

@@ -154,7 +154,7 @@ public enum DropCause {
                             LISTENER,
                             CONNECTION_RATE,
                             CLIENT_RATE_CHECK,
-                            PROBE_REPLY,
+                            NODE_MEMBER, PROBE_REPLY,
                             SLOTS,
                             HANDOVER,
                             MEMBER,

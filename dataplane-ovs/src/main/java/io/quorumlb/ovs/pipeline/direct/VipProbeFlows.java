@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.pipeline.direct;
 
+import io.quorumlb.ovs.pipeline.match.ActionList;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
 
 import io.quorumlb.net.InterfacePrefix;
@@ -49,7 +50,9 @@ import java.util.stream.Stream;
 public final class VipProbeFlows {
     private static final long COOKIE = Cookie.of(Cookie.Kind.PROBE, 0, 0);
 
-    private VipProbeFlows() {}
+    private static final List<Action> TO_NODE = List.of(DirectFlows.MARK_BALANCED);
+
+private VipProbeFlows() {}
 
     /** Adds table 70 and the flows that carry the probes and their replies. */
     public static void add(SwitchIntent intent, VipProbes probes, FlowList flows) {
@@ -58,7 +61,7 @@ public final class VipProbeFlows {
         probes.standIns().forEach((path, standIn) -> {
             SegmentPort segment = intent.segments().get(path.segment());
             if (segment != null) {
-                required(host, segment.port(), path, standIn).forEach(flows::add);
+                required(host, segment.port(), path, standIn, segment.isNode(path.member()) ? TO_NODE : List.of()).forEach(flows::add);
                 addRelays(segment, probes.peerGateways(), path, standIn, flows);
             }
         });
@@ -66,7 +69,7 @@ public final class VipProbeFlows {
 
     /** Adds the flows of table 70 that no single probe needs. */
     public static void addReplyTable(FlowList flows) {
-        flows.addTables(Feature.DIRECT);
+        flows.addTables(Feature.DIRECT, List.of(PipelineTable.PROBE_REPLY));
         for (IpFamily family : IpFamily.values()) {
             ResponderFlows.addIcmpErrors(ProbeReplyPriority.ICMP_ERROR, Cookie.Kind.PROBE_ERROR, family, flows);
         }
@@ -85,7 +88,7 @@ public final class VipProbeFlows {
         }
         return writtenSource(reply.flow())
                 .filter(standIn ->
-                        required(host, port, path, standIn).stream().allMatch(flow -> holds(snapshot, flow)));
+                        Stream.of(List.<Action>of(), TO_NODE).anyMatch(marking -> required(host, port, path, standIn, marking).stream().allMatch(flow -> holds(snapshot, flow))));
     }
 
     /** Returns true if the switch has exactly this flow. */
@@ -107,17 +110,16 @@ public final class VipProbeFlows {
         };
     }
 
-    private static List<Flow> required(SwitchPort host, Port port, VipProbes.Path path, IpAddress standIn) {
+    private static List<Flow> required(SwitchPort host, Port port, VipProbes.Path path, IpAddress standIn, List<Action> marking) {
         IpFamily family = standIn.family();
         Stream<Flow> translations = Stream.of(
                 flow(
                         ingress(Headers.to(Headers.ip(family), standIn).with(Field.IN_PORT, host.number())),
-                        Instruction.ApplyActions.of(
-                                Headers.setSource(path.source()),
+                        new ActionList(marking).then(Headers.setSource(path.source()),
                                 Headers.setDestination(path.vip()),
                                 new Action.SetField(Field.ETH_SRC, port.mac().value()),
                                 new Action.SetField(Field.ETH_DST, path.member().value()),
-                                new Action.Output(port.number()))),
+                                new Action.Output(port.number())).apply()),
                 flow(
                         ingress(Headers.to(replies(port, path), path.source())),
                         Instruction.ApplyActions.of(Headers.setSource(standIn)),

@@ -136,7 +136,12 @@ public final class EgressFlows {
 
     /** Drops the given IP packets if they have expired, because dec_ttl would send them through the switch's slow path. */
     public static void dropExpired(Priority priority, Match packets, FlowList flows) {
-        for (int ttl = 0; ttl <= TTL_EXPIRED_MAX; ttl++) {
+        dropUpTo(TTL_EXPIRED_MAX, priority, packets, flows);
+    }
+
+    /** Drops the given IP packets if their TTL is at most the limit. */
+    public static void dropUpTo(int ttlMax, Priority priority, Match packets, FlowList flows) {
+        for (int ttl = 0; ttl <= ttlMax; ttl++) {
             flows.add(
                     priority,
                     packets.with(Field.IP_TTL, ttl),

@@ -66,7 +66,12 @@ public record SegmentPort(
                 new TreeMap<>());
     }
 
-    /** Returns true if the switch responds to ARP or neighbour discovery for the owned VIP. */
+    /** Returns true for the MAC address of this node or a peer. */
+    public boolean isNode(MacAddress mac) {
+        return mac.equals(port.mac()) || peers.contains(mac);
+    }
+
+/** Returns true if the switch responds to ARP or neighbour discovery for the owned VIP. */
     public boolean answers(IpAddress vip) {
         SegmentVip ownership = vips.get(vip);
         return ownership != null && ownership.owner() && !yielded.contains(vip);

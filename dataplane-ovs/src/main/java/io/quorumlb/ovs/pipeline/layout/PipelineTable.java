@@ -66,7 +66,12 @@ public enum PipelineTable {
      * {@code docs/internals/pipeline/shared-ports.md}.
      */
     ANSWERING_VIP(16, Feature.SHARED_PORT),
-    /** Decrements the TTL. */
+    /**
+     * Marks a request for a direct member on a node as balanced. See
+     * {@code docs/internals/pipeline/direct.md#members-on-nodes}.
+     */
+    NODE_MEMBER(19, Feature.DIRECT),
+/** Decrements the TTL. */
     TTL(20, Feature.EGRESS),
     /** Writes MAC addresses and sends a request to its member, its tunnel or the lease gate. */
     EGRESS(21, Feature.EGRESS),

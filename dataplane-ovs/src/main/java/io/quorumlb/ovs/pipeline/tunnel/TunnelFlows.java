@@ -191,7 +191,7 @@ public final class TunnelFlows {
 
     /** Adds the flows whose cookies name no pool. */
     public void addShared() {
-        direct.addShared();
+        direct.addReplies();
     }
 
     /** Adds the flows between a pool's members and the listeners that reach it. */

@@ -259,8 +259,8 @@ public final class NodeDriver {
             case NodeEffect.CorrectNeighbour(var entry) ->
                 neighbours(entry.interfaceName(), macs -> macs.put(entry.address(), entry.mac()));
             case NodeEffect.JoinGroups(String name, var groups) -> join(name, groups);
-            case NodeEffect.RedirectAddresses(String name, var addresses) -> {
-                sharedLink(name, link -> new SharedLinkView(addresses, true, "", "", link.hostAddresses()));
+            case NodeEffect.RedirectAddresses(String name, var addresses, var local) -> {
+                sharedLink(name, link -> new SharedLinkView(addresses, true, "", "", link.hostAddresses(), local, ""));
                 deliver(new NodeEvent.NetworkRead(network));
             }
             case NodeEffect.Announce _ -> deliver(new NodeEvent.AnnouncementRead(true, ""));

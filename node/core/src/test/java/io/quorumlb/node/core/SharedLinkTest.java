@@ -1,5 +1,7 @@
 package io.quorumlb.node.core;
 
+import io.quorumlb.node.core.network.state.LocalDelivery;
+import io.quorumlb.feature.Feature;
 import static io.quorumlb.node.core.ClusterFixture.N1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -305,7 +307,48 @@ class SharedLinkTest {
         assertTrue(verification().complete());
     }
 
+    private LocalDelivery local() {
+        return node.network.sharedLinks().firstEntry().getValue().local();
+    }
+
+    /** Adds a direct pool on the second VIP, whose only member is the node's host. */
+    private void serveFromHost() {
+        serve();
+        log.operator(new Command.SetFeatureLevel(Feature.DIRECT_NODE_MEMBERS.level()));
+        log.operator(new Command.CreatePool(TestObjects.pool(0, "edge", HashAlgoVersion.V2, 256, ClusterFixture.MONITOR)
+                .withForwarding(Forwarding.DIRECT)));
+        log.operator(new Command.CreateMember(
+                "edge", "lan", new Member(0, 0, 0, "n1", new MemberKey(HOST, 80), 1, AdminState.ENABLED)));
+        run(3);
+        assertEquals(LocalDelivery.NONE, local());
+        log.operator(new Command.CreateListener("edge", ((Command.CreateListener) listener(SECOND)).listener().withName("edge")));
+        until(() -> local().vips().equals(set(SECOND)));
+    }
+
     @Test
+    void hostHasTheVipOfItsDirectPoolUntilTheListenerGoes() {
+        serveFromHost();
+        assertEquals(Set.of(MacAddress.parse("02:00:00:00:00:11")), local().senders());
+        assertEquals(set(VIP, SECOND, GATEWAY), redirected());
+
+        log.operator(new Command.DeleteListener("edge"));
+        until(() -> local().equals(LocalDelivery.NONE));
+    }
+
+    @Test
+    void restartedControllerLeavesTheHostsVipsAlone() {
+        serveFromHost();
+        NetworkView host = node.network;
+
+        node = driver(2, false);
+        node.network = host;
+        log.elect(N1);
+        run(5);
+
+        assertEquals(List.of(), node.wanted(NodeEffect.RedirectAddresses.class));
+    }
+
+@Test
     void addressThatTheHostGainsIsReleasedAndReported() {
         serve();
         setHostAddresses(HOST, VIP);

@@ -1,5 +1,6 @@
 package io.quorumlb.node.cli;
 
+import io.quorumlb.node.setup.LocalVips;
 import io.quorumlb.node.config.ConfigurationException;
 import io.quorumlb.node.config.ConfigurationFile;
 import io.quorumlb.node.config.NodeConfiguration;
@@ -38,14 +39,28 @@ final class SetupCommand implements NodeCommand {
     @Option(names = "--undo", description = "Revert the changes that setup made. The node must be stopped.")
     private boolean undo;
 
+    @Option(
+            names = "--vips",
+            description = "Only restore the VIPs that servers on this host may bind. The quorumlb-vips unit does so early at boot.")
+    private boolean vips;
+
     @Override
     public ExitCode run(Environment environment) throws IOException, ConfigurationException {
         if (check && undo) {
             throw new IllegalArgumentException("--check and --undo cannot be combined");
         }
-        PrintStream out = environment.out();
+        if (vips && (check || undo)) {
+            throw new IllegalArgumentException("--vips cannot be combined with --check or --undo");
+        }
+PrintStream out = environment.out();
         NodeConfiguration configuration = ConfigurationFile.load(file);
-        if (configuration.isWitness()) {
+        var localVips = new LocalVips(environment.resolve(configuration.data()));
+        if (vips) {
+            localVips.restore();
+            out.printf("VIPs for the servers on this host: %s%n", localVips.saved());
+            return ExitCode.OK;
+        }
+if (configuration.isWitness()) {
             return setUpWitness(out);
         }
         if (!check && SystemHost.isRunByUnit(file) && WitnessUnit.SYSTEM.remove()) {
@@ -55,7 +70,8 @@ final class SetupCommand implements NodeCommand {
         SavedRuleset.copiesAtBoot().forEach(copy -> out.printf("warning: %s; delete it there%n", copy.describe()));
         if (undo) {
             requireStopped(configuration);
-            out.println(setup.undo() == 0 ? "There was nothing to undo." : "Reverted the network setup.");
+            boolean hadVips = localVips.remove();
+            out.println(setup.undo() == 0 && !hadVips ? "There was nothing to undo." : "Reverted the network setup.");
         } else if (!configuration.network().isManaged()) {
             out.printf(
                     "%s has no 'links' section: the network of node %s is managed externally.%n",

@@ -58,7 +58,8 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>>, AutoClosea
 
     private final SortedSet<String> interfaces;
     private final SharedLinkFilters filters;
-    private final NetworkChanges changes;
+    private final LocalVipKeeper localVips;
+private final NetworkChanges changes;
     private final Runnable onGroupRejected;
     private final ConntrackHeadroom headroom = new ConntrackHeadroom();
     /** The permanent neighbour entries that this process wrote on shared interfaces. */
@@ -77,16 +78,18 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>>, AutoClosea
      *
      * @param interfaces the node's interface names; the interfaces need not exist yet
      * @param shared the links among them that the host keeps
-     * @param onGroupRejected called when the kernel has no memory for another multicast group
+     * @param data the node's data directory; used only with shared links
+* @param onGroupRejected called when the kernel has no memory for another multicast group
      * @param contested counts the losses of tc filters
      */
     KernelNetwork(
             Collection<String> interfaces,
-            List<SharedLink> shared,
+            List<SharedLink> shared, Path data,
             Runnable onGroupRejected,
             ContestedSettings contested) {
         this.onGroupRejected = onGroupRejected;
-        this.filters = new SharedLinkFilters(shared, this::onJoinError, contested);
+        this.localVips = new LocalVipKeeper(data);
+this.filters = new SharedLinkFilters(shared, localVips, this::onJoinError, contested);
         this.interfaces = Collections.unmodifiableSortedSet(new TreeSet<>(interfaces));
         List<String> followed = new ArrayList<>(interfaces);
         shared.forEach(link -> followed.addAll(List.of(link.hostEnd(), link.switchEnd())));
@@ -98,7 +101,7 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>>, AutoClosea
 
     /** Creates a reader for internal ports only. */
     KernelNetwork(Collection<String> interfaces) {
-        this(interfaces, List.of(), () -> {}, new ContestedSettings());
+        this(interfaces, List.of(), Path.of(""), () -> {}, new ContestedSettings());
     }
 
     /** Returns the kernel's current state; empty if it cannot be read. Each distinct error is logged once. */
@@ -106,7 +109,10 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>>, AutoClosea
     public synchronized Optional<NetworkView> get() {
         boolean complete = false;
         try {
-            last = read(changes.take());
+            if (localVips.leaksArp()) {
+                changes.mark(Part.HOST_ADDRESSES);
+            }
+last = read(changes.take());
             complete = true;
             logReadState("");
             return Optional.of(last);

@@ -1,5 +1,6 @@
 package io.quorumlb.node.runtime;
 
+import io.quorumlb.node.core.network.state.LocalDelivery;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.network.InterfaceAddresses;
 import io.quorumlb.linux.redirect.AddressFilters;
@@ -24,6 +25,7 @@ final class SharedLinkFilters {
     private final List<SharedInterface> devices;
     private final Consumer<LinuxException> onError;
     private final ContestedSettings contested;
+    private final LocalVipKeeper localVips;
     /** The error of the last change, by interface name. */
     private final Map<String, String> errors = new HashMap<>();
 
@@ -41,7 +43,8 @@ final class SharedLinkFilters {
      * @param onError receives the error of each change that fails
      * @param contested counts the losses of filters
      */
-    SharedLinkFilters(List<SharedLink> links, Consumer<LinuxException> onError, ContestedSettings contested) {
+    SharedLinkFilters(List<SharedLink> links, LocalVipKeeper localVips, Consumer<LinuxException> onError, ContestedSettings contested) {
+        this.localVips = localVips;
         this.onError = onError;
         this.contested = contested;
         this.devices = links.stream().map(SharedLink::device).toList();
@@ -72,14 +75,15 @@ final class SharedLinkFilters {
             if (before != null && !found.addresses().containsAll(before)) {
                 contested.countRepair("the tc filters of " + device.name(), "some were missing");
             }
-            views.put(
+            LocalVipKeeper.State local = localVips.read();
+views.put(
                     device.name(),
                     new SharedLinkView(
                             found.addresses(),
                             found.exact(),
                             found.problem(),
                             errors.getOrDefault(device.name(), ""),
-                            hostAddresses()));
+                            hostAddresses(), new LocalDelivery(local.vips(), filters.senders()), local.problem()));
         }
         return views;
     }
@@ -100,9 +104,14 @@ final class SharedLinkFilters {
         for (SharedInterface device : devices) {
             if (device.name().equals(desired.interfaceName())) {
                 expected.remove(device.name());
+                localVips.set(desired.local().vips());
                 try {
                     AddressFilters filters = known.remove(device.name());
-                    if (filters != null && device.update(filters, desired.addresses())) {
+                    if (filters == null || !filters.senders().equals(desired.local().senders())) {
+                        // First, or the redirects would take the balanced packets of a host that has just booted.
+                        device.deliverFrom(desired.local().senders());
+                        device.redirect(desired.addresses());
+                    } else if (device.update(filters, desired.addresses())) {
                         known.put(device.name(), filters);
                     } else {
                         device.redirect(desired.addresses());

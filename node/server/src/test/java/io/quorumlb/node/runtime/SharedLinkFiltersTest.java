@@ -1,5 +1,11 @@
 package io.quorumlb.node.runtime;
 
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import org.junit.jupiter.api.io.TempDir;
+import java.util.stream.LongStream;
+import java.nio.file.Path;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.network.state.LocalDelivery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -35,12 +41,16 @@ class SharedLinkFiltersTest {
     private final ContestedSettings contested = new ContestedSettings();
 
     @AutoClose
-    private final KernelNetwork kernel = new KernelNetwork(List.of("eth0"), List.of(link), () -> {}, contested);
+    private final KernelNetwork kernel;
 
     @AutoClose
     private final Namespace host = new Namespace("filters");
 
-    @BeforeEach
+    SharedLinkFiltersTest(@TempDir Path data) {
+        kernel = new KernelNetwork(List.of("eth0"), List.of(link), data, () -> {}, contested);
+    }
+
+@BeforeEach
     void redirectManyAddresses() {
         host.ip("link", "add", "eth0", "up", "type", "veth", "peer", "name", "wire");
         assertEquals(redirect(1), read().redirected());
@@ -55,12 +65,41 @@ class SharedLinkFiltersTest {
                 .collect(Collectors.toCollection(TreeSet::new));
         return host.call(() -> {
             link.device().repairVeth();
-            kernel.redirect(new NodeEffect.RedirectAddresses("eth0", addresses));
+            kernel.redirect(new NodeEffect.RedirectAddresses("eth0", addresses, LocalDelivery.NONE));
             return addresses;
         });
     }
 
-    private NetworkView view() {
+    /** Makes the host a member, and requires that its VIP stays redirected. */
+    private void deliver(long... senders) {
+        SortedSet<IpAddress> vips = new TreeSet<>(List.of(IpAddress.parse("192.0.2.50")));
+        var local = new LocalDelivery(vips, LongStream.of(senders).mapToObj(MacAddress::new).collect(Collectors.toCollection(TreeSet::new)));
+        var _ = host.call(() -> {
+            kernel.redirect(new NodeEffect.RedirectAddresses("eth0", vips, local));
+            return local;
+        });
+        assertEquals(new SharedLinkView(vips, true, "", "", new TreeSet<>(), local, ""), read());
+    }
+
+    @Test
+    void hostOfADirectMemberIsPreparedRepairedAndRestored() {
+        deliver(0x0200_0000_0001L, 0xfe00_0000_ff02L);
+        deliver(0xfe00_0000_ff02L, 0x0200_0000_0003L, 0x0200_0000_0004L);
+        for (String damage : List.of(
+                "sysctl -w net.ipv4.conf.all.arp_ignore=0",
+                "ip address delete 192.0.2.50/32 dev lo",
+                "tc filter delete dev eth0 ingress pref 7398")) {
+            SharedLinkView before = read();
+            host.run("sh", "-c", damage);
+            assertNotEquals(before, read(), damage);
+            deliver(0x0200_0000_0001L);
+        }
+
+        assertEquals(redirect(1), read().redirected());
+        assertEquals(LocalDelivery.NONE, read().local());
+    }
+
+private NetworkView view() {
         return host.call(kernel::get).orElseThrow();
     }
 
@@ -136,7 +175,7 @@ class SharedLinkFiltersTest {
 
     private void redirect(SortedSet<IpAddress> addresses) {
         host.call(() -> {
-            kernel.redirect(new NodeEffect.RedirectAddresses("eth0", addresses));
+            kernel.redirect(new NodeEffect.RedirectAddresses("eth0", addresses, LocalDelivery.NONE));
             return addresses;
         });
     }

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
@@ -97,11 +98,10 @@ final class VipProbePaths {
 
     /** Returns the MAC address of a member or its router. A restarted controller uses the installed one at first. */
     static Optional<MacAddress> mac(StepContext step, Segment segment, Member member) {
+        IpAddress nextHop = segment.nextHop(member.key().address());
         return Optional.ofNullable(step.settings().segments().get(segment.name()))
-                .flatMap(attachment -> step.neighbours()
-                        .mac(
-                                attachment.interfaceName(),
-                                segment.nextHop(member.key().address())))
+                .flatMap(attachment -> NeighbourResolution.localMac(step, attachment, nextHop)
+                        .or(() -> step.neighbours().mac(attachment.interfaceName(), nextHop)))
                 .or(() -> Stream.ofNullable(step.datapath().serving().get(member.poolId()))
                         .flatMap(pool -> pool.members().stream())
                         .filter(served -> served.id() == member.id())

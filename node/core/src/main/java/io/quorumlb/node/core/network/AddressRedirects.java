@@ -1,5 +1,7 @@
 package io.quorumlb.node.core.network;
 
+import io.quorumlb.node.core.network.state.RedirectState.Request;
+import io.quorumlb.node.core.network.state.LocalDelivery;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
@@ -37,25 +39,29 @@ public final class AddressRedirects {
             return;
         }
         RedirectState before = step.network().redirects();
+        // A host keeps its VIPs until a handover ends. Other hosts need not compare at every generation.
+        boolean member = step.network().view().orElseThrow().sharedLinks().values().stream()
+                .anyMatch(link -> !link.local().equals(LocalDelivery.NONE));
         var inputs = DecisionInputs.of(
                 step.settings(),
-                step.log().cluster().model(),
+                member ? step.log().cluster() : step.log().cluster().model(),
+                member ? step.datapath().serving() : LocalDelivery.NONE,
                 step.log().caughtUp(),
                 step.network().view());
         boolean retry = !before.pending().isEmpty() && step.now.reached(before.nextRequest());
         if (!retry && inputs.isSameAs(before.inputs())) {
             return;
         }
-        SortedMap<String, SortedSet<IpAddress>> pending = pending(step);
+        SortedMap<String, Request> pending = pending(step);
         boolean request = retry || !pending.equals(before.pending());
         if (request) {
-            pending.forEach((name, addresses) -> step.emit(new NodeEffect.RedirectAddresses(name, addresses)));
+            pending.forEach((name, desired) -> step.emit(new NodeEffect.RedirectAddresses(name, desired.addresses(), desired.local())));
         }
         step.setRedirects(new RedirectState(inputs, pending, request ? step.now.plus(RETRY) : before.nextRequest()));
     }
 
-    private static SortedMap<String, SortedSet<IpAddress>> pending(StepContext step) {
-        SortedMap<String, SortedSet<IpAddress>> pending = new TreeMap<>();
+    private static SortedMap<String, Request> pending(StepContext step) {
+        SortedMap<String, Request> pending = new TreeMap<>();
         for (Attachment attachment : step.settings().attachments()) {
             link(step.network().view(), attachment).ifPresent(link -> {
                 SortedSet<IpAddress> desired =
@@ -65,8 +71,13 @@ public final class AddressRedirects {
                     desired.addAll(link.redirected());
                 }
                 desired.removeAll(link.hostAddresses());
-                if (!link.exact() || !link.error().isEmpty() || !desired.equals(link.redirected())) {
-                    pending.put(attachment.interfaceName(), desired);
+                LocalDelivery local = LocalMembers.desired(step, attachment, link.local());
+                if (!link.exact()
+                        || !link.error().isEmpty()
+                        || !desired.equals(link.redirected())
+                        || !link.localProblem().isEmpty()
+                        || !local.equals(link.local())) {
+                    pending.put(attachment.interfaceName(), new Request(desired, local));
                 }
             });
         }

@@ -70,7 +70,17 @@ final class KnownHosts {
                 || neighbour(state, uplink, address).isPresent();
     }
 
-    /** Returns a node whose link to the segment is shared with its host. */
+    /** Returns true if a node's link to the segment is known to belong to its switch. */
+    static boolean isDedicated(NodeState state, NodeId node, String segment) {
+        return node.equals(state.settings().self())
+                ? Stream.ofNullable(state.settings().segments().get(segment)).anyMatch(link -> !link.shared())
+                : Stream.ofNullable(state.gossip().peers().get(node))
+                        .flatMap(KnownHosts::report)
+                        .flatMap(report -> Stream.ofNullable(report.links().get(segment)))
+                        .anyMatch(link -> !link.shared());
+    }
+
+/** Returns a node whose link to the segment is shared with its host. */
     static Optional<NodeId> sharing(NodeState state, String segment) {
         Attachment own = state.settings().segments().get(segment);
         if (own != null && own.shared()) {

@@ -1,5 +1,8 @@
 package io.quorumlb.node.core.query;
 
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.machine.edit.NodeMemberRule;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
@@ -50,7 +53,14 @@ public final class LinkCheck {
         return KnownHosts.sharing(state, segment).isPresent();
     }
 
-    /** Returns false if no new member can conflict, so that its creation need not be simulated. */
+    /** Returns the node that prepares its host for a member of a direct pool; empty if the operator has to. */
+    public static Optional<NodeId> preparingNode(NodeState state, Model model, Member member) {
+        return member.retired() || model.forwardingOf(member.poolId()) != Forwarding.DIRECT
+                ? Optional.empty()
+                : KnownHosts.node(state, member.key().address());
+    }
+
+/** Returns false if no new member can conflict, so that its creation need not be simulated. */
     public static boolean restrictsMembers(NodeState state) {
         Model model = state.cluster().model();
         return Stream.concat(
@@ -120,7 +130,16 @@ public final class LinkCheck {
                 .findFirst();
     }
 
-    private Optional<String> checkMember(Pool pool, Member member) {
+    private Optional<String> checkShared(Pool pool, Member member, NodeId node) {
+        return after.segments()
+                .find(member.segmentId())
+                .filter(segment -> KnownHosts.isDedicated(state, node, segment.name()))
+                .map(segment ->
+                        "member '%s/%s' is node '%s', which can be a member only on a shared link, but its link to segment '%s' is dedicated: use another host"
+                                .formatted(pool.name(), member.name(), node, segment.name()));
+    }
+
+private Optional<String> checkMember(Pool pool, Member member) {
         return switch (pool.forwarding()) {
             case NAT ->
                 after.segments()
@@ -132,14 +151,8 @@ public final class LinkCheck {
                                                 .formatted(pool.name(), member.name(), segment.name(), node)));
             case DIRECT, TUNNEL ->
                 KnownHosts.node(state, member.key().address())
-                        .map(node ->
-                                "member '%s/%s' (%s) is node '%s', but a member of a %s pool needs the VIP as a local address and a node must not have it: use forwarding source_nat"
-                                        .formatted(
-                                                pool.name(),
-                                                member.name(),
-                                                member.key().address(),
-                                                node,
-                                                pool.forwarding().label()));
+                        .flatMap(node -> NodeMemberRule.violation(state.cluster(), pool, member, node)
+                                .or(() -> checkShared(pool, member, node)));
             case SOURCE_NAT -> Optional.empty();
         };
     }

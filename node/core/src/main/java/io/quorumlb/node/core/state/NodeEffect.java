@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.state;
 
+import io.quorumlb.node.core.network.state.LocalDelivery;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.DnsSource;
@@ -188,9 +189,10 @@ public sealed interface NodeEffect {
 
     /**
      * Makes the tc filters of a shared interface redirect exactly these addresses to the switch, and repairs them.
+     * Also prepares the host as a member of direct pools, or reverts that.
      * Results in {@link NodeEvent.NetworkRead}.
      */
-    record RedirectAddresses(String interfaceName, SortedSet<IpAddress> addresses) implements NodeEffect {
+    record RedirectAddresses(String interfaceName, SortedSet<IpAddress> addresses, LocalDelivery local) implements NodeEffect {
         public RedirectAddresses {
             addresses = Collections.unmodifiableSortedSet(new TreeSet<>(addresses));
         }

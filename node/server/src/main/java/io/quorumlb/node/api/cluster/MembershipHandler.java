@@ -1,5 +1,8 @@
 package io.quorumlb.node.api.cluster;
 
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.node.core.query.LinkCheck;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.model.ClusterNode;
@@ -143,7 +146,22 @@ public final class MembershipHandler {
                                 .formatted(reason, node.id())));
             });
         }
-        return new Command.RemoveNode(node.id());
+        requireNoDirectMember(state, node.id());
+return new Command.RemoveNode(node.id());
+    }
+
+    /** The other nodes would no longer mark its packets as balanced, so the member would fail. */
+    private static void requireNoDirectMember(NodeState state, NodeId node) {
+        Model model = state.cluster().model();
+        for (Member member : model.members().values()) {
+            if (LinkCheck.preparingNode(state, model, member).filter(node::equals).isPresent()) {
+                throw ApiErrors.rejected(new Outcome.Rejected(
+                        Outcome.Cause.LIMIT,
+                        "id",
+                        "node %s is a member of a direct pool, and would stop serving it: run 'lbctl member delete %s/%s' first"
+                                .formatted(node, model.pools().find(member.poolId()).orElseThrow().name(), member.name())));
+            }
+        }
     }
 
     /** Returns the target of a leadership transfer; empty if any node will do. */

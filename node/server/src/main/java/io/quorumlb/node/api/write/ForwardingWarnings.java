@@ -1,5 +1,7 @@
 package io.quorumlb.node.api.write;
 
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.node.core.query.LinkCheck;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
@@ -26,21 +28,23 @@ import java.util.stream.Stream;
 public final class ForwardingWarnings {
     private static final int LISTED_MAX = 20;
 
-    private final Model before;
+    private final NodeState state;
+private final Model before;
     private final Model after;
     private final List<String> warnings = new ArrayList<>();
 
     /** The pools for which a warning already names the members' setup. */
     private final Set<Integer> setupReported = new HashSet<>();
 
-    private ForwardingWarnings(Model before, Model after) {
-        this.before = before;
+    private ForwardingWarnings(NodeState state, Model after) {
+        this.state = state;
+        this.before = state.cluster().model();
         this.after = after;
     }
 
     /** Returns one message for each such change between the node's configuration and the given one. */
     public static List<String> between(NodeState state, ClusterState after) {
-        var found = new ForwardingWarnings(state.cluster().model(), after.model());
+        var found = new ForwardingWarnings(state, after.model());
         if (!state.settings().bgp() && !state.settings().isWitness()) {
             found.findUnannouncedVips(state.settings().self());
         }
@@ -149,7 +153,7 @@ public final class ForwardingWarnings {
                 "members need a tunnel interface with the VIPs: see 'lbctl pool member-setup %s'"
                         .formatted(pool.name());
             case DIRECT ->
-                "members need the VIPs as local addresses: see 'lbctl pool member-setup %s'".formatted(pool.name());
+                hasOnlyNodes(pool) ? "the nodes prepare their hosts themselves" : "members need the VIPs as local addresses: see 'lbctl pool member-setup %s'".formatted(pool.name());
         };
     }
 
@@ -170,7 +174,7 @@ public final class ForwardingWarnings {
             before.listenersReaching(id).forEach(known -> vips.remove(known.vip()));
             after.pools()
                     .find(id)
-                    .filter(pool -> pool.probesVips() && !vips.isEmpty() && carriesTraffic(id))
+                    .filter(pool -> pool.probesVips() && !vips.isEmpty() && carriesTraffic(id) && !hasOnlyNodes(pool))
                     .ifPresent(pool -> {
                         setupReported.add(id);
                         warnings.add(
@@ -187,7 +191,7 @@ public final class ForwardingWarnings {
                 .filter(id ->
                         before.members().find(id).filter(old -> !old.retired()).isEmpty())
                 .flatMap(id -> after.members().find(id).stream())
-                .filter(member -> !member.retired())
+                .filter(member -> !member.retired() && !isOnNode(member))
                 .forEach(member -> gainedMembers.add(member.poolId()));
         SortedSet<Integer> pools = new TreeSet<>(gainedMembers);
         pools.addAll(after.pools().changedSince(before.pools()));
@@ -205,14 +209,23 @@ public final class ForwardingWarnings {
             }
             after.pools()
                     .find(id)
-                    .filter(_ -> !vips.isEmpty())
+                    .filter(pool -> !vips.isEmpty() && !hasOnlyNodes(pool))
                     .ifPresent(pool -> warnings.add(
                             "each member of the %s pool %s must hold %s: 'lbctl pool member-setup %s' prints the commands"
                                     .formatted(pool.forwarding().label(), pool.name(), list(vips), pool.name())));
         }
     }
 
-    /** Returns the VIPs that a pool's members must hold; empty unless the pool exists and is direct. */
+    private boolean hasOnlyNodes(Pool pool) {
+        List<Member> members = after.presentMembersOf(pool.id());
+        return !members.isEmpty() && members.stream().allMatch(this::isOnNode);
+    }
+
+    private boolean isOnNode(Member member) {
+        return LinkCheck.preparingNode(state, after, member).isPresent();
+    }
+
+/** Returns the VIPs that a pool's members must hold; empty unless the pool exists and is direct. */
     private static SortedSet<IpAddress> directVips(Model model, int poolId) {
         SortedSet<IpAddress> vips = new TreeSet<>();
         if (model.forwardingOf(poolId).returnsDirectly()) {

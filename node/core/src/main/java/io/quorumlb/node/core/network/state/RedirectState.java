@@ -12,11 +12,14 @@ import java.util.TreeMap;
  * The changes of tc filters that were requested and are not verified yet.
  *
  * @param inputs the inputs of the last comparison
- * @param pending the requested addresses, for each shared interface whose filters differ from them
+ * @param pending the request of each shared interface that differs from it
  * @param nextRequest the time at which to repeat the pending requests
  */
 public record RedirectState(
-        DecisionInputs inputs, SortedMap<String, SortedSet<IpAddress>> pending, MonotonicTime nextRequest) {
+        DecisionInputs inputs, SortedMap<String, Request> pending, MonotonicTime nextRequest) {
+    /** The addresses to redirect, and the host's state as a member. */
+    public record Request(SortedSet<IpAddress> addresses, LocalDelivery local) {}
+
     public RedirectState {
         pending = Collections.unmodifiableSortedMap(new TreeMap<>(pending));
     }

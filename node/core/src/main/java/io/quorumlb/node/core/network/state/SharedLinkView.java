@@ -12,14 +12,21 @@ import java.util.TreeSet;
  * @param exact false if something is left to repair, apart from the set of addresses
  * @param problem the reason why the filters do not connect the interface with the switch; empty if they do
  * @param error the error of the last attempt to change the filters; empty if it succeeded
- * @param hostAddresses the routable addresses of all of the host's interfaces
+ * @param hostAddresses the routable addresses of all of the host's interfaces, without the local VIPs
+ * @param local the host's state as a member of direct pools
+ * @param localProblem the reason why that state needs a repair or could not be changed; empty if there is none
  */
 public record SharedLinkView(
         SortedSet<IpAddress> redirected,
         boolean exact,
         String problem,
         String error,
-        SortedSet<IpAddress> hostAddresses) {
+        SortedSet<IpAddress> hostAddresses, LocalDelivery local, String localProblem) {
+    /** Creates the view of a host that is no member of a direct pool. */
+    public SharedLinkView(SortedSet<IpAddress> redirected, boolean exact, String problem, String error, SortedSet<IpAddress> hostAddresses) {
+        this(redirected, exact, problem, error, hostAddresses, LocalDelivery.NONE, "");
+    }
+
     public SharedLinkView {
         redirected = Collections.unmodifiableSortedSet(new TreeSet<>(redirected));
         hostAddresses = Collections.unmodifiableSortedSet(new TreeSet<>(hostAddresses));

@@ -1,0 +1,183 @@
+package io.quorumlb.node.setup;
+
+import io.quorumlb.disk.DurableFiles;
+import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.datapath.ConntrackSysctl;
+import io.quorumlb.linux.network.LoopbackVips;
+import io.quorumlb.linux.system.Sysctls;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Gives the host the VIPs of the direct pools that it is a member of, and keeps it from using them in ARP. A file in the
+ * data directory lists the VIPs for the next boot, and the former values of the sysctls. Not thread-safe.
+ */
+public final class LocalVips {
+    /** IPv6 needs no such settings: neighbour discovery uses only the addresses of its own interface. */
+    private enum ArpSetting {
+        /** The host answers only for the addresses of the receiving interface. */
+        IGNORE("net.ipv4.conf.all.arp_ignore", 1),
+        /** A reply from the VIP causes no ARP request from the VIP, which would attract its traffic. */
+        ANNOUNCE("net.ipv4.conf.all.arp_announce", 2);
+
+        private static final int STRICTEST = 2;
+
+        final String key;
+        final int required;
+
+        ArpSetting(String key, int required) {
+            this.key = key;
+            this.required = required;
+        }
+
+        long read() throws IOException {
+            return Sysctls.read(ConntrackSysctl.ROOT, key);
+        }
+
+        boolean holds() throws IOException {
+            long value = read();
+            return value >= required && value <= STRICTEST;
+        }
+
+        void write(long value) throws IOException {
+            try {
+                Sysctls.write(ConntrackSysctl.ROOT, key, value);
+            } catch (IOException e) {
+                throw new IOException("cannot set %s=%d (%s); set it yourself".formatted(key, value, e.getMessage()), e);
+            }
+        }
+    }
+
+    /** The file's content: one line per VIP, and {@code KEY=VALUE} for each sysctl that the node has changed. */
+    private record Saved(SortedSet<IpAddress> vips, Map<ArpSetting, Long> former) {}
+
+    private final Path file;
+
+    /** Creates the VIPs of the node with this data directory. */
+    public LocalVips(Path data) {
+        this.file = data.resolve("local-vips");
+    }
+
+    /** Returns true if the host would use one of these local VIPs in ARP. */
+    public static boolean leaksArp(Collection<IpAddress> vips) throws IOException {
+        return !missingSettings(vips).isEmpty();
+    }
+
+    /** Makes the host hold exactly these VIPs, now and after a boot. The last IPv4 VIP takes the sysctls with it. */
+    public void set(SortedSet<IpAddress> vips) throws IOException, LinuxException {
+        Map<ArpSetting, Long> former = load().former();
+        for (ArpSetting setting : missingSettings(vips)) {
+            former.put(setting, setting.read());
+        }
+        save(new Saved(vips, former));
+        for (IpAddress vip : LoopbackVips.read()) {
+            if (!vips.contains(vip)) {
+                LoopbackVips.remove(vip);
+            }
+        }
+        add(vips);
+        if (!hasIpv4(vips)) {
+            for (var setting : former.entrySet()) {
+                if (setting.getKey().read() == setting.getKey().required) {
+                    setting.getKey().write(setting.getValue());
+                }
+            }
+            save(new Saved(vips, Map.of()));
+        }
+    }
+
+    /** Returns the VIPs that the host gets at its next boot. */
+    public SortedSet<IpAddress> saved() throws IOException {
+        return load().vips();
+    }
+
+    /** Adds the {@link #saved} VIPs. */
+    public void restore() throws IOException {
+        try {
+            add(saved());
+        } catch (LinuxException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Reverts everything. Returns false if there was nothing to revert. */
+    public boolean remove() throws IOException {
+        try {
+            boolean present = Files.exists(file) || !LoopbackVips.read().isEmpty();
+            set(new TreeSet<>());
+            return present;
+        } catch (LinuxException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private static void add(SortedSet<IpAddress> vips) throws IOException, LinuxException {
+        for (ArpSetting setting : missingSettings(vips)) {
+            setting.write(setting.required);
+        }
+        SortedSet<IpAddress> present = LoopbackVips.read();
+        for (IpAddress vip : vips) {
+            if (!present.contains(vip)) {
+                LoopbackVips.add(vip);
+            }
+        }
+    }
+
+    private static List<ArpSetting> missingSettings(Collection<IpAddress> vips) throws IOException {
+        List<ArpSetting> missing = new ArrayList<>();
+        for (ArpSetting setting : ArpSetting.values()) {
+            if (hasIpv4(vips) && !setting.holds()) {
+                missing.add(setting);
+            }
+        }
+        return missing;
+    }
+
+    private static boolean hasIpv4(Collection<IpAddress> vips) {
+        return vips.stream().anyMatch(vip -> vip.family() == IpFamily.IPV4);
+    }
+
+    private Saved load() throws IOException {
+        var saved = new Saved(new TreeSet<>(), new EnumMap<>(ArpSetting.class));
+        for (String line : Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1) : List.<String>of()) {
+            try {
+                parse(line.strip(), saved);
+            } catch (IllegalArgumentException _) {
+                // A damaged line must not cost the other VIPs. The controller writes the missing one again.
+            }
+        }
+        return saved;
+    }
+
+    private static void parse(String line, Saved saved) {
+        for (ArpSetting setting : ArpSetting.values()) {
+            if (line.startsWith(setting.key + "=")) {
+                saved.former().put(setting, Long.parseLong(line.substring(setting.key.length() + 1)));
+                return;
+            }
+        }
+        saved.vips().add(IpAddress.parse(line));
+    }
+
+    private void save(Saved saved) throws IOException {
+        var text = new StringBuilder();
+        saved.vips().forEach(vip -> text.append(vip).append('\n'));
+        saved.former().forEach((setting, value) -> text.append(setting.key + "=" + value + "\n"));
+        if (text.isEmpty()) {
+            Files.deleteIfExists(file);
+        } else if (!saved.equals(load())) {
+            DurableFiles.replace(file, text.toString().getBytes(StandardCharsets.US_ASCII));
+        }
+    }
+}

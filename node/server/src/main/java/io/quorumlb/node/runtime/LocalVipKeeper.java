@@ -1,0 +1,73 @@
+package io.quorumlb.node.runtime;
+
+import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.network.LoopbackVips;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.setup.LocalVips;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads and changes the {@link LocalVips} for the core. A failure here must not stop the node's forwarding. Thread-safe. */
+final class LocalVipKeeper {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalVipKeeper.class);
+
+    /**
+     * The result of a read.
+     *
+     * @param vips the VIPs that the host has, or would have after a boot
+     * @param problem the reason why they need a repair; empty if there is none
+     */
+    record State(SortedSet<IpAddress> vips, String problem) {}
+
+    private final LocalVips host;
+    private State last = new State(new TreeSet<>(), "");
+    private String error = "";
+
+    LocalVipKeeper(Path data) {
+        host = new LocalVips(data);
+    }
+
+    synchronized State read() throws LinuxException {
+        SortedSet<IpAddress> vips = LoopbackVips.read();
+        String drift;
+        try {
+            SortedSet<IpAddress> saved = host.saved();
+            drift = saved.equals(vips) && !LocalVips.leaksArp(vips) ? "" : "its addresses or ARP sysctls have changed";
+            vips.addAll(saved);
+        } catch (IOException e) {
+            drift = e.toString();
+        }
+        String cause = error.isEmpty() ? drift : error;
+        last = new State(vips, cause.isEmpty() ? "" : "this host is not ready for its direct pools: " + cause);
+        return last;
+    }
+
+    /** Returns true if the ARP sysctls may have been reset, of which the kernel sends no notification. */
+    synchronized boolean leaksArp() {
+        try {
+            return LocalVips.leaksArp(last.vips());
+        } catch (IOException _) {
+            return true;
+        }
+    }
+
+    /** Changes or repairs the VIPs. The next {@link #read} reports an error. */
+    synchronized void set(SortedSet<IpAddress> vips) {
+        var desired = new State(vips, "");
+        if (desired.equals(last) && error.isEmpty()) {
+            return;
+        }
+        try {
+            host.set(vips);
+            LOG.info("the VIPs for servers on this host are {}", vips);
+            last = desired;
+            error = "";
+        } catch (IOException | LinuxException e) {
+            error = String.valueOf(e.getMessage());
+        }
+    }
+}
