@@ -18,6 +18,7 @@
   <modules>
     <module>proto</module>
     <module>base</module>
+    <module>proto/service</module>
     <module>maglev</module>
     <module>dataplane-ovs</module>
     <module>verify/cluster</module>
@@ -194,6 +195,11 @@
       <dependency>
         <groupId>io.quorumlb</groupId>
         <artifactId>proto</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorumlb</groupId>
+        <artifactId>service</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

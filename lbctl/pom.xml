@@ -24,6 +24,10 @@
     </dependency>
     <dependency>
       <groupId>io.quorumlb</groupId>
+      <artifactId>service</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.quorumlb</groupId>
       <artifactId>client</artifactId>
     </dependency>
     <dependency>

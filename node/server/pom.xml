@@ -25,6 +25,10 @@
     </dependency>
     <dependency>
       <groupId>io.quorumlb</groupId>
+      <artifactId>service</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.quorumlb</groupId>
       <artifactId>consensus</artifactId>
     </dependency>
     <dependency>

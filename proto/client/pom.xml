@@ -17,6 +17,10 @@
     </dependency>
     <dependency>
       <groupId>io.quorumlb</groupId>
+      <artifactId>service</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.quorumlb</groupId>
       <artifactId>base</artifactId>
     </dependency>
     <dependency>

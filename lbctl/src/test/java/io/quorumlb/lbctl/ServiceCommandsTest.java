@@ -77,6 +77,26 @@ class ServiceCommandsTest {
     }
 
     @Test
+    void serviceWithSeveralPortsIsOneService() {
+        ok("service create ports 198.51.100.140:443,80 198.51.100.141").prints("service ports is serving");
+        assertShows(ok("service create ports 198.51.100.140:80,443 198.51.100.141"), "exists already");
+        cluster.run("service create ports 198.51.100.140:80 198.51.100.141").endsWith(ExitCode.FAILURE);
+        assertShows(ok("service show ports"), "tcp 198.51.100.140:80 and tcp 198.51.100.140:443");
+        ok("service set ports --connection-rate 77");
+        assertShows(ok("export --minimal"), "198.51.100.140:80,443");
+        ok("listener delete ports");
+        assertShows(ok("service show ports"), "address: tcp 198.51.100.140:443");
+        assertShows(ok("service delete ports"), "ports-443", "pool +ports");
+    }
+
+    @Test
+    void membersMayNameNodes() {
+        ok("service create edge 10.20.0.150:80,443 n1 n2 --forwarding direct --wait committed");
+        assertShows(ok("service show edge"), "n1 +10.20.0.\\d+:80", "n2 +10.20.0.\\d+:80");
+        ok("service delete edge");
+    }
+
+    @Test
     void createServesWithSourceNatAndOneUndoRemovesEverything() {
         CommandResult created = ok("service create shop 198.51.100.50:80 198.51.100.21:8080 far=203.0.113.7")
                 .prints("see a node's address instead of the client's")

@@ -5,6 +5,7 @@ import io.quorumlb.client.manifest.ManifestEnvironment;
 import io.quorumlb.client.manifest.ManifestException;
 import io.quorumlb.client.manifest.ManifestReader;
 import io.quorumlb.lbctl.file.InputFile;
+import io.quorumlb.lbctl.object.SegmentFinder;
 import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.output.View;
 import io.quorumlb.lbctl.run.CommandFailure;
@@ -60,7 +61,7 @@ final class ManifestOption {
         text = input().commentedText(BYTES_MAX);
         try {
             return ManifestReader.readRequest(
-                    input().name(), text, ManifestEnvironment.of(input().path(), session.environment()))
+                    input().name(), text, ManifestEnvironment.of(input().path(), session.environment()), () -> SegmentFinder.readNodes(session))
                     .toBuilder();
         } catch (ManifestException e) {
             throw new CommandFailure(ExitCode.USAGE, e.errors());

@@ -6,6 +6,8 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.SegmentChoice;
+import io.quorumlb.proto.v1.ListNodesRequest;
+import io.quorumlb.service.NodeAddresses;
 import java.util.Optional;
 
 /** Selects the segment for a member's address, which nodes of earlier releases do not do themselves. */
@@ -14,6 +16,13 @@ public final class SegmentFinder {
 
     private SegmentFinder(SegmentChoice choice) {
         this.choice = choice;
+    }
+
+    /** Reads the addresses of the nodes with their segments. Release 1.0.0 reports no addresses. */
+    public static NodeAddresses readNodes(Session session) {
+        return new NodeAddresses(
+                session.query(stub -> stub.listNodes(ListNodesRequest.getDefaultInstance())).getHostsList(),
+                session.read(ObjectPages.segments()).getSegmentsList());
     }
 
     /** Reads the cluster's segments. */

@@ -31,7 +31,7 @@ public final class ListenerMatchOptions {
     @Option(
             names = "--port",
             paramLabel = "PORTS",
-            description = "Port, range such as 8000-8100, or all. Not valid with --protocol any."
+            description = "Port, range such as 8000-8100, or all; for a service also a list such as 80,443. Not valid with --protocol any."
                     + " With a range or all, the destination port is not translated.")
     private Optional<String> ports = Optional.empty();
 
@@ -56,7 +56,12 @@ public final class ListenerMatchOptions {
                     "--protocol '%s': a listener has one protocol; create one listener for each, or use 'lbctl service create'"
                             .formatted(protocol));
         }
-        applyFirstTo(vip, listener);
+        List<String> several = applyFirstTo(vip, listener);
+        if (!several.isEmpty()) {
+            throw usageError(
+                    "ports '%s': a listener has one port or range; create one listener for each, or use 'lbctl service create'"
+                            .formatted(String.join(",", several)));
+        }
     }
 
     /** Returns the distinct protocols, TCP first. */
@@ -68,8 +73,8 @@ public final class ListenerMatchOptions {
                 .toList();
     }
 
-    /** Sets the listener as {@link #applyTo} does, with the first of the protocols. */
-    public void applyFirstTo(String vip, Listener.Builder listener) {
+    /** Sets the listener as {@link #applyTo} does, with the first of the protocols. Returns the ports instead of setting them if there are several. */
+    public List<String> applyFirstTo(String vip, Listener.Builder listener) {
         Matcher parts = VIP.matcher(vip);
         if (!parts.matches()) {
             throw usageError(
@@ -90,8 +95,13 @@ public final class ListenerMatchOptions {
             throw usageError("--port is required; or put the address in brackets and append the port, as in [%s]:80"
                     .formatted(vip));
         }
-        applyPorts(vipPort.isPresent() ? "VIP port" : "--port", vipPort.or(() -> ports), parsedProtocol, listener);
         memberPort.ifPresent(listener::setMemberPort);
+        Optional<String> given = vipPort.or(() -> ports);
+        if (given.isPresent() && given.get().contains(",") && parsedProtocol != Protocol.PROTOCOL_ANY) {
+            return List.of(given.get().split(",", -1));
+        }
+        applyPorts(vipPort.isPresent() ? "VIP port" : "--port", given, parsedProtocol, listener);
+        return List.of();
     }
 
     /** Returns true if the options determine the ports, so that the VIP needs none. */

@@ -1,8 +1,6 @@
 package io.quorumlb.lbctl.service;
 
 import io.quorumlb.client.manifest.HostNames;
-import io.quorumlb.client.manifest.ServiceDefinition;
-import io.quorumlb.client.manifest.ServiceException;
 import io.quorumlb.lbctl.object.SegmentFinder;
 import io.quorumlb.lbctl.option.HostPort;
 import io.quorumlb.lbctl.option.InstallWaitOption;
@@ -22,12 +20,15 @@ import io.quorumlb.lbctl.session.InstallTarget;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Site;
+import io.quorumlb.service.InvalidServiceException;
+import io.quorumlb.service.ServiceTemplate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +67,7 @@ public final class ServiceCreate implements SessionCommand {
     @Parameters(
             index = "1",
             paramLabel = "VIP:PORT",
-            description = "Unused address that clients connect to. One node answers ARP/NDP for a VIP inside a"
+            description = "Unused address that clients connect to, with one or more ports, as in 192.0.2.50:80,443. One node answers ARP/NDP for a VIP inside a"
                     + " segment; any other VIP is announced by BGP.")
     private String vip = "";
 
@@ -74,7 +75,7 @@ public final class ServiceCreate implements SessionCommand {
             index = "2..*",
             arity = "1..*",
             paramLabel = "MEMBER",
-            description = "A server, as [NAME=]HOST[:PORT]. A host name is resolved once, by lbctl. The name defaults"
+            description = "A server, as [NAME=]HOST[:PORT]. A host name or node ID is resolved once, by lbctl. The name defaults"
                     + " to the host, and the port to --member-port or the VIP's.")
     private List<String> members = new ArrayList<>();
 
@@ -110,9 +111,10 @@ public final class ServiceCreate implements SessionCommand {
     public ExitCode run(Session session) {
         session.takeOver(takeOver.addresses());
         WaitLevel level = wait.level(WaitLevel.SERVING);
-        Site service = manifest(session);
+        ApplyRequest request = request(session);
+        Site service = request.getSite();
         warnOfUntranslatedPorts(service, session);
-        var creation = new ServiceCreation(session, service);
+        var creation = new ServiceCreation(session, request);
         if (dryRun) {
             session.print(creation.plan(), ApplyView.PLANNED);
             return ExitCode.SUCCESS;
@@ -129,35 +131,35 @@ public final class ServiceCreate implements SessionCommand {
     }
 
     /** Validates all arguments before it sends a request. */
-    private Site manifest(Session session) {
-        Listener listener = listener();
-        Pool.Builder pool = Pool.newBuilder();
-        poolOptions.applyTo(pool);
-        Site.Builder service = expand(new ServiceDefinition(
-                        listener,
-                        match.protocols(),
-                        pool.build(),
-                        members.stream().map(ServiceDefinition::member).toList()))
-                .toBuilder();
+    private ApplyRequest request(Session session) {
+        ApplyRequest.Builder request = expand(session);
+        Site.Builder service = request.getSiteBuilder();
         // Nodes of earlier releases do not infer the segment.
         SegmentFinder segments = SegmentFinder.read(session);
-        Optional<IpAddress> address = Optional.of(HostPort.address("VIP", listener.getVip()));
+        Optional<IpAddress> address = Optional.of(HostPort.address("VIP", service.getListeners(0).getVip()));
         for (Member.Builder member : service.getMembersBuilderList()) {
             member.setSegment(segment.orElseGet(() ->
                     segments.find(HostPort.parse("MEMBER", member.getAddress()).address(), address)));
         }
-        return service.build();
+        return request.build();
     }
 
-    private static Site expand(ServiceDefinition service) {
+    private ApplyRequest.Builder expand(Session session) {
         try {
-            return new HostNames(HostNames::lookUp).resolve(service.expand(), (_, reason) -> {
-                throw usageError("MEMBER: " + reason);
-            });
-        } catch (ServiceException e) {
-            throw usageError(
+            ServiceTemplate service = template();
+            Site site = new HostNames(HostNames::lookUp, () -> SegmentFinder.readNodes(session))
+                    .resolve(service.expand(), (_, reason) -> {
+                        throw usageError("MEMBER: " + reason);
+                    });
+            return ApplyRequest.newBuilder().setSite(site).setServiceDefaults(service.defaults(site));
+        } catch (InvalidServiceException e) {
+            // The cluster has the same limits for names and labels, so these are rejections.
+            throw new CommandFailure(
+                    e.part() == InvalidServiceException.Part.NAME || e.part() == InvalidServiceException.Part.LABELS ? ExitCode.FAILURE : ExitCode.USAGE,
                     switch (e.part()) {
-                        case VIP -> "VIP: " + e.getMessage();
+                        case NAME -> "rejected: name: " + e.getMessage();
+                        case LABELS -> "rejected: labels: " + e.getMessage();
+                        case VIP, PORTS -> "VIP: " + e.getMessage();
                         case PROTOCOL -> "--protocol: " + e.getMessage();
                         case MEMBER -> "MEMBER: " + e.getMessage();
                         case MONITOR ->
@@ -167,7 +169,7 @@ public final class ServiceCreate implements SessionCommand {
         }
     }
 
-    private Listener listener() {
+    private ServiceTemplate template() {
         if (name.contains(":")) {
             throw usageError(
                     "NAME: '%s' looks like an address; the service's name comes before the VIP".formatted(name));
@@ -177,8 +179,13 @@ public final class ServiceCreate implements SessionCommand {
         }
         Listener.Builder listener = Listener.newBuilder().setName(name).putAllLabels(labels.labels());
         listenerOptions.applyTo(listener);
-        match.applyFirstTo(vip, listener);
-        return listener.build();
+        List<String> ports = match.applyFirstTo(vip, listener);
+        Pool.Builder pool = Pool.newBuilder();
+        poolOptions.applyTo(pool);
+        List<Member> servers = members.stream()
+                .map(text -> ServiceTemplate.member(text).toBuilder().setSegment(segment.orElse("")).build())
+                .toList();
+        return ServiceTemplate.of(listener.build(), ports, match.protocols(), pool.build(), servers);
     }
 
     /** A member port outside the listener's range suggests that the user expects a translation. */

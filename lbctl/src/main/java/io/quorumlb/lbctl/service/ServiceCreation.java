@@ -20,8 +20,9 @@ import io.quorumlb.proto.v1.MemberStatus;
 import io.quorumlb.proto.v1.ObjectChange;
 import io.quorumlb.proto.v1.ObjectKind;
 import io.quorumlb.proto.v1.Pool;
-import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.WriteOptions;
+import io.quorumlb.service.ServiceObjects;
+import io.quorumlb.service.ServicePort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,11 +41,11 @@ final class ServiceCreation {
     private final ApplyRequest request;
     private final String name;
 
-    /** Takes a manifest with one pool, a listener of the same name, possibly a second one for UDP, and the pool's members. */
-    ServiceCreation(Session session, Site service) {
+    /** Takes a manifest with one pool, its listeners and the pool's members. */
+    ServiceCreation(Session session, ApplyRequest request) {
         this.session = session;
-        this.request = ApplyRequest.newBuilder().setSite(service).build();
-        this.name = service.getPools(0).getName();
+        this.request = request;
+        this.name = request.getSite().getPools(0).getName();
     }
 
     /**
@@ -83,9 +84,15 @@ final class ServiceCreation {
             return plan;
         }
         if (plan.getChangesCount() > 0) {
+            
             throw nameInUse(plan.getChangesList().stream()
                     .map(ServiceCreation::describe)
                     .toList());
+        }
+        List<Listener> listeners = existingListeners();
+        if (listeners.stream().map(ServicePort::of).distinct().count()
+                > request.getSite().getListenersList().stream().map(ServicePort::of).distinct().count()) {
+            throw nameInUse(List.of("it listens on " + NameList.of(listeners.stream().map(ListenerText::address).toList())));
         }
         Set<String> given =
                 request.getSite().getMembersList().stream().map(Member::getName).collect(Collectors.toSet());
@@ -121,9 +128,11 @@ final class ServiceCreation {
     }
 
     private Optional<Listener> existingListener() {
-        return session.read(ObjectPages.listeners()).getListenersList().stream()
-                .filter(listener -> listener.getName().equals(name))
-                .findFirst();
+        return existingListeners().stream().findFirst();
+    }
+
+    private List<Listener> existingListeners() {
+        return ServiceObjects.listeners(session.read(ObjectPages.listeners()).getListenersList(), name);
     }
 
     private Optional<Pool> existingPool() {
@@ -154,6 +163,8 @@ final class ServiceCreation {
                                 describeMembers(),
                                 ForwardingText.name(pool.get().getForwardingValue())));
             }
+        } else if (listener.isEmpty() && pool.isEmpty()) {
+            lines.add("rejected: another service has a listener named like those of '%s'; nothing was changed".formatted(name));
         } else {
             lines.add("rejected: %s '%s' exists already; nothing was changed"
                     .formatted(listener.isPresent() ? "listener" : "pool", name));

@@ -22,9 +22,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Deletes a listener, and its pool with the members unless another object uses that pool. */
+/** Deletes a service's listeners, and its pool with the members unless another object uses that pool. */
 @Command(
-        description = "Delete a service. Deletes its listener, pool and members as one revision that 'lbctl undo'"
+        description = "Delete a service. Deletes its listeners, pool and members as one revision that 'lbctl undo'"
                 + " reverts. Keeps the pool and its members if another listener or a linked pool uses them.",
         footer = {"lbctl service delete web", "# Preview the deletion", "lbctl service delete web --dry-run"})
 public final class ServiceDelete implements SessionCommand {

@@ -1,52 +1,47 @@
 package io.quorumlb.lbctl.service;
 
-import io.quorumlb.client.manifest.ServiceDefinition;
 import io.quorumlb.lbctl.listener.ServiceFilter;
+import io.quorumlb.proto.v1.ListServicesResponse;
 import io.quorumlb.proto.v1.Listener;
-import io.quorumlb.proto.v1.Protocol;
+import io.quorumlb.proto.v1.ServiceStatus;
 import io.quorumlb.proto.v1.Site;
+import io.quorumlb.service.ServiceObjects;
+import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Optional;
 
-/** Finds the listeners that make up a service, and the other users of its pool. */
+/** Finds the listeners that make up a service, and their status. */
 final class ServiceListeners {
     private ServiceListeners() {}
 
     /**
-     * Returns the listener of that name, followed by its twin if the service has TCP and UDP.
+     * Returns the listeners of a service by port, TCP first.
      *
      * @throws io.quorumlb.lbctl.run.CommandFailure if there is no such listener
      */
     static List<Listener> of(List<Listener> all, String name) {
-        Listener first = all.stream()
-                .filter(listener -> listener.getName().equals(name))
-                .findFirst()
-                .orElseThrow(() -> ServiceFilter.notFound(name));
-        return Stream.concat(Stream.of(first), all.stream().filter(other -> isTwin(first, other)))
+        List<Listener> own = ServiceObjects.listeners(all, name);
+        if (own.isEmpty()) {
+            throw ServiceFilter.notFound(name);
+        }
+        return own;
+    }
+
+    /** Returns the status of each listener of a service, in the same order; none if it does not exist. */
+    static List<ServiceStatus> statuses(ListServicesResponse response, String name) {
+        List<Listener> all = response.getServicesList().stream().map(ServiceStatus::getListener).toList();
+        return ServiceObjects.listeners(all, name).stream()
+                .map(listener -> response.getServices(all.indexOf(listener)))
                 .toList();
     }
 
-    private static boolean isTwin(Listener tcp, Listener udp) {
-        return udp.getName().equals(tcp.getName() + ServiceDefinition.UDP_SUFFIX)
-                && tcp.getProtocol() == Protocol.PROTOCOL_TCP
-                && udp.getProtocol() == Protocol.PROTOCOL_UDP
-                && udp.getPool().equals(tcp.getPool())
-                && udp.getVip().equals(tcp.getVip())
-                && udp.getPort() == tcp.getPort();
+    /** Returns the status of the listener that serves worst, which is that of the service. */
+    static Optional<ServiceStatus> worst(List<ServiceStatus> listeners) {
+        return listeners.stream().max(Comparator.comparingInt(ServiceStatus::getStateValue));
     }
 
     /** Describes the listeners and linked pools outside the service that use its pool. */
     static List<String> otherUsers(Site site, List<Listener> own) {
-        String pool = own.getFirst().getPool();
-        return Stream.concat(
-                        site.getListenersList().stream()
-                                .filter(listener -> !own.contains(listener))
-                                .filter(listener -> listener.getPool().equals(pool)
-                                        || listener.getFallbackPool().equals(pool))
-                                .map(listener -> "listener " + listener.getName()),
-                        site.getPoolsList().stream()
-                                .filter(linked -> linked.getFollow().equals(pool))
-                                .map(linked -> "linked pool " + linked.getName()))
-                .toList();
+        return ServiceObjects.otherUsers(site, own);
     }
 }

@@ -18,6 +18,8 @@ import io.quorumlb.proto.v1.ListServicesRequest;
 import io.quorumlb.proto.v1.ListServicesResponse;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.ServiceStatus;
+import java.util.List;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -43,20 +45,19 @@ public final class ServiceShow implements SessionCommand {
 
     private ListServicesResponse read(ControlServiceBlockingStub stub) {
         ListServicesResponse all = stub.listServices(ListServicesRequest.getDefaultInstance());
-        ServiceStatus service = all.getServicesList().stream()
-                .filter(candidate -> candidate.getListener().getName().equals(name))
-                .findFirst()
+        List<ServiceStatus> own = ServiceListeners.statuses(all, name);
+        ServiceStatus service = own.stream().findFirst()
                 .orElseThrow(() -> ServiceFilter.notFound(name));
         members = stub.listMembers(ListMembersRequest.newBuilder()
                 .setPool(service.getListener().getPool())
                 .setPageSize(MEMBERS_MAX)
                 .setIncludeTraffic(true)
                 .build());
-        return all.toBuilder().clearServices().addServices(service).build();
+        return all.toBuilder().clearServices().addAllServices(own).build();
     }
 
     private void show(ListServicesResponse response, Page page) {
-        ServiceStatus service = response.getServices(0);
+        ServiceStatus service = ServiceListeners.worst(response.getServicesList()).orElseThrow();
         Listener listener = service.getListener();
         Cell state = ServicesView.state(service.getState());
         page.line(
@@ -66,15 +67,18 @@ public final class ServiceShow implements SessionCommand {
         service.getReasonsList().forEach(reason -> page.line(new Cell("  " + reason, state.tone())));
         page.line("address: %s, %s"
                 .formatted(
-                        ListenerText.address(listener),
+                        response.getServicesList().stream().map(one -> ListenerText.address(one.getListener())).collect(Collectors.joining(" and ")),
                         service.getVipOwned()
                                 ? "owned by " + (service.getVipOwner().isEmpty() ? "no node" : service.getVipOwner())
                                 : "announced over BGP by %d of %d nodes"
                                         .formatted(service.getNodes(), response.getNodes())));
         page.line("pool: %s, forwarding %s"
                 .formatted(listener.getPool(), ForwardingText.name(service.getForwardingValue())));
-        if (service.getTraffic().hasReceivedBitsPerSecond()) {
-            page.line("traffic: " + TrafficText.summary(service.getTraffic()));
+        for (ServiceStatus one : response.getServicesList()) {
+            if (one.getTraffic().hasReceivedBitsPerSecond()) {
+                String port = response.getServicesCount() == 1 ? "" : " to " + ListenerText.address(one.getListener());
+                page.line("traffic%s: %s".formatted(port, TrafficText.summary(one.getTraffic())));
+            }
         }
         if (listener.getMaxNewConnectionsPerSecond() != 0) {
             page.line("limit: %d new connections per second and node"

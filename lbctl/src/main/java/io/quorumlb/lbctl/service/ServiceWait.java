@@ -84,9 +84,7 @@ final class ServiceWait {
     }
 
     private Optional<ServiceStatus> find(ListServicesResponse response) {
-        return response.getServicesList().stream()
-                .filter(service -> service.getListener().getName().equals(name))
-                .findFirst();
+        return ServiceListeners.worst(ServiceListeners.statuses(response, name));
     }
 
     private boolean hasEnded(ServiceStatus service) {

@@ -6,6 +6,7 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Site;
+import io.quorumlb.service.NodeAddresses;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
@@ -15,17 +16,27 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Replaces the host names of members by their addresses. The cluster stores only the addresses. */
 public final class HostNames {
     private final Function<String, List<InetAddress>> resolver;
+
+    private final Supplier<NodeAddresses> cluster;
+    private Optional<NodeAddresses> nodes = Optional.empty();
 
     /** Each name is resolved once, so that all its members get the same address. */
     private final Map<String, List<InetAddress>> resolved = new HashMap<>();
 
     /** Takes the function that returns the addresses of a name, or none if it is unknown. */
     public HostNames(Function<String, List<InetAddress>> resolver) {
+        this(resolver, () -> NodeAddresses.NONE);
+    }
+
+    /** Also resolves node IDs. The cluster is queried at most once, and only for a name that could be one. */
+    public HostNames(Function<String, List<InetAddress>> resolver, Supplier<NodeAddresses> cluster) {
         this.resolver = resolver;
+        this.cluster = cluster;
     }
 
     /** Returns the addresses of a name according to this host's resolver; empty if the lookup fails. */
@@ -51,7 +62,7 @@ public final class HostNames {
             Optional<HostAndPort> named = named(member.getAddress());
             try {
                 if (named.isPresent()) {
-                    IpAddress address = address(named.get(), Optional.ofNullable(families.get(member.getPool())));
+                    IpAddress address = hostOrNode(named.get(), Optional.ofNullable(families.get(member.getPool())), member, site);
                     result.getMembersBuilder(index)
                             .setAddress(new HostAndPort(
                                             address.toString(), named.get().port())
@@ -95,6 +106,27 @@ public final class HostNames {
             // The cluster reports the malformed address.
             return Optional.empty();
         }
+    }
+
+    /** The resolver takes precedence over a node's ID if the pool can use its result. */
+    private IpAddress hostOrNode(HostAndPort endpoint, Optional<IpFamily> family, Member member, Site site) {
+        if (endpoint.port() == 0 || endpoint.host().contains(".") || !nodes().isNode(endpoint.host())) {
+            return address(endpoint, family);
+        }
+        try {
+            IpAddress address = address(endpoint, family);
+            if (nodes().isReachable(address, member, site)) {
+                return address;
+            }
+        } catch (IllegalArgumentException _) {
+            // The resolver need not know a node.
+        }
+        return nodes().address(endpoint.host(), member, site);
+    }
+
+    private NodeAddresses nodes() {
+        nodes = Optional.of(nodes.orElseGet(cluster));
+        return nodes.orElseThrow();
     }
 
     private IpAddress address(HostAndPort endpoint, Optional<IpFamily> required) {

@@ -5,6 +5,7 @@ import io.quorumlb.client.manifest.YamlNode.Scalar;
 import io.quorumlb.client.manifest.YamlNode.Sequence;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.Site;
+import io.quorumlb.service.NodeAddresses;
 import io.quorumlb.text.TextFile;
 import io.quorumlb.text.UnreadableFileException;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Reads a manifest: the proto3 JSON form of a {@link Site} written as YAML, with anchors, merge keys and command-line
@@ -84,15 +86,21 @@ public final class ManifestReader {
      * @throws ManifestException listing every error with its line
      */
     public static ApplyRequest readRequest(String name, String text, ManifestEnvironment environment) {
+        return readRequest(name, text, environment, () -> NodeAddresses.NONE);
+    }
+
+    /** Returns the request for a text whose members may also name nodes. */
+    public static ApplyRequest readRequest(
+            String name, String text, ManifestEnvironment environment, Supplier<NodeAddresses> nodes) {
         var reader = new ManifestReader(name, text, Optional.of(environment));
         Site written = reader.site.build();
-        Site site = new HostNames(environment.resolver()).resolve(written, (member, reason) -> {
+        Site site = new HostNames(environment.resolver(), nodes).resolve(written, (member, reason) -> {
             String path = ObjectLines.path(member) + ".address";
             reader.errors.add(reader.objects.find(path).orElse(1), path, reason);
             reader.errors.throwIfFull();
         });
         reader.errors.throwIfAny();
-        return ApplyRequest.newBuilder()
+        return reader.services.request()
                 .setSite(site)
                 .addAllReplaceableMembers(HostNames.namedMembers(written))
                 .build();

@@ -114,6 +114,7 @@ public final class ManifestSchema {
                                         .formatted(
                                                 stringForm("%1$s(?: *, *%1$s)*".formatted(protocol)),
                                                 stringForm(protocol))),
+                        Map.entry(ServiceKeys.PORTS, "{\"type\": [\"array\", \"string\", \"integer\", \"null\"], \"items\": {\"type\": [\"string\", \"integer\"]}}"),
                         Map.entry(ServiceKeys.SEGMENT, TEXT)));
         define("ServiceMember", ServiceKeys.MEMBER, List.of());
         definitions.put("Secret", SECRET);

@@ -13,6 +13,8 @@ import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Segment;
 import io.quorumlb.proto.v1.Site;
+import io.quorumlb.service.ServiceObjects;
+import io.quorumlb.service.ServiceTemplate;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -85,14 +87,21 @@ public final class MinimalManifest {
         Map<String, Listener> listeners = new LinkedHashMap<>();
         objects.getListenersList().forEach(listener -> listeners.put(listener.getName(), listener));
         List<Map<String, Object>> services = new ArrayList<>();
+        Set<String> names = Set.copyOf(listeners.keySet());
         Set<String> folded = new HashSet<>();
+        Map<String, List<Listener>> byPool =
+                objects.getListenersList().stream().collect(Collectors.groupingBy(Listener::getPool));
         for (Pool pool : objects.getPoolsList()) {
-            fold(pool, members.getOrDefault(pool.getName(), List.of()), listeners)
-                    .ifPresent(service -> {
-                        services.add(ShortTrees.of(service));
-                        folded.add(pool.getName());
-                        service.expand().getListenersList().forEach(listener -> listeners.remove(listener.getName()));
-                    });
+            for (List<Listener> own : candidates(pool.getName(), byPool.getOrDefault(pool.getName(), List.of()))) {
+                Optional<ServiceTemplate> service =
+                        ServiceFolding.fold(pool, members.getOrDefault(pool.getName(), List.of()), own);
+                if (service.isPresent() && !takesOtherName(service.get(), own, names)) {
+                    services.add(ShortTrees.of(service.get()));
+                    folded.add(pool.getName());
+                    own.forEach(listener -> listeners.remove(listener.getName()));
+                    break;
+                }
+            }
         }
         Map<String, Object> tree = ShortTrees.of(
                 Site.newBuilder().addAllSegments(objects.getSegmentsList()).build());
@@ -115,14 +124,20 @@ public final class MinimalManifest {
         return CompactYaml.of(tree);
     }
 
-    private static Optional<ServiceDefinition> fold(Pool pool, List<Member> members, Map<String, Listener> listeners) {
-        Listener first = listeners.get(pool.getName());
-        if (first == null) {
-            return Optional.empty();
-        }
-        return Stream.ofNullable(listeners.get(pool.getName() + ServiceDefinition.UDP_SUFFIX))
-                .flatMap(udp -> ServiceFolding.fold(pool, members, List.of(first, udp)).stream())
-                .findFirst()
-                .or(() -> ServiceFolding.fold(pool, members, List.of(first)));
+    /** If the listeners of a service differ in their settings, only those of its first port are folded. */
+    private static List<List<Listener>> candidates(String name, List<Listener> ofPool) {
+        List<Listener> all = ServiceObjects.listeners(ofPool, name);
+        return Stream.concat(
+                        Stream.of(all),
+                        Stream.of(Set.of(name, name + ServiceDefinition.UDP_SUFFIX), Set.of(name))
+                                .map(names -> all.stream().filter(listener -> names.contains(listener.getName())).toList()))
+                .filter(listeners -> !listeners.isEmpty())
+                .toList();
+    }
+
+    private static boolean takesOtherName(ServiceTemplate service, List<Listener> own, Set<String> names) {
+        return service.expand().getListenersList().stream()
+                .map(Listener::getName)
+                .anyMatch(name -> names.contains(name) && own.stream().noneMatch(one -> one.getName().equals(name)));
     }
 }

@@ -18,6 +18,7 @@ import io.quorumlb.proto.v1.PoolGuards;
 import io.quorumlb.proto.v1.ProbeTls;
 import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.TunnelType;
+import io.quorumlb.service.DefaultMonitor;
 import java.util.List;
 
 /**
@@ -109,7 +110,7 @@ final class ObjectDefaults {
     private static HealthMonitor of(HealthMonitor monitor) {
         ProbeTls withoutCa =
                 monitor.getType() == MonitorType.MONITOR_TYPE_GRPC ? ProbeTls.PROBE_TLS_OFF : ProbeTls.PROBE_TLS_SYSTEM;
-        return MonitorDefaults.of(monitor)
+        return DefaultMonitor.of(monitor)
                 .setFastIntervalMillis(Math.min(
                         FAST_INTERVAL_MILLIS, MonitorDefaults.fill(monitor).getIntervalMillis()))
                 .setTls(monitor.getTlsAuthority().isEmpty() ? withoutCa : ProbeTls.PROBE_TLS_AUTHORITY)

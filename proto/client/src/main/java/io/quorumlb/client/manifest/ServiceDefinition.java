@@ -1,30 +1,17 @@
 package io.quorumlb.client.manifest;
 
-import io.quorumlb.client.manifest.ServiceException.Part;
-import io.quorumlb.net.HostAndPort;
-import io.quorumlb.net.IpAddress;
-import io.quorumlb.net.IpFamily;
-import io.quorumlb.proto.v1.Forwarding;
-import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
-import io.quorumlb.proto.v1.MonitorType;
-import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.Site;
-import java.util.ArrayList;
-import java.util.HashSet;
+import io.quorumlb.service.InvalidServiceException;
+import io.quorumlb.service.ServiceTemplate;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
- * A service as {@code lbctl service create} or a manifest's {@code services} describes it. This class holds the defaults
- * of both.
+ * A service as {@code lbctl service create} or a manifest's {@code services} describes it. {@link ServiceTemplate}
+ * holds the defaults.
  *
  * @param listener the service's name, its labels and the listener's settings, without protocol and pool
  * @param protocols one protocol, or TCP and UDP; empty means TCP
@@ -45,11 +32,7 @@ public record ServiceDefinition(Listener listener, List<Protocol> protocols, Poo
 
     /** Returns the member for {@code [NAME=]HOST[:PORT]}. {@link #expand} validates it. */
     public static Member member(String text) {
-        int equals = text.indexOf('=');
-        return Member.newBuilder()
-                .setName(text.substring(0, Math.max(0, equals)).strip())
-                .setAddress(text.substring(equals + 1))
-                .build();
+        return ServiceTemplate.member(text);
     }
 
     /**
@@ -59,192 +42,10 @@ public record ServiceDefinition(Listener listener, List<Protocol> protocols, Poo
      * @throws ServiceException if a default cannot be derived, or the parts contradict each other
      */
     public Site expand() {
-        if (protocols.size() > 1 && protocols.contains(Protocol.PROTOCOL_ANY)) {
-            throw new ServiceException(Part.PROTOCOL, "any includes TCP and UDP; give either any or tcp,udp");
-        }
-        Optional<IpAddress> vip = vip();
-        Pool expanded = expandPool(vip);
-        Site.Builder site = Site.newBuilder().addPools(expanded).addAllMembers(expandMembers(vip));
-        for (Protocol protocol : protocols) {
-            site.addListeners(listener.toBuilder()
-                    .setName(listener.getName() + (site.getListenersCount() == 0 ? "" : UDP_SUFFIX))
-                    .setVip(vip.map(IpAddress::toString).orElse(""))
-                    .setProtocol(protocol)
-                    .setPool(listener.getName()));
-        }
-        return site.build();
-    }
-
-    /** Returns empty if the load balancer supplies the VIP. */
-    private Optional<IpAddress> vip() {
-        if (listener.getVip().isEmpty() && listener.getLoadBalancer().isEmpty()) {
-            throw new ServiceException(Part.VIP, "missing; give the address and port, for example 192.0.2.50:80");
-        }
-        Optional<IpAddress> vip =
-                Optional.of(listener.getVip()).filter(text -> !text.isEmpty()).map(ServiceDefinition::parseVip);
-        // The members inherit this port, so the cluster would blame one of them.
-        if (!matchesAllPorts() && (listener.getPort() < 1 || listener.getPort() > HostAndPort.PORT_MAX)) {
-            throw new ServiceException(
-                    Part.VIP,
-                    listener.getPort() == 0
-                            ? "the port must be 1..%d; write for example %s"
-                                    .formatted(
-                                            HostAndPort.PORT_MAX,
-                                            new HostAndPort(
-                                                    vip.map(IpAddress::toString).orElse("192.0.2.50"), 80))
-                            : "the port must be 1..%d, got '%s'"
-                                    .formatted(HostAndPort.PORT_MAX, Integer.toUnsignedString(listener.getPort())));
-        }
-        return vip;
-    }
-
-    private static IpAddress parseVip(String text) {
-        if (!text.equals(text.strip())) {
-            throw new ServiceException(Part.VIP, "'%s' begins or ends with a space; remove it".formatted(text));
-        }
         try {
-            HostAndPort vip = HostAndPort.parse(text);
-            return vip.address()
-                    .orElseThrow(() ->
-                            new IllegalArgumentException("'%s' is a name; give an IP address".formatted(vip.host())));
-        } catch (IllegalArgumentException e) {
-            throw new ServiceException(Part.VIP, String.valueOf(e.getMessage()));
+            return ServiceTemplate.of(listener, List.of(), protocols, pool, members).expand();
+        } catch (InvalidServiceException e) {
+            throw new ServiceException(e);
         }
-    }
-
-    private boolean matchesAllPorts() {
-        return listener.getAllPorts() || protocols.contains(Protocol.PROTOCOL_ANY);
-    }
-
-    private Pool expandPool(Optional<IpAddress> vip) {
-        MonitorType type = monitorType()
-                .orElseThrow(() -> new ServiceException(Part.MONITOR, "a UDP service has no default health check"));
-        Pool.Builder expanded = pool.toBuilder()
-                .setName(listener.getName())
-                .putAllLabels(listener.getLabelsMap())
-                .setMonitor(MonitorDefaults.fill(
-                        pool.getMonitor().toBuilder().setType(type).build()));
-        if (pool.getForwarding() == Forwarding.FORWARDING_UNSPECIFIED) {
-            expanded.setForwarding(Forwarding.FORWARDING_SOURCE_NAT);
-        }
-        OnFailure onFailure =
-                pool.getOnFailure() == OnFailure.ON_FAILURE_UNSPECIFIED ? defaultOnFailure() : pool.getOnFailure();
-        // Every release accepts the unset field, which means reset.
-        expanded.setOnFailure(onFailure == OnFailure.ON_FAILURE_RESET ? OnFailure.ON_FAILURE_UNSPECIFIED : onFailure);
-        if (pool.hasDns() && memberFamily(vip).equals(Optional.of(IpFamily.IPV6))) {
-            expanded.getDnsBuilder().setIpv6(true);
-        }
-        return expanded.build();
-    }
-
-    OnFailure defaultOnFailure() {
-        return protocols.contains(Protocol.PROTOCOL_TCP) && !pool.getSinglePrimary()
-                ? OnFailure.ON_FAILURE_DRAIN
-                : OnFailure.ON_FAILURE_RESET;
-    }
-
-    /** Returns the given type, or the one that the other settings imply, or TCP; empty if TCP would be a guess. */
-    Optional<MonitorType> monitorType() {
-        HealthMonitor given = pool.getMonitor();
-        if (given.getType() != MonitorType.MONITOR_TYPE_UNSPECIFIED) {
-            return Optional.of(given.getType());
-        }
-        if (!given.getPayload().isEmpty()) {
-            return Optional.of(MonitorType.MONITOR_TYPE_UDP);
-        }
-        if (!given.getDnsName().isEmpty()) {
-            return Optional.of(MonitorType.MONITOR_TYPE_DNS);
-        }
-        if (given.getMethodValue() != 0
-                || given.getHeadersCount() > 0
-                || !(given.getPath() + given.getExpectStatus() + given.getExpectBody() + given.getWeightHeader())
-                        .isEmpty()) {
-            return Optional.of(MonitorType.MONITOR_TYPE_HTTP);
-        }
-        return protocols.equals(List.of(Protocol.PROTOCOL_UDP)) && given.getPort() == 0
-                ? Optional.empty()
-                : Optional.of(MonitorType.MONITOR_TYPE_TCP);
-    }
-
-    /** A tunnel carries both address families. */
-    private Optional<IpFamily> memberFamily(Optional<IpAddress> vip) {
-        return vip.filter(_ -> pool.getForwarding() != Forwarding.FORWARDING_TUNNEL)
-                .map(IpAddress::family);
-    }
-
-    /** Returns the port that receives the traffic, so that the health check covers it; or else the probed port, or 0. */
-    int defaultMemberPort() {
-        if (listener.getMemberPort() != 0) {
-            return listener.getMemberPort();
-        }
-        return matchesAllPorts() ? pool.getMonitor().getPort() : listener.getPort();
-    }
-
-    /** Names each member after its host, and also after its port if the host occurs twice. */
-    static List<String> defaultNames(List<HostAndPort> endpoints) {
-        Map<String, Long> uses =
-                endpoints.stream().collect(Collectors.groupingBy(HostAndPort::host, Collectors.counting()));
-        return endpoints.stream()
-                .map(endpoint -> endpoint.objectName()
-                        + (uses.getOrDefault(endpoint.host(), 0L) > 1 ? "_" + endpoint.port() : ""))
-                .toList();
-    }
-
-    private List<Member> expandMembers(Optional<IpAddress> vip) {
-        List<HostAndPort> endpoints = IntStream.range(0, members.size())
-                .mapToObj(index -> endpoint(index, vip))
-                .toList();
-        List<String> defaultNames = defaultNames(endpoints);
-        Set<String> addresses = new HashSet<>();
-        Set<String> names = new HashSet<>();
-        List<Member> expanded = new ArrayList<>();
-        for (int index = 0; index < members.size(); index++) {
-            Member given = members.get(index);
-            String address = endpoints.get(index).toString();
-            String name = given.getName().isEmpty() ? defaultNames.get(index) : given.getName();
-            requireNew(addresses, address, index);
-            requireNew(names, name, index);
-            expanded.add(given.toBuilder()
-                    .setName(name)
-                    .setPool(listener.getName())
-                    .setAddress(address)
-                    .putAllLabels(listener.getLabelsMap())
-                    .putAllLabels(given.getLabelsMap())
-                    .build());
-        }
-        return expanded;
-    }
-
-    private static void requireNew(Set<String> seen, String value, int index) {
-        if (!seen.add(value)) {
-            throw new ServiceException(index, "%s is given twice; remove one, or correct it".formatted(value));
-        }
-    }
-
-    private HostAndPort endpoint(int index, Optional<IpAddress> vip) {
-        String text = members.get(index).getAddress();
-        if (text.isEmpty()) {
-            throw new ServiceException(index, "the address is missing; give for example 192.0.2.21:8080");
-        }
-        HostAndPort given;
-        try {
-            given = HostAndPort.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw new ServiceException(index, String.valueOf(e.getMessage()));
-        }
-        Optional<IpFamily> family = given.address().map(IpAddress::family);
-        if (family.isPresent() && memberFamily(vip).isPresent() && !family.equals(memberFamily(vip))) {
-            throw new ServiceException(
-                    index,
-                    "%s and the VIP %s must have the same address family; create one service per family"
-                            .formatted(given.host(), vip.orElseThrow()));
-        }
-        if (given.port() == 0 && defaultMemberPort() == 0) {
-            throw new ServiceException(
-                    index,
-                    "'%s' needs a port for its health check, as in %s"
-                            .formatted(text, new HostAndPort(given.host(), 80)));
-        }
-        return given.port() == 0 ? new HostAndPort(given.host(), defaultMemberPort()) : given;
     }
 }

@@ -1,5 +1,7 @@
 package io.quorumlb.client.manifest;
 
+import io.quorumlb.service.InvalidServiceException;
+
 /** A {@link ServiceDefinition} cannot be expanded. The caller adds the name of the argument or key. */
 public final class ServiceException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
@@ -15,16 +17,15 @@ public final class ServiceException extends IllegalArgumentException {
     private final Part part;
     private final int member;
 
-    ServiceException(Part part, String message) {
-        super(message);
-        this.part = part;
-        this.member = 0;
-    }
-
-    ServiceException(int member, String message) {
-        super(message);
-        this.part = Part.MEMBER;
-        this.member = member;
+    ServiceException(InvalidServiceException cause) {
+        super(cause.getMessage(), cause);
+        this.part = switch (cause.part()) {
+            case NAME, LABELS, VIP, PORTS -> Part.VIP;
+            case PROTOCOL -> Part.PROTOCOL;
+            case MONITOR -> Part.MONITOR;
+            case MEMBER -> Part.MEMBER;
+        };
+        this.member = cause.member();
     }
 
     /** Returns the part that is wrong. */

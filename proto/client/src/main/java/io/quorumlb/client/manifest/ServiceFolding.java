@@ -9,11 +9,16 @@ import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.Site;
+import io.quorumlb.service.InvalidServiceException;
+import io.quorumlb.service.ServiceObjects;
+import io.quorumlb.service.ServicePort;
+import io.quorumlb.service.ServiceTemplate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 
-/** The inverse of {@link ServiceDefinition#expand}. */
+/** The inverse of {@link ServiceTemplate#expand}. */
 final class ServiceFolding {
     private ServiceFolding() {}
 
@@ -21,31 +26,42 @@ final class ServiceFolding {
      * Returns the shortest definition that expands to exactly the given objects; empty if there is none. All objects
      * are without their {@link ObjectDefaults}.
      *
-     * @param listeners the one that is named like the pool, optionally followed by the one for UDP
+     * @param listeners sorted by port, TCP first
      */
-    static Optional<ServiceDefinition> fold(Pool pool, List<Member> members, List<Listener> listeners) {
-        Listener listener =
-                listeners.getFirst().toBuilder().clearPool().clearProtocol().build();
+    static Optional<ServiceTemplate> fold(Pool pool, List<Member> members, List<Listener> listeners) {
+        List<ServicePort> ports = listeners.stream().map(ServicePort::of).distinct().toList();
+        boolean untranslated = ports.size() > 1
+                && listeners.stream().allMatch(one -> one.getPortLast() != 0 || one.getMemberPort() == one.getPort());
+        Listener listener = listeners.getFirst().toBuilder()
+                .setName(pool.getName())
+                .setMemberPort(untranslated ? 0 : listeners.getFirst().getMemberPort())
+                .clearPool()
+                .clearProtocol()
+                .build();
         List<Protocol> protocols = listeners.stream()
                 .map(one -> one.getProtocolValue() == 0 ? Protocol.PROTOCOL_TCP : one.getProtocol())
                 .toList();
-        var bare = new ServiceDefinition(listener, protocols, pool, List.of());
-        var service = new ServiceDefinition(listener, protocols, foldPool(bare), foldMembers(bare, members));
+        var bare = new ServiceTemplate(listener, ports, protocols, pool, List.of());
+        IntPredicate implied = port -> untranslated
+                || (port == bare.defaultMemberPort() && (ports.size() == 1 || listener.getMemberPort() != 0));
+        var service = new ServiceTemplate(listener, ports, protocols, foldPool(bare), foldMembers(bare, members, implied));
         Site objects = Site.newBuilder()
                 .addPools(pool)
                 .addAllMembers(members)
                 .addAllListeners(listeners)
                 .build();
         try {
+            Site expanded = service.expand();
+            Site applied = ServiceObjects.keepExisting(expanded, service.defaults(expanded), objects);
             return Optional.of(service)
                     .filter(_ -> pool.getFollow().isEmpty()
-                            && ObjectDefaults.remove(service.expand()).equals(ObjectDefaults.remove(objects)));
-        } catch (ServiceException _) {
+                            && ObjectDefaults.remove(applied).equals(ObjectDefaults.remove(objects)));
+        } catch (InvalidServiceException _) {
             return Optional.empty();
         }
     }
 
-    private static Pool foldPool(ServiceDefinition bare) {
+    private static Pool foldPool(ServiceTemplate bare) {
         Pool given = bare.pool();
         Pool.Builder pool = given.toBuilder().clearName().clearLabels();
         if (given.getForwarding() == Forwarding.FORWARDING_SOURCE_NAT) {
@@ -60,7 +76,7 @@ final class ServiceFolding {
         }
         MonitorType type = MonitorDefaults.fill(given.getMonitor()).getType();
         pool.getMonitorBuilder().clearType();
-        if (!new ServiceDefinition(bare.listener(), bare.protocols(), pool.build(), List.of())
+        if (!new ServiceTemplate(bare.listener(), bare.ports(), bare.protocols(), pool.build(), List.of())
                 .monitorType()
                 .equals(Optional.of(type))) {
             pool.getMonitorBuilder().setType(type);
@@ -68,18 +84,18 @@ final class ServiceFolding {
         return pool.getMonitor().getSerializedSize() == 0 ? pool.clearMonitor().build() : pool.build();
     }
 
-    private static List<Member> foldMembers(ServiceDefinition bare, List<Member> members) {
+    private static List<Member> foldMembers(ServiceTemplate bare, List<Member> members, IntPredicate impliedPort) {
         List<HostAndPort> endpoints = members.stream()
                 .map(member -> HostAndPort.parse(member.getAddress()))
                 .toList();
-        List<String> defaultNames = ServiceDefinition.defaultNames(endpoints);
+        List<String> defaultNames = ServiceTemplate.defaultNames(endpoints);
         List<Member> folded = new ArrayList<>();
         for (int index = 0; index < members.size(); index++) {
             Member.Builder member = members.get(index).toBuilder().clearPool();
             if (member.getName().equals(defaultNames.get(index))) {
                 member.clearName();
             }
-            if (endpoints.get(index).port() == bare.defaultMemberPort()) {
+            if (impliedPort.test(endpoints.get(index).port())) {
                 member.setAddress(endpoints.get(index).host());
             }
             bare.listener().getLabelsMap().forEach((key, value) -> {

@@ -12,10 +12,11 @@ final class ServiceKeys {
     static final String SERVICES = "services";
     static final String MEMBERS = "members";
     static final String PROTOCOL = "protocol";
+    static final String PORTS = "ports";
     static final String SEGMENT = "segment";
 
     /** The keys that set no single field. */
-    static final List<String> OWN = List.of(MEMBERS, PROTOCOL, SEGMENT);
+    static final List<String> OWN = List.of(MEMBERS, PORTS, PROTOCOL, SEGMENT);
 
     static final List<ManifestKey> LISTENER = keys(Listener.getDescriptor(), "pool", "protocol");
     static final List<ManifestKey> POOL =
@@ -29,10 +30,11 @@ final class ServiceKeys {
                     "Each service defines a listener, a pool and its members, with the defaults of 'lbctl service create'."),
             Map.entry(
                     "quorumlb.v1.Listener.name",
-                    "Required. The name of the pool and the listener. With tcp,udp the second listener is NAME-udp."),
+                    "Required. The name of the pool and the listener. With tcp,udp the second listener is NAME-udp. Further ports get NAME-PORT."),
             Map.entry(
                     "quorumlb.v1.Listener.vip",
-                    "ADDRESS:PORT, ADDRESS:FIRST-LAST or ADDRESS:all. Required unless the load balancer supplies the address."),
+                    "ADDRESS:PORT, ADDRESS:FIRST-LAST, a list such as ADDRESS:80,443, or ADDRESS:all. Required unless the load balancer supplies the address."),
+            Map.entry(PORTS, "Up to 64 ports and ranges, such as [80, 443], if vip has none."),
             Map.entry(PROTOCOL, "tcp, udp, tcp,udp or any. Default: tcp."),
             Map.entry(
                     MEMBERS,
@@ -50,7 +52,7 @@ final class ServiceKeys {
             Map.entry("quorumlb.v1.Member.name", "Default: the host, followed by _PORT if the host occurs twice."),
             Map.entry(
                     "quorumlb.v1.Member.address",
-                    "Required. HOST[:PORT], where HOST is an address or a name that the client resolves. The port defaults to"
+                    "Required. HOST[:PORT], where HOST is an address, a node's ID or a name that the client resolves. The port defaults to"
                             + " memberPort, or else the VIP's."));
 
     private ServiceKeys() {}

@@ -6,12 +6,16 @@ import io.quorumlb.client.manifest.MessageReader.Entry;
 import io.quorumlb.client.manifest.YamlNode.Mapping;
 import io.quorumlb.client.manifest.YamlNode.Scalar;
 import io.quorumlb.client.manifest.YamlNode.Sequence;
+import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Protocol;
+import io.quorumlb.proto.v1.ServiceDefaults;
 import io.quorumlb.proto.v1.Site;
+import io.quorumlb.service.InvalidServiceException;
+import io.quorumlb.service.ServiceTemplate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -37,6 +41,7 @@ final class ServiceReader {
     private final ManifestErrors errors;
     private final ObjectLines objects;
     private final MessageReader messages;
+    private final ServiceDefaults.Builder derived = ServiceDefaults.newBuilder();
 
     /** A member as written, with its line and those of its fields. */
     private record WrittenMember(Member member, int line, Map<String, Integer> lines) {}
@@ -45,6 +50,12 @@ final class ServiceReader {
         this.errors = errors;
         this.objects = objects;
         this.messages = messages;
+    }
+
+    /** Returns a request with the defaults of the services that were read. */
+    ApplyRequest.Builder request() {
+        ApplyRequest.Builder request = ApplyRequest.newBuilder();
+        return derived.getServicesCount() == 0 ? request : request.setServiceDefaults(derived);
     }
 
     void read(YamlNode list, Site.Builder site) {
@@ -73,6 +84,9 @@ final class ServiceReader {
         List<Protocol> protocols = messages.entry(entries, ServiceKeys.PROTOCOL, path)
                 .map(entry -> protocols(entry.value(), path + ".protocol"))
                 .orElse(List.of());
+        List<String> ports = messages.entry(entries, ServiceKeys.PORTS, path)
+                .map(entry -> texts(entry.value(), path + ".ports", "80 or 8000-8100"))
+                .orElse(List.of());
         Optional<Entry> memberList = messages.entry(entries, ServiceKeys.MEMBERS, path);
         Optional<Entry> segment = messages.entry(entries, ServiceKeys.SEGMENT, path);
         List<WrittenMember> members =
@@ -86,20 +100,33 @@ final class ServiceReader {
             errors.add(mapping.line(), path, "members is missing: list the servers, set dns, or write 'members: []'");
         }
         try {
-            Site expanded = new ServiceDefinition(
-                            listener.build(),
+            ServiceTemplate service = ServiceTemplate.of(listener.build(), ports,
                             protocols,
                             pool.build(),
-                            members.stream().map(WrittenMember::member).toList())
-                    .expand();
+                            members.stream().map(WrittenMember::member).toList());
+            Site expanded = service.expand();
+            derived.mergeFrom(service.defaults(expanded));
             record(expanded, mapping.line(), lines, members);
             return Optional.of(expanded);
-        } catch (ServiceException e) {
+        } catch (InvalidServiceException e) {
             if (complete) {
                 report(e, path, mapping.line(), lines, members);
             }
             return Optional.empty();
         }
+    }
+
+    /** Reads a list of single values, or one of them. */
+    private List<String> texts(YamlNode value, String path, String example) {
+        List<String> texts = new ArrayList<>();
+        for (YamlNode item : value instanceof Sequence list ? list.items() : List.of(value)) {
+            if (item instanceof Scalar text) {
+                texts.add(text.value());
+            } else {
+                errors.add(item.line(), path, "expected a single value such as " + example);
+            }
+        }
+        return texts;
     }
 
     private static List<Entry> only(List<Entry> entries, Set<String> keys) {
@@ -118,6 +145,8 @@ final class ServiceReader {
                     key.line(),
                     path,
                     "'%1$s' belongs to the health check: write 'monitor: {%1$s: ...}'".formatted(name));
+        } else if (name.matches("[0-9][0-9-]*")) {
+            errors.add(key.line(), path, "inside { }, the comma before %s ends the value: quote it, or write 'ports: [80, 443]'".formatted(name));
         } else if (name.equals("follow") || name.equals("pool")) {
             errors.add(
                     key.line(),
@@ -165,7 +194,7 @@ final class ServiceReader {
             Map<String, Integer> lines = new HashMap<>(defaultLines);
             YamlNode item = MessageReader.withoutBrackets(items.get(index));
             switch (item) {
-                case Scalar text -> member.mergeFrom(ServiceDefinition.member(text.isNull() ? "" : text.value()));
+                case Scalar text -> member.mergeFrom(ServiceTemplate.member(text.isNull() ? "" : text.value()));
                 case Mapping mapping -> lines.putAll(member(member, mapping, path));
                 case Sequence _ ->
                     errors.add(item.line(), path, "expected [NAME=]HOST[:PORT], or an object with address");
@@ -201,10 +230,16 @@ final class ServiceReader {
     }
 
     private void report(
-            ServiceException error, String path, int line, Map<String, Integer> lines, List<WrittenMember> members) {
+            InvalidServiceException error, String path, int line, Map<String, Integer> lines, List<WrittenMember> members) {
         String message = String.valueOf(error.getMessage());
         switch (error.part()) {
+            case NAME -> errors.add(line, path, message);
+            case LABELS -> errors.add(lines.getOrDefault("labels", line), path + ".labels", message);
             case VIP -> errors.add(lines.getOrDefault("vip", line), path + ".vip", message);
+            case PORTS -> {
+                String key = lines.containsKey(ServiceKeys.PORTS) ? ServiceKeys.PORTS : "vip";
+                errors.add(lines.getOrDefault(key, line), path + "." + key, message);
+            }
             case PROTOCOL -> errors.add(lines.getOrDefault("protocol", line), path + ".protocol", message);
             case MONITOR ->
                 errors.add(

@@ -10,6 +10,7 @@ import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Protocol;
+import io.quorumlb.service.ServiceTemplate;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +26,7 @@ final class ShortTrees {
     private ShortTrees() {}
 
     /** Returns a service with its most important keys first. */
-    static Map<String, Object> of(ServiceDefinition service) {
+    static Map<String, Object> of(ServiceTemplate service) {
         Map<String, Object> listener = of(service.listener());
         Map<String, Object> tree = new LinkedHashMap<>();
         tree.put("name", service.listener().getName());
@@ -44,6 +45,7 @@ final class ShortTrees {
         }
         tree.putAll(of(service.pool()));
         tree.putAll(listener);
+        tree.put("vip", vip(service.listener()) + service.ports().stream().skip(1).map(port -> "," + port).collect(Collectors.joining()));
         return tree;
     }
 

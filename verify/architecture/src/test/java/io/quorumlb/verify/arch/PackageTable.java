@@ -119,6 +119,7 @@ final class PackageTable {
         "ovs.packet",
         "maglev",
         "net",
+        "service",
         "proto.v1"
     };
 
@@ -532,7 +533,8 @@ final class PackageTable {
         wiring("node.runtime");
         wiring("node.cli").with("picocli", "com.google.rpc");
         shell("client", "http", "legacy", "proto.v1", "text").with(GRPC, PROTOBUF, "com.google.rpc");
-        shell("client.manifest", "net", "proto.v1", "text").with(PROTOBUF, "org.snakeyaml.engine");
+        shell("service", "net", "proto.v1").with(PROTOBUF);
+        shell("client.manifest", "net", "service", "proto.v1", "text").with(PROTOBUF, "org.snakeyaml.engine");
         pure("kube.model", "net");
         pure("kube.reconcile", "kube.model", "net", "proto.v1").with(PROTOBUF);
         shell("kube.apiserver", "kube.model", "kube.reconcile", "net").with("io.fabric8", SLF4J);
@@ -649,7 +651,7 @@ final class PackageTable {
     private static void lbctl(String name, String... uses) {
         String[] packages = Arrays.stream(uses).map(used -> "lbctl." + used).toArray(String[]::new);
         shell("lbctl." + name, with(packages, new String[] {
-                    "text", "backup", "ca", "client", "disk", "maglev", "net", "proto.v1"
+                    "text", "backup", "ca", "client", "disk", "maglev", "net", "proto.v1", "service"
                 }))
                 .with(PROTOBUF, "com.google.rpc", GRPC, "picocli", "org.snakeyaml.engine");
     }

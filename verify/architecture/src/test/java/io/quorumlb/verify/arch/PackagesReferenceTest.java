@@ -24,6 +24,7 @@ class PackagesReferenceTest {
             "node/host",
             "node/server",
             "node/dev",
+            "proto/service",
             "proto/client",
             "lbctl",
             "integrations/kubernetes");

@@ -58,7 +58,8 @@ public final class ReportBuilder {
                 .withPoolsById(PoolReports.of(state, now));
     }
 
-    private static GatewayReport gateways(NodeState state) {
+    /** Returns this node's report on its gateways, VIPs and addresses. */
+    public static GatewayReport gateways(NodeState state) {
         SortedSet<IpAddress> answersFor = new TreeSet<>();
         if (state.log().caughtUp()) {
             state.datapath().verified().stream()

@@ -36,7 +36,7 @@ public final class MembershipHandler {
     private MembershipHandler() {}
 
     public static ListNodesResponse list(NodeState state) {
-        var response = ListNodesResponse.newBuilder();
+        var response = ListNodesResponse.newBuilder().addAllHosts(NodeNames.hosts(state));
         SortedMap<NodeId, ClusterNode> members = state.cluster().nodes().members();
         members.values().forEach(node -> response.addNodes(NodesCodec.toWire(node)));
         if (members.isEmpty()) {

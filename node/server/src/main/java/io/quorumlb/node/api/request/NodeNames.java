@@ -1,7 +1,12 @@
 package io.quorumlb.node.api.request;
 
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.api.error.ApiErrors;
+import io.quorumlb.node.core.query.NodeHosts;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.proto.v1.NodeHost;
+import java.util.List;
 import java.util.Locale;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
@@ -9,6 +14,16 @@ import java.util.stream.Collectors;
 /** Resolves node names in requests, ignoring case and surrounding spaces. */
 public final class NodeNames {
     private NodeNames() {}
+
+    /** Returns the addresses for members that name a node. */
+    public static List<NodeHost> hosts(NodeState state) {
+        return NodeHosts.addresses(state).entrySet().stream()
+                .map(host -> NodeHost.newBuilder()
+                        .setNode(host.getKey().value())
+                        .addAllAddresses(host.getValue().stream().map(IpAddress::toString).toList())
+                        .build())
+                .toList();
+    }
 
     /**
      * Returns the named node.
