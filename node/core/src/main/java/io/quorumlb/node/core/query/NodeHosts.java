@@ -19,12 +19,13 @@ public final class NodeHosts {
     /** Returns each node's last reported addresses and its peer address, which is first if it is among them and otherwise last. */
     public static SortedMap<NodeId, List<IpAddress>> addresses(NodeState state) {
         SortedMap<NodeId, List<IpAddress>> addresses = new TreeMap<>();
-        state.settings().membership().addresses().forEach((node, peerAddress) -> {
+        for (NodeId node : state.settings().nodes()) {
+            IpAddress peerAddress = state.settings().membership().addresses().get(node);
             Stream<IpAddress> reported = report(state, node).stream()
                     .flatMap(report -> Stream.concat(report.addresses().values().stream(), report.uplinkAddresses().stream()))
                     .sorted(Comparator.comparing(address -> !address.equals(peerAddress)));
-            addresses.put(node, Stream.concat(reported, Stream.of(peerAddress)).distinct().toList());
-        });
+            addresses.put(node, Stream.concat(reported, Stream.ofNullable(peerAddress)).distinct().toList());
+        }
         return addresses;
     }
 
