@@ -29,7 +29,8 @@ public final class BalanceOptions {
 
     /** Applies the options to a pool. The default method is left unset, which every release accepts. */
     public void applyTo(Pool.Builder pool) {
-        balance.map(text -> EnumNames.parse(BalanceMethod.values(), text, "--balance"))
+        balance.map(text -> text.matches("least[-_]?conn|w?lc") ? "least-connections" : text)
+                .map(text -> EnumNames.parse(BalanceMethod.values(), text, "--balance"))
                 .map(method ->
                         method == BalanceMethod.BALANCE_METHOD_HASH ? BalanceMethod.BALANCE_METHOD_UNSPECIFIED : method)
                 .ifPresent(pool::setBalance);

@@ -37,6 +37,7 @@ import java.util.stream.IntStream;
  */
 public record ServiceTemplate(Listener listener, List<ServicePort> ports, List<Protocol> protocols, Pool pool, List<Member> members) {
     private static final Pattern VIP_WITH_PORTS = Pattern.compile("([0-9]+\\.[0-9.]+|\\[[^\\]]+\\]):([^:]*)");
+    private static final int MEMBERS_MAX = 65_536;
     private static final int LABELS_MAX = 16;
     private static final int TEXT_MAX = 63;
 
@@ -152,6 +153,10 @@ public record ServiceTemplate(Listener listener, List<ServicePort> ports, List<P
     /** Every member gets a copy of these values, so the cluster's limits must apply before the expansion. */
     private void checkCopiedValues() {
         checkLength(Part.NAME, listener.getName());
+        if (members.size() > MEMBERS_MAX) {
+            throw new InvalidServiceException(
+                    MEMBERS_MAX, "a service has at most %d members, got %d; split it".formatted(MEMBERS_MAX, members.size()));
+        }
         if (listener.getLabelsCount() > LABELS_MAX) {
             throw new InvalidServiceException(
                     Part.LABELS,

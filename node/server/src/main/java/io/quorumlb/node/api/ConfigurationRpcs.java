@@ -12,10 +12,13 @@ import io.quorumlb.proto.v1.BackupResponse;
 import io.quorumlb.proto.v1.BackupSecrets;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 
-/** The RPCs for the configuration as a whole: manifests, revisions and backups. */
+/** The RPCs for the configuration as a whole: manifests, services, revisions and backups. */
 record ConfigurationRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner configPlanner, BackupPager backups) {
     void register() {
         rpcs.planOrDryRun(ControlServiceGrpc.getApplyMethod(), configPlanner::apply);
+        rpcs.planOrDryRun(ControlServiceGrpc.getCreateServiceMethod(), configPlanner::createService);
+        rpcs.planOrDryRun(ControlServiceGrpc.getUpdateServiceMethod(), configPlanner::updateService);
+        rpcs.planOrDryRun(ControlServiceGrpc.getDeleteServiceMethod(), configPlanner::deleteService);
         rpcs.compute(
                 ControlServiceGrpc.getExportMethod(),
                 request -> ManifestCodec.export(watch.current().cluster(), request));

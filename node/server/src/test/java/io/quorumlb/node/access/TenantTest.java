@@ -2,21 +2,13 @@ package io.quorumlb.node.access;
 
 import static io.quorumlb.node.access.NodeWithRoles.failed;
 import static io.quorumlb.node.api.ApiCalls.call;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Channel;
 import io.grpc.Status.Code;
 import io.quorumlb.ca.CaException;
 import io.quorumlb.ca.CertificateUse;
 import io.quorumlb.ca.Subject;
-import io.quorumlb.consensus.model.Model;
-import io.quorumlb.proto.v1.AccessProto;
-import io.quorumlb.proto.v1.AuditRecord;
-import io.quorumlb.proto.v1.ListAuditRecordsRequest;
-import io.quorumlb.proto.v1.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -100,6 +92,9 @@ class TenantTest {
             SetLabels       | kind: OBJECT_KIND_POOL name: 'theirs' OWN                        | delete pools[theirs]
             SetLabels       | kind: OBJECT_KIND_POOL name: 'ours'                              | give pools[ours] the labels {}
             SetLabels       | kind: OBJECT_KIND_SEGMENT name: 'lan' OWN                        | change segments
+            CreateService   | service {name: 'x' vip: '198.51.100.9:80'}                       | the labels {}
+            UpdateService   | service {name: 'db' vip: '198.51.100.9:80' OWN}                  | [db
+            DeleteService   | name: 'theirs'                                                   | listeners[theirs]
             DeleteListener  | name: 'theirs'                                                   | listeners[theirs]
             DeleteCascade   | kind: OBJECT_KIND_POOL name: 'ours'                              | members[ours/guest]
             DeleteCascade   | kind: OBJECT_KIND_POOL name: 'spare'                             | listeners[theirs]
@@ -164,6 +159,13 @@ class TenantTest {
                 .filter(method -> method.getOptions().getExtension(AccessProto.requiredRole) != Role.ROLE_VIEWER)
                 .filter(method -> !method.getOptions().getExtension(AccessProto.tenantAllowed))
                 .forEach(method -> failed(Code.PERMISSION_DENIED, () -> call(tenant, method.getName(), "")));
+    }
+
+    @Test
+    void tenantManagesItsService() {
+        write(tenant, "CreateService", "service {name: 'mail' vip: '198.51.100.77:25,587' OWN}");
+        write(tenant, "UpdateService", "service {name: 'mail' vip: '198.51.100.77:25' OWN}");
+        write(tenant, "DeleteService", "name: 'mail'");
     }
 
     @Test

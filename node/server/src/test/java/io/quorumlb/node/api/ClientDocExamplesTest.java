@@ -99,14 +99,14 @@ class ClientDocExamplesTest {
                 .group(1);
     }
 
-    private static String succeeded(ProcessBuilder command) throws IOException, InterruptedException {
+    static String succeeded(ProcessBuilder command) throws IOException, InterruptedException {
         NodeJsProgram run = NodeJsProgram.run(command);
         assertEquals(0, run.status(), command.command() + ": " + run.output());
         return run.output();
     }
 
     /** The page leaves fields out: those that it shows must be as it says. */
-    private static void assertContains(String page, String answer, String command) {
+    static void assertContains(String page, String answer, String command) {
         JsonNode answered = JsonMapper.shared().readTree(answer);
         JsonMapper.shared()
                 .readTree(page)

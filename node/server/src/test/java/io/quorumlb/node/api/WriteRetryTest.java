@@ -154,6 +154,11 @@ class WriteRetryTest {
         write("SetNodeMaintenance", "node: 'n4' maintenance: true force: true");
         write("ReplaceNode", "id: 'n4' address: '192.0.2.15'");
         write("RemoveNode", "id: 'n4'");
+        var _ = site.node.commit(new Command.SetFeatureLevel(4));
+        assertTrue(site.node.watch.await(state -> state.cluster().featureLevel() == 4, Duration.ofSeconds(60)));
+        write("CreateService", "service { name: 'mail' vip: '10.99.0.77:25' }");
+        write("UpdateService", "service { name: 'mail' vip: '10.99.0.77:25,587' }");
+        write("DeleteService", "name: 'mail'");
         write("Apply", "prune: true");
     }
 

@@ -142,10 +142,14 @@ public final class ManifestSchema {
                         described(ServiceKeys.DESCRIPTIONS.get(other.getKey()), other.getValue()))));
         for (ManifestKey key : keys) {
             String description = descriptions.get(key.field().getFullName());
+            String type = type(key);
             if (self.startsWith("#/$defs/Service")) {
+                if (ServiceKeys.FILTERS.containsKey(key.field())) {
+                    type = "{\"anyOf\": [%s, {\"type\": \"array\", \"items\": {\"type\": \"string\"}}]}".formatted(type);
+                }
                 description = ServiceKeys.DESCRIPTIONS.getOrDefault(key.field().getFullName(), description);
             }
-            properties.add("%s  \"%s\": %s".formatted(indent, key.name(), described(description, type(key))));
+            properties.add("%s  \"%s\": %s".formatted(indent, key.name(), described(description, type)));
             List<String> spellings = key.spellings();
             if (spellings.size() > 1) {
                 patterns.add("%s  %s: {\"$ref\": \"%s/properties/%s\"}"
@@ -187,6 +191,9 @@ public final class ManifestSchema {
         List<String> forms = new ArrayList<>();
         if (key.field().equals(SecretReader.STEPS)) {
             forms.add(SECRET_REFERENCE);
+            forms.add(
+                    "{\"type\": \"object\", \"minProperties\": 1, \"maxProperties\": 1, \"additionalProperties\": false, \"properties\": {\"send\": %1$s, \"expect\": %1$s}}"
+                            .formatted(TEXT));
         }
         if (key.syntax() == ManifestKey.Syntax.JSON) {
             forms.addAll(jsonForms(key.field()));

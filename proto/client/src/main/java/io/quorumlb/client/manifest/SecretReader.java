@@ -34,11 +34,16 @@ final class SecretReader {
     /** Room for the largest header in UTF-16. */
     private static final int FILE_BYTES_MAX = 16 << 10;
 
+    private static final int EXPANDED_MAX = 16 << 20;
+
     private final ManifestErrors errors;
     private final Optional<ManifestEnvironment> environment;
 
     /** A pipe, such as /dev/fd/3, can be read only once. */
     private final Map<Path, String> files = new HashMap<>();
+
+    /** The characters of all formatted secrets so far. */
+    private long expanded;
 
     SecretReader(ManifestErrors errors, Optional<ManifestEnvironment> environment) {
         this.errors = errors;
@@ -66,21 +71,43 @@ final class SecretReader {
                         "%s has several lines or a character that is not printable ASCII, which a header cannot hold: correct it"
                                 .formatted(source(keys)));
             }
-            return format.replace(PLACEHOLDER, secret);
+            return fill(format, secret);
         });
     }
 
-    /** Returns a step that sends the secret as it is, whatever backslashes it has; empty after an error. */
+    /**
+     * Returns the step for {@code send: TEXT}, {@code expect: TEXT} or a reference; empty after an error. A secret is sent as
+     * it is, whatever backslashes it has.
+     */
     Optional<String> step(Mapping reference, String path) {
         return reporting(reference, path, () -> {
+            for (YamlNode.Entry entry : reference.entries()) {
+                if (entry.key() instanceof Scalar key && List.of("send", "expect").contains(key.value())) {
+                    if (reference.entries().size() == 1 && entry.value() instanceof Scalar text) {
+                        return key.value() + " " + text.value();
+                    }
+                    throw new IllegalArgumentException(
+                            "a step is one '- send: TEXT' or '- expect: TEXT'; for a secret, write {env: NAME, format: 'send {}'}");
+                }
+            }
             Map<String, String> keys = keys(reference);
             String format = format(keys, SEND + PLACEHOLDER);
             if (!format.startsWith(SEND)) {
                 throw new IllegalArgumentException(
                         "only sent text is secret: begin the format with send, as in 'send AUTH {}\\r\\n'");
             }
-            return format.replace(PLACEHOLDER, secret(keys).replace("\\", "\\\\"));
+            return fill(format, secret(keys).replace("\\", "\\\\"));
         });
+    }
+
+    private String fill(String format, String secret) {
+        long placeholders = (format.length() - format.replace(PLACEHOLDER, "").length()) / PLACEHOLDER.length();
+        expanded += placeholders * secret.length();
+        if (expanded > EXPANDED_MAX) {
+            throw new IllegalArgumentException(
+                    "with every {} filled in, the secrets exceed %d MiB: use fewer or shorter ones".formatted(EXPANDED_MAX >> 20));
+        }
+        return format.replace(PLACEHOLDER, secret);
     }
 
     private Optional<String> reporting(Mapping reference, String path, Supplier<String> value) {

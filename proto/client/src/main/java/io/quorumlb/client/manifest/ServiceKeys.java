@@ -1,6 +1,7 @@
 package io.quorumlb.client.manifest;
 
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Pool;
@@ -23,6 +24,11 @@ final class ServiceKeys {
             keys(Pool.getDescriptor(), "name", "labels", "follow", "port", "override", "monitor_untried", "upgrade");
     static final List<ManifestKey> MEMBER = keys(Member.getDescriptor(), "pool", "ceiling", "discovery");
 
+    /** The fields that also take a list of networks, with the suffix of the prefix list that it defines. */
+    static final Map<FieldDescriptor, String> FILTERS = Map.of(
+            Listener.getDescriptor().findFieldByNumber(Listener.ALLOW_LIST_FIELD_NUMBER), "-allow",
+            Listener.getDescriptor().findFieldByNumber(Listener.DENY_LIST_FIELD_NUMBER), "-deny");
+
     /** The keys whose meaning or default differs from the long form, by key or by full field name. */
     static final Map<String, String> DESCRIPTIONS = Map.ofEntries(
             Map.entry(
@@ -41,6 +47,8 @@ final class ServiceKeys {
                     "Each is [NAME=]HOST[:PORT], or an object with a member's keys. Required unless dns is set; may be []."),
             Map.entry(SEGMENT, "The segment of the members that name none. Default: as for a member."),
             Map.entry("quorumlb.v1.Listener.labels", "The labels of the listener, the pool and every member."),
+            Map.entry("quorumlb.v1.Listener.allow_list", "The name of a prefix list, or a list of networks, which defines the prefix list NAME-allow."),
+            Map.entry("quorumlb.v1.Listener.deny_list", "The name of a prefix list, or a list of networks, which defines the prefix list NAME-deny."),
             Map.entry("quorumlb.v1.Pool.forwarding", "The forwarding mode. Default: source-nat."),
             Map.entry(
                     "quorumlb.v1.Pool.on_failure",

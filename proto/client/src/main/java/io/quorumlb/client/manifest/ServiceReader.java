@@ -11,6 +11,7 @@ import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.PrefixList;
 import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.ServiceDefaults;
 import io.quorumlb.proto.v1.Site;
@@ -18,16 +19,22 @@ import io.quorumlb.service.InvalidServiceException;
 import io.quorumlb.service.ServiceTemplate;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Reads a manifest's {@code services} and adds the objects that they define. */
 final class ServiceReader {
-    private static final Set<String> LISTENER_KEYS =
-            ManifestKey.bySpelling(ServiceKeys.LISTENER).keySet();
+    /** Bounds the members and listeners of all services, which aliases and lists of ports multiply. */
+    private static final int OBJECTS_MAX = 1 << 18;
+
+    private static final Map<String, ManifestKey> LISTENER_SPELLINGS = ManifestKey.bySpelling(ServiceKeys.LISTENER);
+    private static final Set<String> LISTENER_KEYS = LISTENER_SPELLINGS.keySet();
     private static final Set<String> POOL_KEYS =
             ManifestKey.bySpelling(ServiceKeys.POOL).keySet();
     private static final Set<String> MEMBER_KEYS =
@@ -42,6 +49,7 @@ final class ServiceReader {
     private final ObjectLines objects;
     private final MessageReader messages;
     private final ServiceDefaults.Builder derived = ServiceDefaults.newBuilder();
+    private long objectCount;
 
     /** A member as written, with its line and those of its fields. */
     private record WrittenMember(Member member, int line, Map<String, Integer> lines) {}
@@ -60,6 +68,15 @@ final class ServiceReader {
 
     void read(YamlNode list, Site.Builder site) {
         List<YamlNode> items = messages.items(list, ServiceKeys.SERVICES);
+        objectCount += items.stream().mapToLong(ServiceReader::countObjects).sum();
+        if (objectCount > OBJECTS_MAX) {
+            errors.add(
+                    list.line(),
+                    ServiceKeys.SERVICES,
+                    "with their aliases expanded, the services have %d members and ports; the limit is %d: split the file"
+                            .formatted(objectCount, OBJECTS_MAX));
+            return;
+        }
         for (int index = 0; index < items.size() && !errors.isFull(); index++) {
             String path = "%s[%d]".formatted(ServiceKeys.SERVICES, index);
             if (items.get(index) instanceof Mapping service) {
@@ -70,13 +87,60 @@ final class ServiceReader {
         }
     }
 
+    /** Counts the members and ports of a service and of the mappings that it merges, without reading them. */
+    private static long countObjects(YamlNode service) {
+        return switch (service) {
+            case Scalar _ -> 0;
+            case Sequence merged -> merged.items().stream().mapToLong(ServiceReader::countObjects).sum();
+            case Mapping mapping -> mapping.entries().stream()
+                    .mapToLong(entry -> switch (entry.key() instanceof Scalar key ? key.value() : "") {
+                        case "<<" -> countObjects(entry.value());
+                        case ServiceKeys.MEMBERS, ServiceKeys.PORTS, "vip" -> countItems(entry.value());
+                        default -> 0;
+                    })
+                    .sum();
+        };
+    }
+
+    private static long countItems(YamlNode value) {
+        return switch (value) {
+            case Scalar text -> 1 + text.value().chars().filter(letter -> letter == ',').count();
+            case Sequence list -> list.items().stream().mapToLong(ServiceReader::countItems).sum();
+            case Mapping _ -> 1;
+        };
+    }
+
+    /** Replaces each list of networks by the name of a prefix list, which it adds to the given ones. */
+    private List<Entry> nameFilters(List<Entry> entries, Map<String, Entry> lists) {
+        String service = only(entries, Set.of("name")).stream()
+                .map(entry -> entry.value() instanceof Scalar text ? text.value() : "")
+                .findFirst()
+                .orElse("");
+        Set<String> seen = new HashSet<>();
+        List<Entry> named = new ArrayList<>();
+        for (Entry entry : entries) {
+            String suffix = ServiceKeys.FILTERS.get(Objects.requireNonNull(LISTENER_SPELLINGS.get(entry.key().value())).field());
+            boolean effective = suffix != null && seen.add(suffix);
+            if (suffix != null && entry.value() instanceof Sequence networks) {
+                named.add(new Entry(entry.key(), new Scalar(service + suffix, false, networks.line()), entry.source()));
+                if (effective) {
+                    lists.put(service + suffix, entry);
+                }
+            } else {
+                named.add(entry);
+            }
+        }
+        return named;
+    }
+
     private Optional<Site> service(Mapping mapping, String path) {
         int earlierErrors = errors.count();
         List<Entry> entries = messages.entries(mapping, path);
         entries.stream().map(Entry::key).forEach(key -> checkKey(key, path));
         Listener.Builder listener = Listener.newBuilder();
         Pool.Builder pool = Pool.newBuilder();
-        Map<String, Integer> lines = new HashMap<>(messages.fields(listener, only(entries, LISTENER_KEYS), path));
+        Map<String, Entry> filters = new TreeMap<>();
+        Map<String, Integer> lines = new HashMap<>(messages.fields(listener, nameFilters(only(entries, LISTENER_KEYS), filters), path));
         lines.putAll(messages.fields(pool, only(entries, POOL_KEYS), path));
         only(entries, Set.copyOf(ServiceKeys.OWN))
                 .forEach(entry ->
@@ -107,7 +171,17 @@ final class ServiceReader {
             Site expanded = service.expand();
             derived.mergeFrom(service.defaults(expanded));
             record(expanded, mapping.line(), lines, members);
-            return Optional.of(expanded);
+            Site.Builder site = expanded.toBuilder();
+            filters.forEach((name, entry) -> {
+                PrefixList list = PrefixList.newBuilder()
+                        .setName(name)
+                        .addAllPrefixes(texts(entry.value(), path + "." + entry.key().value(), "198.51.100.0/24"))
+                        .putAllLabels(listener.getLabelsMap())
+                        .build();
+                objects.addOfService(list, entry.key().line(), Map.of());
+                site.addPrefixLists(list);
+            });
+            return Optional.of(site.build());
         } catch (InvalidServiceException e) {
             if (complete) {
                 report(e, path, mapping.line(), lines, members);

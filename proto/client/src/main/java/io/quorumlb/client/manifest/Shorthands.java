@@ -3,6 +3,7 @@ package io.quorumlb.client.manifest;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.quorumlb.proto.v1.BalanceMethod;
 import io.quorumlb.proto.v1.EmptyPolicy;
 import io.quorumlb.proto.v1.Gateway;
 import io.quorumlb.proto.v1.HealthMonitor;
@@ -34,6 +35,7 @@ final class Shorthands {
         }
         return switch (field.getContainingType().getName() + "." + field.getName()) {
             case "Pool.algorithm", "PoolUpgrade.algorithm" -> Optional.of(algorithm(field));
+            case "Pool.balance" -> Optional.of(leastConnections());
             case "Pool.monitor" -> Optional.of(monitorType());
             case "Pool.dns" -> Optional.of(dnsName());
             case "Segment.prefix" -> Optional.of(ipv6Prefix());
@@ -122,6 +124,14 @@ final class Shorthands {
                 "one of " + String.join(", ", types),
                 (text, pool) ->
                         ((Pool.Builder) pool).getMonitorBuilder().setField(type, ScalarText.parse(type, text.group())));
+    }
+
+    /** The names in HAProxy, nginx and IPVS. */
+    private static Shorthand leastConnections() {
+        return new Shorthand(
+                "least[-_]?conn|w?lc",
+                "leastconn",
+                (_, pool) -> ((Pool.Builder) pool).setBalance(BalanceMethod.BALANCE_METHOD_LEAST_CONNECTIONS));
     }
 
     private static Shorthand dnsName() {

@@ -30,6 +30,7 @@ final class YamlDocuments {
     private static final int DEPTH_MAX = 64;
     private static final int NODES_MAX = 1_500_000;
     private static final int CHARACTERS_MAX = 16 << 20;
+    private static final int VALUE_CHARACTERS_MAX = 1 << 20;
 
     /** An IPv6 address in brackets, before a port or after a member's name. Unquoted, it would be a syntax error. */
     private static final Pattern BRACKETED =
@@ -66,6 +67,8 @@ final class YamlDocuments {
     private YamlDocuments(String text, Consumer<YamlProblem> problems) {
         LoadSettings settings = LoadSettings.builder()
                 .setCodePointLimit(Math.max(1, text.length()))
+                // The parser copies an unfinished value whenever it refills its buffer.
+                .setBufferSize(text.length() + 2)
                 .build();
         String parsed = text.indexOf(OPEN) >= 0 || text.indexOf(CLOSE) >= 0
                 ? text
@@ -147,6 +150,10 @@ final class YamlDocuments {
     }
 
     private YamlNode scalar(ScalarEvent event) {
+        if (event.getValue().length() > VALUE_CHARACTERS_MAX) {
+            throw new ParseAbort("a value has %d characters; shorten it to at most %d"
+                    .formatted(event.getValue().length(), VALUE_CHARACTERS_MAX));
+        }
         String value = bracketsReplaced ? event.getValue().replace(OPEN, '[').replace(CLOSE, ']') : event.getValue();
         // The field's type decides how a value is read, so the standard tags add nothing.
         event.getTag()

@@ -33,6 +33,7 @@ record ConfigChange(PlanContext context, Command command, ClusterState after) {
         return Stream.of(
                         Warnings.lostServices(context.cluster(), after),
                         ForwardingWarnings.between(context.state(), after),
+                        MonitorWarnings.between(context.model(), after.model()),
                         omittedSecrets())
                 .flatMap(List::stream)
                 .toList();

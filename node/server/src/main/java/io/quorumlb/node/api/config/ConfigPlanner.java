@@ -40,7 +40,19 @@ public final class ConfigPlanner {
         if (origin.expectedRevision().isEmpty()) {
             catchUp(request.getSite().getRevision());
         }
-        return plan(origin, request.getDryRun(), context -> ApplyHandler.plan(request, context));
+        return plan(origin, request.getDryRun(), context -> ApplyHandler.plan(ServiceCompletion.complete(request, context.state()), context));
+    }
+
+    public WritePlan createService(CreateServiceRequest request, Origin origin) throws InterruptedException {
+        return plan(origin, request.getDryRun(), context -> ServiceHandler.plan(request, context));
+    }
+
+    public WritePlan updateService(UpdateServiceRequest request, Origin origin) throws InterruptedException {
+        return plan(origin, request.getDryRun(), context -> ServiceHandler.plan(request, context));
+    }
+
+    public WritePlan deleteService(DeleteServiceRequest request, Origin origin) throws InterruptedException {
+        return plan(origin, request.getDryRun(), context -> ServiceHandler.plan(request, context));
     }
 
     public WritePlan undo(UndoRequest request, Origin origin) throws InterruptedException {

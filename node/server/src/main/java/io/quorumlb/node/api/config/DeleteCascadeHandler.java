@@ -68,7 +68,7 @@ final class DeleteCascadeHandler {
         return edits;
     }
 
-    private static List<Command.Edit> pool(Model model, Pool target) {
+    static List<Command.Edit> pool(Model model, Pool target) {
         List<Pool> pools = new ArrayList<>(FollowedPool.linkedPools(model, target.name()));
         pools.add(target);
         Set<Integer> ids = pools.stream().map(Pool::id).collect(Collectors.toSet());

@@ -32,6 +32,9 @@ final class WritesTest {
     /** These end or wait for the connections that the checker expects to last. */
     private static final Set<String> NOT_DRAWN = Set.of("ResetClientConnections", "StepMemberRun");
 
+    /** These commit the commands of Apply and DeleteCascade. */
+    private static final Set<String> SERVICE_WRITES = Set.of("CreateService", "UpdateService", "DeleteService");
+
     private static final int ROUNDS_MAX = 60;
 
     /** A write that the cluster always rejects would test nothing, and so would a new RPC that no client draws. */
@@ -41,7 +44,7 @@ final class WritesTest {
                 ApplyRequest.getDescriptor().getFile().findServiceByName("ControlService").getMethods().stream()
                         .filter(method -> method.getInputType().findFieldByName("options") != null)
                         .map(MethodDescriptor::getName)
-                        .filter(name -> !NODE_WRITES.contains(name) && !NOT_DRAWN.contains(name))
+                        .filter(name -> !NODE_WRITES.contains(name) && !NOT_DRAWN.contains(name) && !SERVICE_WRITES.contains(name))
                         .collect(Collectors.toCollection(TreeSet::new));
         // Only the flat layout has owned VIPs.
         Plan plan = Planner.plan(1, Layout.FLAT, List.of(Mode.SOURCE_NAT, Mode.SINGLE_PRIMARY), Duration.ZERO);
