@@ -34,7 +34,7 @@ argument_specs:
       quorumlb_apply_options:
         type: list
         elements: str
-        description: More arguments for lbctl apply, such as --prune.
+        description: More arguments for lbctl apply, such as --exact or --prune.
       quorumlb_replace:
         type: list
         elements: str

@@ -76,6 +76,68 @@ class ManifestApplyTest {
         assertTrue(diff.endsWith(ExitCode.SUCCESS).out().startsWith("no changes"), diff::toString);
     }
 
+    private String service(String name, int host, String members) throws IOException {
+        return " -f " + manifest("services: [{name: %s, vip: '10.60.0.%d:80', members: [%s]}]".formatted(name, host, members));
+    }
+
+    private void serve(String name, int host, String members) throws IOException {
+        cluster.run("apply --wait serving" + service(name, host, members)).endsWith(ExitCode.SUCCESS);
+    }
+
+    @Test
+    void exactRemovesWhatPlainApplyOnlyNames() throws IOException {
+        serve("less", 85, "{name: a, address: 10.60.0.161, weight: 90}, b=10.60.0.162, c=10.60.0.163");
+        cluster.run("listener create less-81 10.60.0.85:81 --pool less").endsWith(ExitCode.SUCCESS);
+        cluster.run("listener create less-admin 10.60.0.85:82 --pool less").endsWith(ExitCode.SUCCESS);
+        String file = service("less", 85, "a=10.60.0.161, b=10.60.0.162");
+
+        cluster.run("diff" + file)
+                .endsWith(ExitCode.SUCCESS)
+                .prints("does not list listener less-81, member less/c, weight 90 of less/a;");
+        cluster.run("apply --exact" + file).endsWith(ExitCode.SUCCESS).prints("3 changes");
+        assertEquals("", cluster.run("diff" + file).endsWith(ExitCode.SUCCESS).err());
+    }
+
+    @Test
+    void exactMovesAllMembersToAnotherPortAndKeepsADrain() throws IOException {
+        serve("moved", 86, "a=10.60.0.164, b=10.60.0.165, c=10.60.0.166");
+        cluster.run("member drain moved/c --wait installed").endsWith(ExitCode.SUCCESS);
+        String renamed = service("moved", 86, "a=10.60.0.164, b=10.60.0.165, d=10.60.0.166");
+        cluster.run("diff --prune" + renamed).prints("ends the drain of moved/c");
+        cluster.run("apply --exact" + renamed).endsWith(ExitCode.SUCCESS);
+
+        String file = service("moved", 86, "a=10.60.0.164:81, b=10.60.0.165:81, d=10.60.0.166:81");
+        cluster.run("diff --exact" + file).endsWith(ExitCode.FAILURE);
+        cluster.run("apply --exact" + file).endsWith(ExitCode.SUCCESS);
+
+        cluster.run("diff --exact" + file).endsWith(ExitCode.SUCCESS);
+        cluster.run("member show moved/d -o json").prints("ADMIN_STATE_DRAINED");
+    }
+
+    @Test
+    void exactReportsAReplacementThatDoesNotServe() throws IOException {
+        serve("stuck", 87, "a=10.60.0.167, b=10.60.0.168");
+        cluster.run("dev fail stuck/b").endsWith(ExitCode.SUCCESS);
+        cluster.run("member delete stuck/b --wait installed").endsWith(ExitCode.SUCCESS);
+        String apply = "apply --exact" + service("stuck", 87, "b=10.60.0.168");
+        cluster.run(apply + " --wait committed").endsWith(ExitCode.SUCCESS);
+
+        cluster.runWithDefaultTimeout(apply + " --timeout 5s").endsWith(ExitCode.FAILURE).prints("NOT SERVING");
+        cluster.run("status -o json").prints("removed member 10.60.0.167:80 stays until its replacement serves");
+
+        cluster.run("dev heal stuck/b").endsWith(ExitCode.SUCCESS);
+        cluster.run(apply).endsWith(ExitCode.SUCCESS).prints("no changes");
+    }
+
+    @Test
+    void checkFollowsTheMemberPort() throws IOException {
+        serve("ported", 88, "a=10.60.0.169");
+        cluster.run("service set ported --member-port 81").endsWith(ExitCode.SUCCESS).prints("monitor.port");
+        cluster.run("service set ported --member-port 0").endsWith(ExitCode.SUCCESS).prints("monitor.port 81");
+        cluster.run("service set ported --member-port 81 --probe-port 99").endsWith(ExitCode.SUCCESS);
+        cluster.run("service set ported --member-port 82").prints("stays on port 99");
+    }
+
     @Test
     void shortFormEqualsServiceCreate() throws IOException {
         cluster.run("service create same 10.60.0.80:80 10.60.0.141 b=10.61.0.142:81 --path /up --wait committed")

@@ -89,7 +89,7 @@ public final class ManifestDiff {
 
     /** Returns the plan for a manifest that replaces no member. */
     public static ManifestPlan between(Manifest desired, Model current, Absent absent, LabelSelector owned) {
-        return between(desired, current, absent, owned, _ -> false);
+        return between(desired, current, absent, owned, _ -> false, ExactServices.NONE);
     }
 
     /**
@@ -97,12 +97,13 @@ public final class ManifestDiff {
      *
      * @param owned selects the objects that count as absent if the manifest omits them
      * @param replaceable selects, by qualified name, the members that may be replaced to change their address
+     * @param exact the services whose omitted members and listeners are deleted, and whose members may be replaced
      */
     public static ManifestPlan between(
-            Manifest desired, Model current, Absent absent, LabelSelector owned, Predicate<String> replaceable) {
+            Manifest desired, Model current, Absent absent, LabelSelector owned, Predicate<String> replaceable, ExactServices exact) {
         Manifest all = Manifest.withCopies(current);
         Manifest deletable = switch (absent) {
-            case KEPT -> new Manifest(List.of(), List.of(), List.of(), List.of());
+            case KEPT -> prunable(desired, exact.partsOf(all).select(owned));
             case DELETED -> prunable(desired, all.select(owned));
         };
         Optional<Outcome.Rejected> moved = rejectTableChange(desired, all);
@@ -111,7 +112,7 @@ public final class ManifestDiff {
         }
         try {
             return new ManifestPlan.Changes(
-                    new ManifestDiff(desired, all.withoutDiscoveryStates(), deletable, replaceable).changes());
+                    new ManifestDiff(desired, all.withoutDiscoveryStates(), deletable, replaceable.or(name -> exact.hasPool(name.substring(0, name.indexOf('/'))))).changes(), exact);
         } catch (ImmutableFieldException e) {
             return new ManifestPlan.Rejected(e.rejection());
         }

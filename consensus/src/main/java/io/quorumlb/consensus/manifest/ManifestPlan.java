@@ -10,8 +10,9 @@ public sealed interface ManifestPlan {
      * The manifest can be applied.
      *
      * @param changes in execution order; empty if the configuration already matches
+     * @param exact the services whose deleted members wait for their replacements
      */
-    record Changes(List<PlannedChange> changes) implements ManifestPlan {
+    record Changes(List<PlannedChange> changes, ExactServices exact) implements ManifestPlan {
         public Changes {
             changes = List.copyOf(changes);
         }
@@ -19,7 +20,7 @@ public sealed interface ManifestPlan {
         /** Returns all changes as one batch. */
         public Command.Batch batch() {
             return new Command.Batch(ManifestDiff.deletionsFirst(
-                    changes.stream().flatMap(change -> change.edits().stream()).toList()));
+                    exact.awaitingReplacements(changes.stream().flatMap(change -> change.edits().stream()).toList())));
         }
     }
 

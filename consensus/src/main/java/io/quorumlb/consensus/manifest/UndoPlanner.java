@@ -86,13 +86,14 @@ public final class UndoPlanner {
         if (!conflicts.isEmpty()) {
             return new UndoPlan.Blocked(conflicts);
         }
-        Optional<UndoPlan> timed = new TimerUndo(state, revision, since).plan(edits);
+        List<Command.Edit> gapless = ExactServices.replacedBetween(before, after).awaitingReplacements(edits);
+        Optional<UndoPlan> timed = new TimerUndo(state, revision, since).plan(gapless);
         if (timed.isPresent()) {
             return timed.get();
         }
         boolean revertible = !inverse.isEmpty() || !edits.isEmpty() || ceilingsChanged();
         return revertible
-                ? new UndoPlan.Possible(new Command.Batch(ManifestDiff.deletionsFirst(edits)))
+                ? new UndoPlan.Possible(new Command.Batch(ManifestDiff.deletionsFirst(gapless)))
                 : irreversible();
     }
 

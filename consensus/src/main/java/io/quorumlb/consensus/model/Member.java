@@ -21,6 +21,8 @@ import java.util.Optional;
  * @param staticMac a fixed MAC address that overrides ARP/ND; empty to resolve the address
  * @param priority the rank among the candidates of a single-primary pool, 0..{@value #PRIORITY_MAX}; the highest wins
  * @param discovery the DNS state; empty for a static member
+ * @param replacedAfter for a member that was retired in favour of replacements, the last member ID assigned before
+ *     them; otherwise 0
  * @param meta labels and the revision of the last change
  */
 @RecordBuilder
@@ -37,6 +39,7 @@ public record Member(
         Optional<MacAddress> staticMac,
         int priority,
         Optional<Discovery> discovery,
+        int replacedAfter,
         ObjectMeta meta)
         implements ConfigObject, MemberBuilder.With {
     /** The highest connection limit. */
@@ -85,6 +88,7 @@ public record Member(
                 Optional.empty(),
                 0,
                 Optional.empty(),
+                0,
                 ObjectMeta.NONE);
     }
 

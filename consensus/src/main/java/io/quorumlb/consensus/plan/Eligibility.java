@@ -344,6 +344,10 @@ final class Eligibility {
     }
 
     private void panicIfTooFew() {
+        // Panic mode would exchange a healthy outgoing member for a replacement that has not passed its check.
+        if (candidates.stream().anyMatch(member -> member.retired() && eligible.contains(member.id()))) {
+            return;
+        }
         long all = weight(candidates);
         List<Member> out = candidates.stream()
                 .filter(member -> !eligible.contains(member.id()))

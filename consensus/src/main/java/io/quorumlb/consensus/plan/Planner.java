@@ -3,6 +3,7 @@ package io.quorumlb.consensus.plan;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Command.CommitGeneration.Basis;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
 import io.quorumlb.consensus.model.Member;
@@ -103,13 +104,14 @@ public final class Planner {
             return new Plan.Keep();
         }
         Eligibility.Result eligibility = Eligibility.of(state, pool, current, configured, view);
-        List<TableMember> next = overConfigured(eligibility.eligible(), reported);
+        List<TableMember> next = withoutReplaced(overConfigured(eligibility.eligible(), reported));
         // A generation marks the start and end of panic mode even if the table is unchanged, because members admitted
         // by panic are not healthy. So do the end of a monitor's trial and new reported weights.
         boolean forced = eligibility.panic() != inPanic()
                 || eligibility.monitorTried()
                 || !reported.equals(reportedBefore)
                 || balancingEnds
+                || endsReplacement()
                 || isConverted();
         if (isCurrent(next) && !forced) {
             return eligibility.holds().isEmpty() ? new Plan.Keep() : new Plan.Held(eligibility.holds());
@@ -121,7 +123,7 @@ public final class Planner {
         }
         if (!configurationChanged) {
             GenerationCause cause =
-                    cause(eligibility, (eligibility.monitorTried() && isCurrent(next)) || balancingEnds);
+                    cause(eligibility, (eligibility.monitorTried() && isCurrent(next)) || balancingEnds || endsReplacement());
             return commit(eligibility, next, definition(next), cause, Basis.CONFIGURED, eligibility.holds());
         }
         // Evaluated without health changes, so that a held change cannot slip through when a member dies.
@@ -188,9 +190,9 @@ public final class Planner {
      */
     private Plan overPrevious(Eligibility.Result eligibility, SortedSet<Integer> in, List<Hold> holds, boolean forced) {
         PoolGeneration before = current.orElseThrow();
-        List<TableMember> next = before.members().stream()
+        List<TableMember> next = withoutReplaced(before.members().stream()
                 .map(member -> overPrevious(member, in))
-                .toList();
+                .toList());
         if (next.equals(before.members()) && !forced) {
             return new Plan.Held(holds);
         }
@@ -200,6 +202,20 @@ public final class Planner {
         }
         var definition = PoolDefinition.of(before.algorithm(), pool.id(), before.slots(), next);
         return commit(eligibility, next, definition, cause(eligibility, !onlyHealth), Basis.PREVIOUS, holds);
+    }
+
+    /** Takes out the outgoing members whose replacements serve in the same table. */
+    private List<TableMember> withoutReplaced(List<TableMember> table) {
+        SortedSet<Integer> replaced = OutgoingMembers.replacedIn(state, pool, table);
+        return table.stream()
+                .map(member -> replaced.contains(member.id()) ? at(member, 0) : member)
+                .toList();
+    }
+
+    /** Only a generation ends an outgoing member, even one that is down and has no slots. */
+    private boolean endsReplacement() {
+        return current.filter(last -> !OutgoingMembers.replacedIn(state, pool, last.members()).isEmpty())
+                .isPresent();
     }
 
     /** Returns true if the pool has become a single-primary pool since its last generation, or the reverse. */
@@ -226,10 +242,10 @@ public final class Planner {
                 .isPresent();
     }
 
-    /** A deleted member leaves at once. A drained or reweighted one keeps its effective weight while it is healthy. */
+    /** A deleted member leaves at once, unless it is outgoing. A drained or reweighted one keeps its effective weight while it is healthy. */
     private TableMember overPrevious(TableMember before, SortedSet<Integer> in) {
         Optional<Member> present = configured.stream()
-                .filter(member -> member.id() == before.id() && !member.retired())
+                .filter(member -> member.id() == before.id() && (!member.retired() || OutgoingMembers.contains(state, member)))
                 .findFirst();
         if (present.isEmpty()) {
             return at(before, 0);
@@ -306,7 +322,7 @@ public final class Planner {
                     && before.contains(member.id())
                     && configuredAs != null
                     && !reported.drains(member.id())
-                    && ((state.acceptsTraffic(configuredAs) && configuredAs.ceiling() > 0)
+                    && ((!configuredAs.retired() && state.acceptsTraffic(configuredAs) && configuredAs.ceiling() > 0)
                             || view.verdict(member.id()) instanceof Verdict.Down);
             if ((rose && !view.admitted().contains(member.id())) || fell) {
                 changed.add(member.id());
@@ -396,6 +412,7 @@ public final class Planner {
         }
         SortedSet<Integer> failed = new TreeSet<>(byHealth);
         failed.removeAll(retention.kept());
+        OutgoingMembers.of(state, pool.id()).forEach(member -> failed.remove(member.id()));
         return change.needlessMoves(failed) > 0 ? number() : 0;
     }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Command.DeleteMember.Departure;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.pool.ReportedWeights;
@@ -50,7 +51,11 @@ public final class EntryCodec {
                 entry.setCreateMember(ModelCodec.toWire(member, pool, segment));
             case Command.UpdateMember update -> UpdateCodec.toWire(update);
             case Command.SyncDiscovered sync -> entry.setSyncDiscovered(DiscoveryCodec.toWire(sync));
-            case Command.DeleteMember(String pool, String member) -> entry.setDeleteMember(name(pool, member));
+            case Command.DeleteMember(String pool, String member, Departure departure) ->
+                entry.setDeleteMember(MemberName.newBuilder()
+                        .setPool(pool)
+                        .setMember(member)
+                        .setWhenReplaced(departure == Departure.WHEN_REPLACED));
             case Command.CompactPool(String pool, int movedMax) ->
                 entry.setCompactPool(CompactPool.newBuilder().setPool(pool).setMovedMax(movedMax));
             case Command.PreparePoolUpgrade(String pool, var algorithm, int slots) ->
@@ -183,7 +188,7 @@ public final class EntryCodec {
             }
             case DELETE_MEMBER -> {
                 MemberName name = entry.getDeleteMember();
-                yield new Command.DeleteMember(name.getPool(), name.getMember());
+                yield new Command.DeleteMember(name.getPool(), name.getMember(), name.getWhenReplaced() ? Departure.WHEN_REPLACED : Departure.AT_ONCE);
             }
             case SYNC_DISCOVERED -> DiscoveryCodec.fromWire(entry.getSyncDiscovered());
             case COMPACT_POOL ->

@@ -148,6 +148,7 @@ public final class SnapshotCodec {
                 .setMember(ModelCodec.toWire(member, model))
                 .setPoolId(member.poolId())
                 .setSegmentId(member.segmentId())
+                .setReplacedAfter(member.replacedAfter())
                 .build();
     }
 
@@ -155,7 +156,8 @@ public final class SnapshotCodec {
         return MemberCodec.fromWire(
                 message.getMember(),
                 WireField.number("snapshot.members.pool_id", message.getPoolId()),
-                WireField.number("snapshot.members.segment_id", message.getSegmentId()));
+                WireField.number("snapshot.members.segment_id", message.getSegmentId()))
+                .withReplacedAfter(WireField.number("snapshot.members.replaced_after", message.getReplacedAfter()));
     }
 
     static SnapshotListener toWire(Listener listener, Model model) {

@@ -216,6 +216,7 @@ class InvariantsTest {
                                 member.staticMac(),
                                 member.priority(),
                                 member.discovery(),
+                                member.replacedAfter(),
                                 member.meta().withRevision(0))));
         return members;
     }

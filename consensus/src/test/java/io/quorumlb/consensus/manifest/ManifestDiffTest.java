@@ -143,7 +143,7 @@ class ManifestDiffTest {
         ClusterState from = RandomCommands.state(seed, 200);
         Manifest nothing = new Manifest(List.of(), List.of(), List.of(), List.of());
         assertEquals(
-                new ManifestPlan.Changes(List.of()),
+                new ManifestPlan.Changes(List.of(), ExactServices.NONE),
                 ManifestDiff.between(nothing, from.model(), Absent.KEPT, LabelSelector.ALL));
         var changes = assertInstanceOf(
                 ManifestPlan.Changes.class,

@@ -29,12 +29,12 @@ import picocli.CommandLine.Option;
 
 /** Applies a manifest. */
 @Command(
-        description = "Apply a manifest atomically. Objects missing from the manifest are kept unless --prune is given;"
+        description = "Apply a manifest atomically. Objects missing from the manifest are kept unless --exact or --prune is given;"
                 + " with -l, --prune deletes only matching objects. Exits with 1 if a guard holds the change, unless"
                 + " --wait committed is given.",
         footer = {
-            "# Apply a manifest and wait until it is installed",
-            "lbctl apply -f site.yaml --wait installed",
+            "# Make the services match the manifest, and wait until that is installed",
+            "lbctl apply -f site.yaml --exact",
             "# Also delete the team's objects that are missing from the manifest",
             "lbctl apply -f shop.yaml --prune -l team=shop"
         })
@@ -113,7 +113,7 @@ public final class Apply implements SessionCommand {
         if (prune && !outageAllowed && !emptyAllowed) {
             PruneGuard.check(session, request.getSite(), selection.selector());
         }
-        WaitLevel requested = wait.level(WaitLevel.COMMITTED);
+        WaitLevel requested = wait.level(request.getExactServicesCount() > 0 ? WaitLevel.INSTALLED : WaitLevel.COMMITTED);
         ExitCode exitCode = switch (requested) {
             case NONE, COMMITTED -> {
                 boolean held = session.checked()
@@ -135,7 +135,8 @@ public final class Apply implements SessionCommand {
                                         ? membersToAwait(response, request.getSite())
                                         : List.of(),
                                 ApplyResponse::getRevision,
-                                file.resultView(request.getSite()));
+                                file.resultView(request.getSite()),
+                                request.getExactServicesList());
         };
         return exitCode;
     }

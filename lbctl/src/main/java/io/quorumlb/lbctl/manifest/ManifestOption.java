@@ -13,11 +13,15 @@ import io.quorumlb.lbctl.run.Rejection;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ApplyResponse;
+import io.quorumlb.proto.v1.Listener;
+import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Site;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -33,6 +37,12 @@ final class ManifestOption {
 
     @Parameters(paramLabel = "FILE", arity = "0..1", description = "Same as --file.")
     private String argument = "";
+
+    @Option(
+            names = "--exact",
+            description = "Make each listed service exactly what the manifest says. Removed or changed members are"
+                    + " drained once their replacements serve.")
+    private boolean exact;
 
     /** Kept to locate the cluster's errors: standard input can be read only once. */
     private String text = "";
@@ -59,12 +69,26 @@ final class ManifestOption {
     ApplyRequest.Builder read(Session session) {
         text = input().commentedText(BYTES_MAX);
         try {
-            return ManifestReader.readRequest(
+            ApplyRequest.Builder request = ManifestReader.readRequest(
                     input().name(), text, ManifestEnvironment.of(input().path(), session.environment()))
                     .toBuilder();
+            List<String> services = services(request.getSite());
+            if (exact && services.isEmpty()) {
+                session.report("warning: --exact has no effect, because the manifest lists no service");
+            }
+            return exact ? request.addAllExactServices(services) : request.addAllComparedServices(services);
         } catch (ManifestException e) {
             throw new CommandFailure(ExitCode.USAGE, e.errors());
         }
+    }
+
+    /** Returns the pools that the manifest lists together with a listener that is named after them. */
+    private static List<String> services(Site site) {
+        Set<String> served = site.getListenersList().stream()
+                .filter(listener -> (listener.getName() + "-").startsWith(listener.getPool() + "-"))
+                .map(Listener::getPool)
+                .collect(Collectors.toSet());
+        return site.getPoolsList().stream().map(Pool::getName).filter(served::contains).toList();
     }
 
     /** Returns the extra default timeout for this manifest. The cluster's work grows with its size. */

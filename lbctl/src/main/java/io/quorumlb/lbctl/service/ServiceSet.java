@@ -14,6 +14,7 @@ import io.quorumlb.proto.v1.ExportRequest;
 import io.quorumlb.proto.v1.ExportResponse;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
+import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.WriteOptions;
@@ -51,7 +52,7 @@ public final class ServiceSet implements WriteCommand {
             names = "--member-port",
             paramLabel = "PORT",
             converter = CountConverter.Port.class,
-            description = "Destination port on the members; 0 means each member's port.")
+            description = "Destination port on the members; 0 means each member's port. The health check follows.")
     private Optional<Integer> memberPort = Optional.empty();
 
     @Mixin
@@ -93,6 +94,7 @@ public final class ServiceSet implements WriteCommand {
                 Pool.Builder pool =
                         before.toBuilder().clearLabels().putAllLabels(labels.applyTo(before.getLabelsMap()));
                 poolOptions.applyTo(pool);
+                memberPort.ifPresent(port -> moveCheck(pool, port, all, listeners, session));
                 if (!pool.build().equals(before)) {
                     changed.addPools(pool);
                 }
@@ -114,6 +116,27 @@ public final class ServiceSet implements WriteCommand {
                 .setSite(changed)
                 .setOptions(WriteOptions.newBuilder().setExpectedRevision(current.getRevision()))
                 .build();
+    }
+
+    /** Moves the health check with the traffic, unless it has a port of its own or others depend on it. */
+    private static void moveCheck(Pool.Builder pool, int port, Site all, List<Listener> listeners, Session session) {
+        MonitorType type = pool.getMonitor().getType();
+        int probed = pool.getMonitor().getPort();
+        if (probed == port || type == MonitorType.MONITOR_TYPE_ICMP || type == MonitorType.MONITOR_TYPE_NONE) {
+            return;
+        }
+        boolean followsTraffic = probed == 0 || probed == listeners.getFirst().getMemberPort();
+        boolean setByOption = all.getPoolsList().stream()
+                .anyMatch(old -> old.getName().equals(pool.getName()) && old.getMonitor().getPort() != probed);
+        if (setByOption) {
+            return;
+        }
+        if (followsTraffic && ServiceListeners.otherUsers(all, listeners).isEmpty()) {
+            pool.getMonitorBuilder().setPort(port);
+        } else {
+            session.report("warning: the health check of pool %s stays on %s; move it with --probe-port"
+                    .formatted(pool.getName(), probed == 0 ? "each member's port" : "port " + probed));
+        }
     }
 
     private Listener update(Listener before) {

@@ -118,10 +118,26 @@ public final class CheckedWrites {
             Function<R, List<MemberPath>> members,
             Function<R, Long> revision,
             View<? super R> view) {
+        return writeAndVerifyAll(call, pools, changes, members, revision, view, List.of());
+    }
+
+    /** Like the method above, but first waits until the removed members of the {@code replacing} pools are replaced. */
+    public <R extends Message> ExitCode writeAndVerifyAll(
+            Function<ControlServiceBlockingStub, R> call,
+            Function<R, SortedSet<String>> pools,
+            Function<R, List<ObjectChange>> changes,
+            Function<R, List<MemberPath>> members,
+            Function<R, Long> revision,
+            View<? super R> view,
+            List<String> replacing) {
         try (ClusterClient client = clients.connect()) {
             R response = client.write(call);
             options.printer(console).print(response, view);
             guards.check(client, pools.apply(response), revision.apply(response));
+            if (!replacing.isEmpty() && waits.awaitReplaced(replacing, revision.apply(response)) != ExitCode.SUCCESS) {
+                guards.check(client, replacing, revision.apply(response));
+                return ExitCode.FAILURE;
+            }
             TimeBudget budget = waits.budget();
             ExitCode worst = ExitCode.SUCCESS;
             for (String pool : pools.apply(response)) {

@@ -49,6 +49,10 @@ final class GuardReport {
         holds.stream()
                 .filter(hold -> reported.add(hold.getPool() + " " + hold.getGuardValue()))
                 .forEach(this::print);
+        return blocksConfiguration(holds);
+    }
+
+    static boolean blocksConfiguration(List<GuardHold> holds) {
         return holds.stream().anyMatch(hold -> hold.getGuard() == Guard.GUARD_DISRUPTION);
     }
 

@@ -9,9 +9,13 @@ import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.run.TimeBudget;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
+import io.quorumlb.proto.v1.GuardHold;
+import io.quorumlb.proto.v1.ListGuardHoldsRequest;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -103,6 +107,28 @@ public final class Waits {
             options.printer(console).print(verification, new VerificationView(target));
         }
         return VerificationView.exitCode(verification);
+    }
+
+    /** Waits until the pools have no removed member that waits for its replacement, and reports those that remain. */
+    public ExitCode awaitReplaced(List<String> pools, long revision) {
+        var request = ListGuardHoldsRequest.newBuilder().addAllPools(pools).setRevision(revision).build();
+        Set<String> reported = new HashSet<>();
+        var last = pollUntil(WAIT_DEFAULT.plus(extraTime), stub -> stub.listGuardHolds(request), response -> {
+            for (GuardHold pending : response.getReplacementsList()) {
+                if (reported.add(pending.getPool())) {
+                    console.printMessage("pool %s: %s".formatted(pending.getPool(), pending.getDetail()));
+                }
+            }
+            return response.getReplacementsCount() == 0 || GuardReport.blocksConfiguration(response.getHoldsList());
+        });
+        for (GuardHold pending : last.getReplacementsList()) {
+            console.printMessage(
+                    "pool %1$s: committed, but a replacement is NOT SERVING yet; see 'lbctl member list %1$s', then fix the server or the manifest, or run 'lbctl undo'"
+                            .formatted(pending.getPool()));
+        }
+        return last.getReplacementsCount() == 0 && !GuardReport.blocksConfiguration(last.getHoldsList())
+                ? ExitCode.SUCCESS
+                : ExitCode.FAILURE;
     }
 
     ServingWait servingWait(ClusterClient client, TimeBudget budget) {

@@ -158,7 +158,18 @@ public sealed interface Command {
     }
 
     /** Removes a member. */
-    record DeleteMember(String pool, String member) implements Edit {}
+    record DeleteMember(String pool, String member, Departure departure) implements Edit {
+        /** The time at which a serving member stops getting new connections. */
+        public enum Departure {
+            AT_ONCE,
+            WHEN_REPLACED
+        }
+
+        /** Removes a member from traffic at once. */
+        public DeleteMember(String pool, String member) {
+            this(pool, member, Departure.AT_ONCE);
+        }
+    }
 
     /**
      * Creates and updates discovered members of a pool, and replaces its discovery problem. The configuration revision

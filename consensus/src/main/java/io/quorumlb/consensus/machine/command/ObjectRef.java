@@ -21,7 +21,7 @@ public record ObjectRef(ObjectKind kind, String name) {
             case Command.DeletePool(String name) -> pool(name);
             case Command.CreateMember(String pool, String _, var member) -> member(pool, member.name());
             case Command.UpdateMember(String pool, String member, var _) -> member(pool, member);
-            case Command.DeleteMember(String pool, String member) -> member(pool, member);
+            case Command.DeleteMember(String pool, String member, var _) -> member(pool, member);
             case Command.CreateListener(String _, var listener) -> listener(listener.name());
             case Command.SetListener(String _, var listener) -> listener(listener.name());
             case Command.SetWhenEmpty(String name, var _) -> listener(name);

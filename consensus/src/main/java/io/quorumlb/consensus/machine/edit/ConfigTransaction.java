@@ -6,6 +6,7 @@ import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.ClusterState.LastIds;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Listener;
@@ -98,6 +99,9 @@ final class ConfigTransaction {
         final SortedMap<Integer, ObjectRef> tables = new TreeMap<>();
         /** Pools in which a member retired. */
         final SortedMap<Integer, ObjectRef> retiring = new TreeMap<>();
+        /** Pools from which a member was deleted in favour of replacements. */
+        final SortedSet<Integer> replacing = new TreeSet<>();
+
         /** Pools from which a member was deleted. */
         final SortedMap<Integer, ObjectRef> withDeletions = new TreeMap<>();
 
@@ -255,13 +259,15 @@ final class ConfigTransaction {
         return id;
     }
 
-    /** Adds a member and returns its new ID. It replaces any retired member with the same address and port. */
+    /**
+     * Adds a member and returns its ID. It replaces any retired member with the same address and port. It takes over
+     * the ID of an outgoing one, and with that its health, slots and connections.
+     */
     int add(Member member, int poolId, int segmentId) {
-        int id = nextId(ObjectKind.MEMBER).orElseThrow();
-        ids = new LastIds(ids.segment(), ids.pool(), id, ids.listener(), ids.loadBalancer(), ids.prefixList());
         Optional<Member> superseded = Optional.ofNullable(
                         memberIndex(poolId).retired.get(member.key()))
                 .map(members::get);
+        int id = superseded.filter(this::isOutgoing).map(Member::id).orElseGet(this::takeMemberId);
         superseded.ifPresent(this::remove);
         if (superseded.isEmpty() && member.weight() > 0 && before.supports(Feature.AUTOMATIC_COMPACTION)) {
             // The base changes anyway, and dropping the retired members moves no more slots than keeping them.
@@ -273,6 +279,12 @@ final class ConfigTransaction {
         touched.members.put(id, subject);
         touched.macs.put(id, subject);
         touched.tables.put(poolId, subject);
+        return id;
+    }
+
+    private int takeMemberId() {
+        int id = nextId(ObjectKind.MEMBER).orElseThrow();
+        ids = new LastIds(ids.segment(), ids.pool(), id, ids.listener(), ids.loadBalancer(), ids.prefixList());
         return id;
     }
 
@@ -382,6 +394,31 @@ final class ConfigTransaction {
         }
     }
 
+    /** Deletes a serving member and makes it outgoing. */
+    void retireWhenReplaced(Member member) {
+        remove(member);
+        Member outgoing = member.withAdmin(AdminState.RETIRED).withReplacedAfter(before.lastIds().member());
+        members = members.with(outgoing.id(), outgoing);
+        index(outgoing);
+        touched.retiring.put(member.poolId(), subject);
+    }
+
+    /** Outgoing members end with their pool, and with a change of mode, for which they were not validated. */
+    private boolean isOutgoing(Member member) {
+        return OutgoingMembers.contains(before, member)
+                && pools.find(member.poolId())
+                        .filter(pool -> !pool.singlePrimary() && pool.forwarding() == before.model().forwardingOf(pool.id()))
+                        .isPresent();
+    }
+
+    private void dropEndedOutgoing(int poolId) {
+        for (int id : List.copyOf(memberIndex(poolId).retired.values())) {
+            members.find(id)
+                    .filter(member -> OutgoingMembers.contains(before, member) && !isOutgoing(member))
+                    .ifPresent(this::remove);
+        }
+    }
+
     /** Removes a member, also from the base of the table. */
     void remove(Member member) {
         MemberIndex known = memberIndex(member.poolId());
@@ -391,16 +428,20 @@ final class ConfigTransaction {
         touched.macs.remove(member.id());
         if (member.retired()) {
             known.retired.remove(member.key());
+            if (OutgoingMembers.contains(before, member)) {
+                touched.withDeletions.putIfAbsent(member.poolId(), subject);
+            }
         } else {
             known.present.remove(member.name());
             touched.withDeletions.put(member.poolId(), subject);
         }
     }
 
-    /** Removes the retired members of a pool. */
+    /** Removes the retired members of a pool, except the outgoing ones. */
     void removeRetired(int poolId) {
         List.copyOf(memberIndex(poolId).retired.values()).stream()
                 .map(members::get)
+                .filter(member -> !isOutgoing(member))
                 .forEach(this::remove);
     }
 
@@ -438,6 +479,7 @@ final class ConfigTransaction {
 
     /** Returns the configuration with all edits so far. */
     Model model() {
+        pools.changedSince(before.model().pools()).forEach(this::dropEndedOutgoing);
         touched.retiring.keySet().forEach(this::dropSupersededRetired);
         return before.model()
                 .next(segments, pools, members, listeners, loadBalancers)

@@ -3,6 +3,7 @@ package io.quorumlb.consensus.machine.edit;
 import io.quorumlb.consensus.machine.command.Outcome.Rejected;
 import io.quorumlb.consensus.machine.command.Rejections;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
@@ -55,7 +56,9 @@ final class DeletionGuard {
         }
         PoolGeneration serving = current.get().unadjusted();
         SortedSet<Integer> present = new TreeSet<>();
-        next.presentMembersOf(pool.id()).forEach(member -> present.add(member.id()));
+        next.membersOf(pool.id()).stream()
+                .filter(member -> !member.retired() || OutgoingMembers.contains(before, member))
+                .forEach(member -> present.add(member.id()));
         List<TableMember> leaving = serving.eligible().stream()
                 .filter(member -> !present.contains(member.id()))
                 .toList();

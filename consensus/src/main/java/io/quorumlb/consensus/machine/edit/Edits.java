@@ -99,7 +99,7 @@ public final class Edits {
             case Command.CreateMember create -> MemberEdits.create(transaction, create);
             case Command.UpdateMember(String pool, String member, var patch) ->
                 MemberEdits.update(transaction, pool, member, patch);
-            case Command.DeleteMember(String pool, String member) -> MemberEdits.delete(transaction, pool, member);
+            case Command.DeleteMember delete -> MemberEdits.delete(transaction, delete);
             case Command.CreateListener(String pool, var listener) -> ListenerEdits.create(transaction, pool, listener);
             case Command.SetListener(String pool, var listener) -> ListenerEdits.set(transaction, pool, listener);
             case Command.SetWhenEmpty(String listener, var policy) ->

@@ -140,7 +140,11 @@ final class LinkedPools {
                     || !follow.key(original).equals(copy.key())
                     || original.segmentId() != copy.segmentId()) {
                 transaction.setSubject(subject(pool, copy));
-                MemberEdits.delete(transaction, pool, copy);
+                if (transaction.touched().replacing.contains(followed.id())) {
+                    MemberEdits.replace(transaction, pool, copy);
+                } else {
+                    MemberEdits.delete(transaction, pool, copy);
+                }
             }
         }
         for (Member original : edited.presentMembersOf(followed.id())) {

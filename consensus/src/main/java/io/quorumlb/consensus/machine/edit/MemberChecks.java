@@ -4,6 +4,8 @@ import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.command.Outcome.Rejected;
 import io.quorumlb.consensus.machine.command.Rejections;
 import io.quorumlb.consensus.machine.edit.ConfigValidator.ValidationError;
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
@@ -22,10 +24,12 @@ import java.util.stream.Stream;
 
 /** Validates new and changed members against each other. */
 final class MemberChecks {
+    private final ClusterState before;
     private final Model next;
     private final ConfigTransaction.Touched touched;
 
     private MemberChecks(ConfigTransaction transaction, Model next) {
+        this.before = transaction.before();
         this.next = next;
         this.touched = transaction.touched();
     }
@@ -51,7 +55,7 @@ final class MemberChecks {
         return claimed.isEmpty()
                 ? Optional.empty()
                 : next.members().values().stream()
-                        .filter(other -> !other.retired())
+                        .filter(other -> !other.retired() || OutgoingMembers.contains(before, other))
                         .flatMap(other -> Optional.ofNullable(claimed.get(claim(other)))
                                 .filter(member -> member.id() != other.id())
                                 .flatMap(member -> toDuplicateError(member, other))

@@ -11,6 +11,7 @@ import io.quorumlb.consensus.machine.command.Rejections;
 import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.machine.state.ApplyResults;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
@@ -58,11 +59,28 @@ public final class MemberEdits {
                 : Edits.success(transaction.add(member, poolId, segment.get().id()));
     }
 
-    static Outcome delete(ConfigTransaction transaction, String poolName, String memberName) {
-        return withMember(transaction, poolName, memberName, (pool, member) -> {
-            delete(transaction, pool, member);
+    static Outcome delete(ConfigTransaction transaction, Command.DeleteMember delete) {
+        return withMember(transaction, delete.pool(), delete.member(), (pool, member) -> {
+            switch (delete.departure()) {
+                case AT_ONCE -> delete(transaction, pool, member);
+                case WHEN_REPLACED -> replace(transaction, pool, member);
+            }
             return Edits.success(member.id());
         });
+    }
+
+    /** Deletes a member. One that serves becomes outgoing, except in a single-primary pool. */
+    static void replace(ConfigTransaction transaction, Pool pool, Member member) {
+        ClusterState state = transaction.before();
+        transaction.touched().replacing.add(pool.id());
+        boolean serves = state.generation(pool.id())
+                .filter(current -> current.serves(member.id()))
+                .isPresent();
+        if (serves && state.acceptsTraffic(member) && !pool.singlePrimary()) {
+            transaction.retireWhenReplaced(member);
+        } else {
+            delete(transaction, pool, member);
+        }
     }
 
     static void delete(ConfigTransaction transaction, Pool pool, Member member) {
@@ -92,7 +110,7 @@ public final class MemberEdits {
      */
     static Optional<Rejected> tooManyRetired(Model before, Pool pool, List<Member> members) {
         long base = weight(members);
-        List<Member> retired = members.stream().filter(Member::retired).toList();
+        List<Member> retired = members.stream().filter(member -> member.retired() && member.replacedAfter() == 0).toList();
         if (!tooManyRetired(retired.size(), weight(retired), base)) {
             return Optional.empty();
         }
@@ -197,8 +215,13 @@ public final class MemberEdits {
                                     pool.get().slots(),
                                     movedMax));
         }
-        return ApplyResults.changed(
-                state, without(state.model(), compaction.retired()), pool.get().id());
+        Model next = without(state.model(), compaction.retired());
+        Optional<Rejected> disruption = OutgoingMembers.of(state, pool.get().id()).isEmpty()
+                ? Optional.empty()
+                : DeletionGuard.check(state, next, pool.get());
+        return disruption
+                .map(rejection -> new ApplyResult(state, rejection))
+                .orElseGet(() -> ApplyResults.changed(state, next, pool.get().id()));
     }
 
     /** Returns the model without the members. */

@@ -8,6 +8,8 @@ import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.machine.state.ApplyResults;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.ConcurrentWrites;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
+import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.GuardOverride;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 
 /** Applies generation commits and guard overrides. */
@@ -169,7 +172,7 @@ public final class GenerationCommits {
         if (unfenced.isPresent()) {
             return ApplyResults.rejected(state, Cause.STALE, "generation.effective_weights", unfenced.get());
         }
-        PoolSettings settings = settings(state, planned, commit.poolId());
+        PoolSettings settings = settings(state, planned, pool, members);
         // Released versions stored the handovers of feature level 1 in the generation, and their logs must replay.
         boolean tracked = state.usesConnectionTable(pool.id());
         PoolGeneration generation = new PoolGeneration(
@@ -218,12 +221,15 @@ public final class GenerationCommits {
     }
 
     /** Returns the members' settings. Generations with unchanged settings share one instance. */
-    private static PoolSettings settings(ClusterState state, Model planned, int poolId) {
+    private static PoolSettings settings(ClusterState state, Model planned, Pool pool, List<TableMember> table) {
+        int poolId = pool.id();
+        SortedSet<Integer> replaced = OutgoingMembers.replacedIn(state, pool, table);
+        table.stream().filter(member -> member.effectiveWeight() > 0).forEach(member -> replaced.remove(member.id()));
         SortedMap<Integer, PoolSettings.MemberSettings> members = new TreeMap<>();
         planned.membersOf(poolId)
                 .forEach(member -> members.put(
                         member.id(),
-                        new PoolSettings.MemberSettings(member.weight(), member.effectiveAdmin(), member.ceiling())));
+                        new PoolSettings.MemberSettings(member.weight(), OutgoingMembers.contains(state, member) && !replaced.contains(member.id()) ? AdminState.ENABLED : member.effectiveAdmin(), member.ceiling())));
         PoolSettings now = new PoolSettings(members);
         return state.generation(poolId)
                 .map(PoolGeneration::settings)
@@ -238,13 +244,13 @@ public final class GenerationCommits {
                 .toList();
     }
 
-    /** Returns the previous generation's members. A deleted or retired member always gets effective weight 0. */
+    /** Returns the previous generation's members. A deleted member gets effective weight 0 unless it is being replaced. */
     private static List<TableMember> previousMembers(
             Model planned, PoolGeneration before, Command.CommitGeneration commit) {
         return before.members().stream()
                 .map(member -> {
                     Optional<Member> present =
-                            planned.members().find(member.id()).filter(it -> !it.retired());
+                            planned.members().find(member.id()).filter(it -> !it.retired() || it.replacedAfter() > 0);
                     int effective = present.isPresent() ? effective(commit, member.id(), member.weight()) : 0;
                     return new TableMember(member.id(), member.key(), member.weight(), effective);
                 })

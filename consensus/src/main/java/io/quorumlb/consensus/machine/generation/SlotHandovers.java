@@ -4,6 +4,7 @@ import static io.quorumlb.maglev.SlotTable.NO_OWNER;
 
 import io.quorumlb.consensus.machine.command.Command.CommitGeneration;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolHandover;
@@ -43,7 +44,7 @@ final class SlotHandovers {
             return after;
         }
         PoolGeneration next = after.generation(poolId).orElseThrow();
-        SortedMap<Integer, TableMember> deleted = deleted(before.deletedMembers(poolId), earlier.get(), next);
+        SortedMap<Integer, TableMember> deleted = deleted(before, earlier.get(), next);
         deleted.keySet().removeAll(before.handovers().cut());
         Handovers changed = after.handovers().changed(poolId, millis(after, commit));
         ClusterState begun = after.withHandovers(changed.withPool(
@@ -130,10 +131,12 @@ final class SlotHandovers {
     }
 
     private static SortedMap<Integer, TableMember> deleted(
-            SortedMap<Integer, TableMember> known, PoolGeneration before, PoolGeneration next) {
-        SortedMap<Integer, TableMember> deleted = new TreeMap<>(known);
+            ClusterState state, PoolGeneration before, PoolGeneration next) {
+        SortedMap<Integer, TableMember> deleted = new TreeMap<>(state.deletedMembers(next.poolId()));
+        SortedSet<Integer> outgoing = new TreeSet<>();
+        OutgoingMembers.of(state, next.poolId()).forEach(member -> outgoing.add(member.id()));
         before.eligible().stream()
-                .filter(member -> next.settings().isDeleted(member.id()))
+                .filter(member -> next.settings().isDeleted(member.id()) || outgoing.contains(member.id()))
                 .forEach(member -> deleted.put(member.id(), member));
         // A member that was re-created at the same address and receives traffic no longer counts as deleted.
         next.eligible().forEach(member -> deleted.remove(member.id()));

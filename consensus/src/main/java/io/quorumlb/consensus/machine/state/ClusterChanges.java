@@ -66,6 +66,7 @@ public final class ClusterChanges {
         var prefixLists = differing(old.prefixLists(), now.prefixLists());
         var members = differing(old.members(), now.members()).stream()
                 .map(ClusterChanges::withoutRetired)
+                .flatMap(difference -> splitRename(difference).stream())
                 .toList();
         var pools = differing(old.pools(), now.pools());
         var segments = differing(old.segments(), now.segments());
@@ -90,6 +91,15 @@ public final class ClusterChanges {
         return now.changedSince(old).stream()
                 .map(id -> new Difference<>(Optional.ofNullable(old.get(id)), Optional.ofNullable(now.get(id))))
                 .toList();
+    }
+
+    /** Clients know a member by its name, so a renamed one is deleted and created. */
+    private static List<Difference<Member>> splitRename(Difference<Member> difference) {
+        return difference.old().map(Member::name).equals(difference.now().map(Member::name))
+                ? List.of(difference)
+                : List.of(
+                        new Difference<>(difference.old(), Optional.empty()),
+                        new Difference<>(Optional.empty(), difference.now()));
     }
 
     /** Treats a retired member as absent. */

@@ -261,9 +261,10 @@ public record ClusterState(
         return timers.of(memberId).hold().map(MemberTimers.Hold::health);
     }
 
-    /** Returns true if a member receives traffic when healthy: it is enabled, has a weight and is not held down. */
+    /** Returns true if a member receives traffic when healthy: it is enabled with a weight or outgoing, and not held down. */
     public boolean acceptsTraffic(Member member) {
-        return member.acceptsTraffic() && !heldHealth(member.id()).equals(Optional.of(Health.DOWN));
+        return (member.acceptsTraffic() || OutgoingMembers.contains(this, member))
+                && !heldHealth(member.id()).equals(Optional.of(Health.DOWN));
     }
 
     /** Returns true if the member {@linkplain #acceptsTraffic accepts traffic} and has not drained itself by reporting weight 0. */

@@ -12,6 +12,7 @@ import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.manifest.ExactServices;
 import io.quorumlb.consensus.manifest.ManifestPlan;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
@@ -156,7 +157,7 @@ class MinimalManifestTest {
             Site read = ManifestReader.read(context, text);
 
             assertEquals(
-                    new ManifestPlan.Changes(List.of()),
+                    new ManifestPlan.Changes(List.of(), ExactServices.NONE),
                     plan(cluster, ApplyRequest.newBuilder().setSite(read).setPrune(true)),
                     context);
             assertEquals(

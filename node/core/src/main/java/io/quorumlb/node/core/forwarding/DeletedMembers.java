@@ -102,7 +102,8 @@ final class DeletedMembers {
      */
     private static boolean tryClaimReplyKeys(
             ClusterState cluster, ServedPool pool, ServedMember member, ReplyKeyIndex taken) {
-        boolean otherFamily = cluster.listenersReaching(pool.id()).stream()
+        boolean otherFamily = cluster.model().forwardingOf(pool.id()) != Forwarding.TUNNEL
+                && cluster.listenersReaching(pool.id()).stream()
                 .anyMatch(
                         listener -> listener.vip().family() != member.address().family());
         var departed = new Member(

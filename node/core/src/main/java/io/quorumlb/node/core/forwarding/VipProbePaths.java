@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.forwarding;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
@@ -49,7 +50,7 @@ final class VipProbePaths {
                 continue;
             }
             SortedSet<IpAddress> vips = vips(step.log().cluster(), pool);
-            for (Member member : vips.isEmpty() ? List.<Member>of() : model.presentMembersOf(pool.id())) {
+            for (Member member : vips.isEmpty() ? List.<Member>of() : OutgoingMembers.andPresent(step.log().cluster(), pool.id())) {
                 model.segments()
                         .find(member.segmentId())
                         .ifPresent(segment -> Optional.ofNullable(segments.get(segment.name()))

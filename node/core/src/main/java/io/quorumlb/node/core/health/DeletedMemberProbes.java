@@ -9,7 +9,7 @@ import io.quorumlb.node.core.install.state.BuiltTable;
 import io.quorumlb.node.core.state.StepContext;
 import java.util.Optional;
 
-/** Selects the deleted members that are still probed: those that keep connections in a handover. */
+/** Selects the deleted members that are still probed: those that are outgoing or keep connections in a handover. */
 final class DeletedMemberProbes {
     private DeletedMemberProbes() {}
 

@@ -2,6 +2,7 @@ package io.quorumlb.node.core.leader;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
 import io.quorumlb.consensus.model.IdMap;
@@ -167,11 +168,10 @@ public final class HealthHistory {
         IdMap<MemberHistory> members = step.planning().members();
         IdMap<PoolHistory> pools = step.planning().pools();
         SortedSet<NodeId> voters = step.settings().voters();
-        Model model = step.log().cluster().model();
         for (Pool pool : scanned) {
             SortedSet<NodeId> observers = new TreeSet<>();
             Duration limit = Verdicts.freshFor(pool.monitor());
-            for (Member member : model.presentMembersOf(pool.id())) {
+            for (Member member : OutgoingMembers.andPresent(step.log().cluster(), pool.id())) {
                 List<Observation> fresh = Verdicts.fresh(observations.of(member.id()), voters, limit);
                 fresh.forEach(seen -> observers.add(seen.observer()));
                 members = members.with(

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.network;
 
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Segment;
@@ -101,7 +102,7 @@ public final class NeighbourResolution {
             }
         }
         step.log().cluster().model().members().values().stream()
-                .filter(member -> !member.retired())
+                .filter(member -> !member.retired() || OutgoingMembers.contains(step.log().cluster(), member))
                 .forEach(
                         member -> key(step, member).ifPresent(key -> require(step, required, key, member.staticMac())));
         return required;

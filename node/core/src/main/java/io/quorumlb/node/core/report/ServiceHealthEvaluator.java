@@ -2,6 +2,7 @@ package io.quorumlb.node.core.report;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.FormerLeases;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Member;
@@ -257,6 +258,7 @@ public final class ServiceHealthEvaluator {
         } else if (!missing.isEmpty()) {
             notes.add("%d healthy expected; not serving: %s".formatted(expected, names(missing)));
         }
+        OutgoingMembers.describe(cluster, id).ifPresent(out::add);
         cluster.generation(id).flatMap(this::describeFull).ifPresent(notes::add);
         describeRun(id).ifPresent(notes::add);
         List<Member> downButEligible = desired.stream()

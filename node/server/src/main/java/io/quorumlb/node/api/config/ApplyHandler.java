@@ -43,11 +43,15 @@ final class ApplyHandler {
         List<ObjectChange> objects = request.getBrief()
                 ? ObjectChanges.brief(diff)
                 : ObjectChanges.of(diff, context.model(), change.after().model());
+        if (!context.dryRun() && request.getExactServicesCount() > 0) {
+            UndoHandler.requireRole("change", objects);
+        }
         return change.plan(ApplyResponse.newBuilder()
                         .addAllChanges(objects)
                         .addAllPools(change.pools(objects))
                         .addAllWarnings(change.warnings())
                         .addAllWarnings(OverrideWarnings.between(context.cluster(), change.after()))
+                        .addAllWarnings(ServiceOmissions.warnings(request, planned.manifest(), context.model()))
                         .addAllWarnings(planned.warnings()))
                 .withObjects(AuditChanges.objects(objects));
     }

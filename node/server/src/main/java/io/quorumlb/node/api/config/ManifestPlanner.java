@@ -1,5 +1,6 @@
 package io.quorumlb.node.api.config;
 
+import io.quorumlb.consensus.manifest.ExactServices;
 import io.quorumlb.consensus.manifest.ForwardingInference;
 import io.quorumlb.consensus.manifest.Manifest;
 import io.quorumlb.consensus.manifest.ManifestDiff;
@@ -42,7 +43,7 @@ public final class ManifestPlanner {
         Model model = state.cluster().model();
         LabelSelector selector = ListQuery.selector(request.getLabelSelector());
         Optional<LabelSelector> pruned = Optional.of(selector).filter(_ -> request.getPrune());
-        Manifest given = ManifestCodec.fromWire(ProbeSecrets.resolveMasks(request.getSite(), model), state);
+        Manifest given = ManifestCodec.fromWire(ProbeSecrets.resolveMasks(ServiceOmissions.complete(request, model), model), state);
         ForwardingInference.Result completed = ForwardingInference.complete(
                 withSegments(given, model, pruned),
                 request.getSite().getPoolsList().stream()
@@ -59,7 +60,8 @@ public final class ManifestPlanner {
                         model,
                         request.getPrune() ? Absent.DELETED : Absent.KEPT,
                         selector,
-                        Set.copyOf(request.getReplaceableMembersList())::contains),
+                        Set.copyOf(request.getReplaceableMembersList())::contains,
+                        new ExactServices(request.getExactServicesList())),
                 completed.warnings());
     }
 

@@ -22,6 +22,7 @@ final class OverrideWarnings {
     static List<String> between(ClusterState before, ClusterState after) {
         Model model = before.model();
         List<String> drains = new ArrayList<>();
+        List<String> renamed = new ArrayList<>();
         List<String> holds = new ArrayList<>();
         List<String> ramps = new ArrayList<>();
         List<String> replaced = new ArrayList<>();
@@ -43,7 +44,17 @@ final class OverrideWarnings {
                     && pool.get().follow().isEmpty()) {
                 drains.add(name);
             }
+            if (old.admin() == AdminState.DRAINED
+                    && admin.orElse(AdminState.RETIRED) == AdminState.RETIRED
+                    && pool.get().follow().isEmpty()
+                    && after.model().presentMembersOf(old.poolId()).stream()
+                            .anyMatch(next -> next.key().address().equals(old.key().address())
+                                    && next.acceptsTraffic()
+                                    && !model.members().containsKey(next.id()))) {
+                renamed.add(name);
+            }
             if (!old.retired()
+                    && after.model().members().find(id).filter(after::acceptsTraffic).isEmpty()
                     && pool.get().follow().isEmpty()
                     && after.model()
                             .member(old.poolId(), old.name())
@@ -60,6 +71,7 @@ final class OverrideWarnings {
         }
         List<String> warnings = new ArrayList<>();
         add(warnings, "ends the drain of %s; omit admin to keep drains, as 'lbctl export --minimal' does", drains);
+        add(warnings, "ends the drain of %s by adding its host as a new member; give that one 'admin: drained'", renamed);
         add(warnings, "replaces %s because of a new address; connections to the old address end", replaced);
         add(warnings, "ends the hold on %s by deleting the member; a new member at that address is not held", holds);
         add(warnings, "ends the ramp of %s; omit weight to let a ramp finish", ramps);
@@ -82,7 +94,7 @@ final class OverrideWarnings {
                 .toList();
     }
 
-    private static void add(List<String> warnings, String message, List<String> names) {
+    static void add(List<String> warnings, String message, List<String> names) {
         if (!names.isEmpty()) {
             String listed = names.stream().sorted().limit(LISTED_MAX).collect(Collectors.joining(", "))
                     + (names.size() > LISTED_MAX ? " and " + (names.size() - LISTED_MAX) + " more" : "");

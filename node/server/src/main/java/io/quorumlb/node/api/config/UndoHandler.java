@@ -67,7 +67,7 @@ final class UndoHandler {
         List<ObjectChange> objects = change.objects();
         if (!change.context().dryRun()) {
             requireNone(cluster, conflicts);
-            requireRole(objects);
+            requireRole("undo", objects);
         }
         var response = UndoResponse.newBuilder()
                 .addAllChanges(objects)
@@ -130,8 +130,8 @@ final class UndoHandler {
                                         .orElse(""));
     }
 
-    /** Operators may delete members; deleting any other object requires the admin role, also through an undo. */
-    private static void requireRole(List<ObjectChange> changes) {
+    /** Operators may delete members; deleting any other object requires the admin role, whichever write does it. */
+    static void requireRole(String write, List<ObjectChange> changes) {
         boolean isAdmin = CallContext.author()
                 .map(author -> author.caller().role().covers(Role.ADMIN))
                 .orElse(true);
@@ -141,7 +141,7 @@ final class UndoHandler {
                 .findFirst()
                 .ifPresent(change -> {
                     throw ApiErrors.permissionDenied(
-                            "this undo deletes %s, which requires the admin role".formatted(change.getName()));
+                            "this %s deletes %s, which requires the admin role".formatted(write, change.getName()));
                 });
     }
 }

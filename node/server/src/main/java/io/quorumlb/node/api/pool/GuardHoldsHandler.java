@@ -1,5 +1,6 @@
 package io.quorumlb.node.api.pool;
 
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.plan.Hold;
@@ -63,6 +64,11 @@ public final class GuardHoldsHandler {
         var response = ListGuardHoldsResponse.newBuilder();
         for (Pool pool : pools) {
             RoleThreads.throwIfCancelled();
+            OutgoingMembers.describe(state.cluster(), pool.id())
+                    .ifPresent(detail -> response.addReplacements(GuardHold.newBuilder()
+                            .setPool(pool.name())
+                            .setGeneration(state.cluster().generationNumber(pool.id()))
+                            .setDetail(detail)));
             for (Hold hold : GenerationProposer.plan(state, pool, clock.get()).holds()) {
                 Stream.of(Guard.values())
                         .filter(guard -> !hold.isTransient() && guard.code().equals(hold.code()))

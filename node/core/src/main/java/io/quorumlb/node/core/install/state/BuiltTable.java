@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.install.state;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.pool.PoolGeneration;
@@ -11,6 +12,7 @@ import io.quorumlb.maglev.TableMember;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The slot table of a generation, cached so that it is built once.
@@ -18,7 +20,7 @@ import java.util.SortedMap;
  * @param generation the source generation
  * @param table the table
  * @param digest its digest
- * @param deleted the deleted members that keep their connections in a handover, by ID
+ * @param deleted the deleted members that are outgoing or keep their connections in a handover, by ID
  * @param upgradeTable the table for the pool's pending upgrade, if any
  */
 public record BuiltTable(
@@ -49,9 +51,11 @@ public record BuiltTable(
         return new BuiltTable(generation, table, table.digest(), Collections.emptySortedMap(), Optional.empty());
     }
 
-    /** Returns a copy with the deleted members of the pool's handover . */
+    /** Returns a copy with the deleted members of the pool's handover, and its outgoing members. */
     public BuiltTable withDeleted(ClusterState cluster) {
-        SortedMap<Integer, TableMember> committed = cluster.deletedMembers(generation.poolId());
+        SortedMap<Integer, TableMember> committed = new TreeMap<>(cluster.deletedMembers(generation.poolId()));
+        OutgoingMembers.of(cluster, generation.poolId())
+                .forEach(member -> committed.put(member.id(), TableMember.full(member.id(), member.key(), member.weight())));
         return committed.equals(deleted) ? this : new BuiltTable(generation, table, digest, committed, upgradeTable);
     }
 

@@ -1,0 +1,112 @@
+package io.quorumlb.node.api.config;
+
+import io.quorumlb.consensus.manifest.ExactServices;
+import io.quorumlb.consensus.manifest.Manifest;
+import io.quorumlb.consensus.manifest.ManifestDiff;
+import io.quorumlb.consensus.manifest.ManifestPlan;
+import io.quorumlb.consensus.manifest.PlannedChange;
+import io.quorumlb.consensus.model.LabelSelector;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.ObjectKind;
+import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.node.api.error.ApiErrors;
+import io.quorumlb.node.api.request.Commands;
+import io.quorumlb.node.api.request.ListQuery;
+import io.quorumlb.proto.v1.AdminState;
+import io.quorumlb.proto.v1.ApplyRequest;
+import io.quorumlb.proto.v1.Member;
+import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.Site;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Interprets the members, listeners and values that a manifest omits from its services. */
+final class ServiceOmissions {
+    private ServiceOmissions() {}
+
+    /**
+     * Returns the request's manifest, in which the members of exact services have the default weight unless they give
+     * one, and the drain of the member that has their address now.
+     */
+    static Site complete(ApplyRequest request, Model model) {
+        Set<String> pools = request.getSite().getPoolsList().stream().map(Pool::getName).collect(Collectors.toSet());
+        Map<String, Set<MemberKey>> drained = new HashMap<>();
+        for (String service : request.getExactServicesList()) {
+            if (!pools.contains(service)) {
+                throw ApiErrors.invalid(
+                        "exact_services",
+                        "exact_services names '%s', but the manifest has no such pool: add the service, or omit its name"
+                                .formatted(service));
+            }
+            drained.computeIfAbsent(service, _ -> drainedAddresses(model, service));
+        }
+        if (drained.isEmpty()) {
+            return request.getSite();
+        }
+        Site.Builder site = request.getSite().toBuilder();
+        for (Member.Builder member : site.getMembersBuilderList()) {
+            Set<MemberKey> addresses = drained.get(member.getPool());
+            if (addresses == null) {
+                continue;
+            }
+            if (!member.hasWeight()) {
+                member.setWeight(Commands.WEIGHT_DEFAULT);
+            }
+            if (member.getAdmin() == AdminState.ADMIN_STATE_UNSPECIFIED && contains(addresses, member.getAddress())) {
+                member.setAdmin(AdminState.ADMIN_STATE_DRAINED);
+            }
+        }
+        return site.build();
+    }
+
+    private static Set<MemberKey> drainedAddresses(Model model, String pool) {
+        return model.pool(pool).stream()
+                .flatMap(found -> model.presentMembersOf(found.id()).stream())
+                .filter(member -> member.admin() == io.quorumlb.consensus.model.AdminState.DRAINED)
+                .map(member -> member.key())
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean contains(Set<MemberKey> addresses, String address) {
+        try {
+            return addresses.contains(MemberKey.parse(address));
+        } catch (IllegalArgumentException _) {
+            // ManifestCodec reports the address with its path.
+            return false;
+        }
+    }
+
+    /** Returns a warning about the objects and weights that stay only because the compared services are not exact. */
+    static List<String> warnings(ApplyRequest request, Manifest desired, Model model) {
+        if (request.getComparedServicesCount() == 0) {
+            return List.of();
+        }
+        var compared = new ExactServices(request.getComparedServicesList());
+        LabelSelector selector = ListQuery.selector(request.getLabelSelector());
+        List<String> kept = new ArrayList<>();
+        if (!request.getPrune()
+                && ManifestDiff.between(desired, model, ManifestDiff.Absent.KEPT, selector, _ -> true, compared)
+                        instanceof ManifestPlan.Changes plan) {
+            plan.changes().stream()
+                    .filter(change -> change.verb() == PlannedChange.Verb.DELETE)
+                    .forEach(change -> kept.add((change.kind() == ObjectKind.MEMBER ? "member " : "listener ") + change.name()));
+        }
+        Set<String> unweighted = request.getSite().getMembersList().stream()
+                .filter(member -> !member.hasWeight() && compared.hasPool(member.getPool()))
+                .map(member -> member.getPool() + "/" + member.getName())
+                .collect(Collectors.toSet());
+        for (var entry : desired.members()) {
+            String name = entry.pool() + "/" + entry.member().name();
+            if (entry.member().weight() != Commands.WEIGHT_DEFAULT && unweighted.contains(name)) {
+                kept.add("weight %d of %s".formatted(entry.member().weight(), name));
+            }
+        }
+        List<String> warnings = new ArrayList<>();
+        OverrideWarnings.add(warnings, "does not list %s; only --exact removes what a service omits", kept);
+        return warnings;
+    }
+}
