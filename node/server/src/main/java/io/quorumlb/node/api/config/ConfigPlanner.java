@@ -1,5 +1,8 @@
 package io.quorumlb.node.api.config;
 
+import io.quorumlb.proto.v1.CreateServiceRequest;
+import io.quorumlb.proto.v1.UpdateServiceRequest;
+import io.quorumlb.proto.v1.DeleteServiceRequest;
 import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.request.Commands;

@@ -1,6 +1,13 @@
 package io.quorumlb.node.api.config;
 
 import com.google.protobuf.Message;
+import io.quorumlb.proto.v1.ServiceConfig;
+import io.quorumlb.proto.v1.CreateServiceRequest;
+import io.quorumlb.proto.v1.CreateServiceResponse;
+import io.quorumlb.proto.v1.UpdateServiceRequest;
+import io.quorumlb.proto.v1.UpdateServiceResponse;
+import io.quorumlb.proto.v1.DeleteServiceRequest;
+import io.quorumlb.proto.v1.DeleteServiceResponse;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.command.Rejections;
@@ -16,7 +23,6 @@ import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.proto.v1.ObjectChange;
 import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.proto.v1.Protocol;
-import io.quorumlb.proto.v1.Service;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.service.InvalidServiceException;
 import io.quorumlb.service.ServiceObjects;
@@ -90,7 +96,7 @@ final class ServiceHandler {
         return WritePlan.of(plan.command(), response.build()).simulatedAt(plan.basis().orElseThrow());
     }
 
-    private static ApplyRequest.Builder expand(Service service) {
+    private static ApplyRequest.Builder expand(ServiceConfig service) {
         String name = Commands.requireName("service.name", service.getName());
         requireUnset("service.listener", service.getListener(), "name", "vip", "protocol", "pool", "labels");
         requireUnset("service.pool", service.getPool(), "name", "labels", "follow");
