@@ -1,6 +1,7 @@
 package io.quorumlb.client.manifest;
 
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Pool;
@@ -12,15 +13,21 @@ final class ServiceKeys {
     static final String SERVICES = "services";
     static final String MEMBERS = "members";
     static final String PROTOCOL = "protocol";
+    static final String PORTS = "ports";
     static final String SEGMENT = "segment";
 
     /** The keys that set no single field. */
-    static final List<String> OWN = List.of(MEMBERS, PROTOCOL, SEGMENT);
+    static final List<String> OWN = List.of(MEMBERS, PORTS, PROTOCOL, SEGMENT);
 
     static final List<ManifestKey> LISTENER = keys(Listener.getDescriptor(), "pool", "protocol");
     static final List<ManifestKey> POOL =
             keys(Pool.getDescriptor(), "name", "labels", "follow", "port", "override", "monitor_untried", "upgrade");
     static final List<ManifestKey> MEMBER = keys(Member.getDescriptor(), "pool", "ceiling", "discovery");
+
+    /** The fields that also take a list of networks, with the suffix of the prefix list that it defines. */
+    static final Map<FieldDescriptor, String> FILTERS = Map.of(
+            Listener.getDescriptor().findFieldByNumber(Listener.ALLOW_LIST_FIELD_NUMBER), "-allow",
+            Listener.getDescriptor().findFieldByNumber(Listener.DENY_LIST_FIELD_NUMBER), "-deny");
 
     /** The keys whose meaning or default differs from the long form, by key or by full field name. */
     static final Map<String, String> DESCRIPTIONS = Map.ofEntries(
@@ -29,16 +36,19 @@ final class ServiceKeys {
                     "Each service defines a listener, a pool and its members, with the defaults of 'lbctl service create'."),
             Map.entry(
                     "quorumlb.v1.Listener.name",
-                    "Required. The name of the pool and the listener. With tcp,udp the second listener is NAME-udp."),
+                    "Required. The name of the pool and the listener. With tcp,udp the second listener is NAME-udp. Further ports get NAME-PORT."),
             Map.entry(
                     "quorumlb.v1.Listener.vip",
-                    "ADDRESS:PORT, ADDRESS:FIRST-LAST or ADDRESS:all. Required unless the load balancer supplies the address."),
+                    "ADDRESS:PORT, ADDRESS:FIRST-LAST, a list such as ADDRESS:80,443, or ADDRESS:all. Required unless the load balancer supplies the address."),
+            Map.entry(PORTS, "Up to 64 ports and ranges, such as [80, 443], if vip has none."),
             Map.entry(PROTOCOL, "tcp, udp, tcp,udp or any. Default: tcp."),
             Map.entry(
                     MEMBERS,
                     "Each is [NAME=]HOST[:PORT], or an object with a member's keys. Required unless dns is set; may be []."),
             Map.entry(SEGMENT, "The segment of the members that name none. Default: as for a member."),
             Map.entry("quorumlb.v1.Listener.labels", "The labels of the listener, the pool and every member."),
+            Map.entry("quorumlb.v1.Listener.allow_list", "The name of a prefix list, or a list of networks, which defines the prefix list NAME-allow."),
+            Map.entry("quorumlb.v1.Listener.deny_list", "The name of a prefix list, or a list of networks, which defines the prefix list NAME-deny."),
             Map.entry("quorumlb.v1.Pool.forwarding", "The forwarding mode. Default: source-nat."),
             Map.entry(
                     "quorumlb.v1.Pool.on_failure",
@@ -50,7 +60,7 @@ final class ServiceKeys {
             Map.entry("quorumlb.v1.Member.name", "Default: the host, followed by _PORT if the host occurs twice."),
             Map.entry(
                     "quorumlb.v1.Member.address",
-                    "Required. HOST[:PORT], where HOST is an address or a name that the client resolves. The port defaults to"
+                    "Required. HOST[:PORT], where HOST is an address, a node's ID or a name that the client resolves. The port defaults to"
                             + " memberPort, or else the VIP's."));
 
     private ServiceKeys() {}

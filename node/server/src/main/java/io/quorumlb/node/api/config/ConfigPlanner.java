@@ -1,5 +1,8 @@
 package io.quorumlb.node.api.config;
 
+import io.quorumlb.proto.v1.CreateServiceRequest;
+import io.quorumlb.proto.v1.UpdateServiceRequest;
+import io.quorumlb.proto.v1.DeleteServiceRequest;
 import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.request.Commands;
@@ -40,7 +43,19 @@ public final class ConfigPlanner {
         if (origin.expectedRevision().isEmpty()) {
             catchUp(request.getSite().getRevision());
         }
-        return plan(origin, request.getDryRun(), context -> ApplyHandler.plan(request, context));
+        return plan(origin, request.getDryRun(), context -> ApplyHandler.plan(ServiceCompletion.complete(request, context.state()), context));
+    }
+
+    public WritePlan createService(CreateServiceRequest request, Origin origin) throws InterruptedException {
+        return plan(origin, request.getDryRun(), context -> ServiceHandler.plan(request, context));
+    }
+
+    public WritePlan updateService(UpdateServiceRequest request, Origin origin) throws InterruptedException {
+        return plan(origin, request.getDryRun(), context -> ServiceHandler.plan(request, context));
+    }
+
+    public WritePlan deleteService(DeleteServiceRequest request, Origin origin) throws InterruptedException {
+        return plan(origin, request.getDryRun(), context -> ServiceHandler.plan(request, context));
     }
 
     public WritePlan undo(UndoRequest request, Origin origin) throws InterruptedException {
