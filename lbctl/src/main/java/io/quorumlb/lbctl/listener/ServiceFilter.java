@@ -10,6 +10,8 @@ import io.quorumlb.proto.v1.ListListenersResponse;
 import io.quorumlb.proto.v1.ListServicesRequest;
 import io.quorumlb.proto.v1.ListServicesResponse;
 import io.quorumlb.proto.v1.Listener;
+import io.quorumlb.proto.v1.ServiceStatus;
+import io.quorumlb.service.ServiceObjects;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -46,13 +48,17 @@ public final class ServiceFilter {
         Set<String> selected = all.getServicesList().stream()
                 .map(service -> service.getListener().getName())
                 .collect(Collectors.toCollection(HashSet::new));
+        List<Listener> listeners = all.getServicesList().stream().map(ServiceStatus::getListener).toList();
+        Set<String> named = new HashSet<>();
         for (String name : names) {
-            if (!selected.contains(name)) {
+            List<Listener> own = ServiceObjects.listeners(listeners, name);
+            if (own.isEmpty()) {
                 throw notFound(name);
             }
+            own.forEach(listener -> named.add(listener.getName()));
         }
         if (!names.isEmpty()) {
-            selected.retainAll(Set.copyOf(names));
+            selected.retainAll(named);
         }
         if (!selector().isEmpty()) {
             selected.retainAll(matching(stub));

@@ -6,6 +6,7 @@ import io.quorumlb.lbctl.option.LabelUpdateOptions;
 import io.quorumlb.lbctl.option.ListenerOptions;
 import io.quorumlb.lbctl.option.TakeOverOption;
 import io.quorumlb.lbctl.output.NameList;
+import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.WriteCommand;
@@ -18,6 +19,7 @@ import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.WriteOptions;
+import io.quorumlb.service.ServicePort;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -87,6 +89,13 @@ public final class ServiceSet implements WriteCommand {
     private ApplyRequest request(ExportResponse current, Session session) {
         Site all = current.getSite();
         List<Listener> listeners = ServiceListeners.of(all.getListenersList(), name);
+        if (listeners.stream().map(ServicePort::of).distinct().count() > 1
+                && (memberPort.equals(Optional.of(0)) || vip.filter(text -> HostPort.parse("--vip", text).port() != 0).isPresent())) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "rejected: service '%s' has several ports; change them with 'lbctl apply --exact', or one with 'lbctl listener set'"
+                            .formatted(name));
+        }
         Site.Builder changed = Site.newBuilder()
                 .addAllListeners(listeners.stream().map(this::update).toList());
         for (Pool before : all.getPoolsList()) {

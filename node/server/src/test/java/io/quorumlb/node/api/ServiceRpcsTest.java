@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
-import io.quorumlb.proto.v1.UpdateServiceResponse;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.proto.v1.ObjectChange;
+import io.quorumlb.proto.v1.UpdateServiceResponse;
 import io.quorumlb.testing.Prerequisites;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;

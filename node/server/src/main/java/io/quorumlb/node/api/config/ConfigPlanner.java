@@ -1,8 +1,5 @@
 package io.quorumlb.node.api.config;
 
-import io.quorumlb.proto.v1.CreateServiceRequest;
-import io.quorumlb.proto.v1.UpdateServiceRequest;
-import io.quorumlb.proto.v1.DeleteServiceRequest;
 import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.request.Commands;
@@ -11,11 +8,14 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ChangeMembersRequest;
+import io.quorumlb.proto.v1.CreateServiceRequest;
 import io.quorumlb.proto.v1.DeleteCascadeRequest;
+import io.quorumlb.proto.v1.DeleteServiceRequest;
 import io.quorumlb.proto.v1.RollbackPoolRequest;
 import io.quorumlb.proto.v1.UndoRequest;
 import io.quorumlb.proto.v1.UpdateMemberRequest;
 import io.quorumlb.proto.v1.UpdatePoolRequest;
+import io.quorumlb.proto.v1.UpdateServiceRequest;
 import java.time.Duration;
 import java.util.function.Function;
 import java.util.function.Supplier;

@@ -3,7 +3,7 @@ package io.quorumlb.node.api.config;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.proto.v1.HealthMonitor;
-import io.quorumlb.proto.v1.Model;
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.proto.v1.MonitorType;
 import java.util.ArrayList;
 import java.util.List;

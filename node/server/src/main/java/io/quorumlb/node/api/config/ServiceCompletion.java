@@ -10,7 +10,7 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
-import io.quorumlb.proto.v1.Model;
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.service.NodeAddresses;
 import io.quorumlb.service.ServiceObjects;
