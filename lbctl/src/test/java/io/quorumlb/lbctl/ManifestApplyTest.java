@@ -80,6 +80,10 @@ class ManifestApplyTest {
         return " -f " + manifest("services: [{name: %s, vip: '10.60.0.%d:80', members: [%s]}]".formatted(name, host, members));
     }
 
+    private static void assertOutput(String expected, CommandResult ran) {
+        assertTrue(ran.out().contains(expected), ran::toString);
+    }
+
     private void serve(String name, int host, String members) throws IOException {
         cluster.run("apply --wait serving" + service(name, host, members)).endsWith(ExitCode.SUCCESS);
     }
@@ -94,7 +98,7 @@ class ManifestApplyTest {
         cluster.run("diff" + file)
                 .endsWith(ExitCode.SUCCESS)
                 .prints("does not list listener less-81, member less/c, weight 90 of less/a;");
-        cluster.run("apply --exact" + file).endsWith(ExitCode.SUCCESS).prints("3 changes");
+        assertOutput("3 changes", cluster.run("apply --exact" + file).endsWith(ExitCode.SUCCESS));
         assertEquals("", cluster.run("diff" + file).endsWith(ExitCode.SUCCESS).err());
     }
 
@@ -111,7 +115,7 @@ class ManifestApplyTest {
         cluster.run("apply --exact" + file).endsWith(ExitCode.SUCCESS);
 
         cluster.run("diff --exact" + file).endsWith(ExitCode.SUCCESS);
-        cluster.run("member show moved/d -o json").prints("ADMIN_STATE_DRAINED");
+        assertOutput("ADMIN_STATE_DRAINED", cluster.run("member show moved/d -o json").endsWith(ExitCode.SUCCESS));
     }
 
     @Test
@@ -123,18 +127,33 @@ class ManifestApplyTest {
         cluster.run(apply + " --wait committed").endsWith(ExitCode.SUCCESS);
 
         cluster.runWithDefaultTimeout(apply + " --timeout 5s").endsWith(ExitCode.FAILURE).prints("NOT SERVING");
-        cluster.run("status -o json").prints("removed member 10.60.0.167:80 stays until its replacement serves");
+        assertOutput("removed member 10.60.0.167:80 stays until its replacement serves", cluster.run("status -o json"));
 
         cluster.run("dev heal stuck/b").endsWith(ExitCode.SUCCESS);
-        cluster.run(apply).endsWith(ExitCode.SUCCESS).prints("no changes");
+        assertOutput("no changes", cluster.run(apply).endsWith(ExitCode.SUCCESS));
+    }
+
+    @Test
+    void exactReplacesTheMembersOfADirectPoolAndOfItsLinkedPool() throws IOException {
+        String text = """
+                services: [{name: dsr, vip: '10.60.0.89:80', forwarding: direct, members: [a=10.60.0.%d]}]
+                pools: [{name: dsr-tls, follow: dsr, followPort: 443, forwarding: direct}]
+                listeners: [{name: dsr-tls, vip: 10.60.0.89, port: 443, pool: dsr-tls}]
+                """;
+        cluster.run("apply --wait serving -f " + manifest(text.formatted(170))).endsWith(ExitCode.SUCCESS);
+        cluster.runUntil("member explain dsr-tls/a -o json", ran -> ran.out().contains("\"effectiveWeight\": 100"));
+
+        cluster.run("apply --exact -f " + manifest(text.formatted(171))).endsWith(ExitCode.SUCCESS);
+
+        assertOutput("a at 10.60.0.170:443 replaced", cluster.run("pool history dsr-tls -o json"));
     }
 
     @Test
     void checkFollowsTheMemberPort() throws IOException {
         serve("ported", 88, "a=10.60.0.169");
-        cluster.run("service set ported --member-port 81").endsWith(ExitCode.SUCCESS).prints("monitor.port");
-        cluster.run("service set ported --member-port 0").endsWith(ExitCode.SUCCESS).prints("monitor.port 81");
-        cluster.run("service set ported --member-port 81 --probe-port 99").endsWith(ExitCode.SUCCESS);
+        assertOutput("monitor.port", cluster.run("service set ported --member-port 81").endsWith(ExitCode.SUCCESS));
+        assertOutput("monitor.port 81", cluster.run("service set ported --member-port 0").endsWith(ExitCode.SUCCESS));
+        assertEquals("", cluster.run("service set ported --member-port 81 --probe-port 99").err());
         cluster.run("service set ported --member-port 82").prints("stays on port 99");
     }
 

@@ -15,7 +15,7 @@ public record ExactServices(SortedSet<String> names) {
     /** No service. */
     public static final ExactServices NONE = new ExactServices(List.of());
 
-    private static final Pattern LISTENER_SUFFIX = Pattern.compile("(-\\d+){0,2}(-udp)?");
+    private static final Pattern LISTENER_SUFFIX = Pattern.compile("(-\\d{1,5}){0,2}(-udp)?");
 
     public ExactServices {
         names = Collections.unmodifiableSortedSet(new TreeSet<>(names));

@@ -63,14 +63,19 @@ final class MemberExposure {
         return pools;
     }
 
+    /** A deleted member that waits for its replacement still gets the pool's traffic and probes. */
+    private static boolean mayServe(Member member) {
+        return !member.retired() || member.replacedAfter() > 0;
+    }
+
     private void collect(int poolId) {
         List<PortRange> ports = usedPorts(after, poolId);
         List<PortRange> earlier = usedPorts(before, poolId);
         boolean widened = !ports.stream().allMatch(earlier::contains);
-        for (Member member : after.presentMembersOf(poolId)) {
+        for (Member member : after.membersOf(poolId).stream().filter(MemberExposure::mayServe).toList()) {
             boolean known = before.members()
                     .find(member.id())
-                    .filter(old -> !old.retired() && old.key().equals(member.key()))
+                    .filter(old -> mayServe(old) && old.key().equals(member.key()))
                     .isPresent();
             if (widened || !known) {
                 grown.computeIfAbsent(member.key().address(), _ -> new ArrayList<>())

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
@@ -34,7 +35,11 @@ public final class Warnings {
     /** The address and ports at which clients reach a listener. A renamed listener keeps its frontend. */
     private record Frontend(IpAddress vip, Traffic traffic) {
         static Frontend of(Listener listener) {
-            return new Frontend(listener.vip(), listener.traffic());
+            return new Frontend(
+                    listener.vip(),
+                    listener.traffic() instanceof Traffic.Ports(var protocol, var ports, var _)
+                            ? new Traffic.Ports(protocol, ports, OptionalInt.empty())
+                            : listener.traffic());
         }
     }
 
