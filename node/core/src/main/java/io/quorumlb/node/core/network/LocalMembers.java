@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.network;
 
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.net.Forwarding;
@@ -64,7 +65,7 @@ final class LocalMembers {
     /** Includes the deleted members that still have slots or connections. */
     private static Stream<IpAddress> memberAddresses(StepContext step, Pool pool) {
         return Stream.concat(
-                step.log().cluster().model().presentMembersOf(pool.id()).stream()
+                OutgoingMembers.andPresent(step.log().cluster(), pool.id()).stream()
                         .map(member -> member.key().address()),
                 step.datapath().serving().find(pool.id()).stream()
                         .flatMap(served -> served.members().stream())
