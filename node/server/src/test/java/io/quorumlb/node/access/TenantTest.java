@@ -2,13 +2,21 @@ package io.quorumlb.node.access;
 
 import static io.quorumlb.node.access.NodeWithRoles.failed;
 import static io.quorumlb.node.api.ApiCalls.call;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Channel;
 import io.grpc.Status.Code;
 import io.quorumlb.ca.CaException;
 import io.quorumlb.ca.CertificateUse;
 import io.quorumlb.ca.Subject;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.proto.v1.AccessProto;
+import io.quorumlb.proto.v1.AuditRecord;
+import io.quorumlb.proto.v1.ListAuditRecordsRequest;
+import io.quorumlb.proto.v1.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

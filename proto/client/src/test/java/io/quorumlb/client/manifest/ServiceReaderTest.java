@@ -129,7 +129,7 @@ class ServiceReaderTest {
             value = {
                 "members: []| f:2: services[0].vip: missing; give the address and port",
                 "vip: 192.0.2.50~  members: []| f:3: services[0].vip: the port must be 1..65535; write for example 192.0.2.50:80",
-                "vip: 192.0.2.50:http~  members: []| f:3: services[0].vip: the port must be 1..65535, got 'http'",
+                "vip: 192.0.2.50:http~  members: []| f:3: services[0].vip: 'http' is not a port or an ascending range",
                 "vip: www:80~  members: []| f:3: services[0].vip: 'www' is a name; give an IP address",
                 "vip: 192.0.2.50:80| f:2: services[0]: members is missing",
                 "vip: 192.0.2.50:80~  member: []| f:4: services[0]: unknown field 'member', did you mean 'members'?",

@@ -54,7 +54,7 @@ final class ServiceHandler {
     static WritePlan plan(DeleteServiceRequest request, PlanContext context) {
         String name = Commands.requireName("name", request.getName());
         Model model = context.model();
-        Site site = ManifestCodec.toWire(Manifest.of(model).withMembers(List.of()));
+        Site site = ManifestCodec.toWire(Manifest.of(model));
         List<Listener> own = ServiceObjects.listeners(site.getListenersList(), name);
         if (own.isEmpty()) {
             throw ApiErrors.notFound("name", "service '%s' does not exist: see ListServices".formatted(name));
