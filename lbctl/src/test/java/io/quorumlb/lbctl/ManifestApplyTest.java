@@ -137,7 +137,7 @@ class ManifestApplyTest {
     void exactReplacesTheMembersOfADirectPoolAndOfItsLinkedPool() throws IOException {
         String text = """
                 services: [{name: dsr, vip: '10.60.0.89:80', forwarding: direct, members: [a=10.60.0.%d]}]
-                pools: [{name: dsr-tls, follow: dsr, followPort: 443, forwarding: direct}]
+                pools: [{name: dsr-tls, follow: dsr, port: 443, forwarding: direct}]
                 listeners: [{name: dsr-tls, vip: 10.60.0.89, port: 443, pool: dsr-tls}]
                 """;
         cluster.run("apply --wait serving -f " + manifest(text.formatted(170))).endsWith(ExitCode.SUCCESS);

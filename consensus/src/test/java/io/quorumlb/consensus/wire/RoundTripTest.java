@@ -120,6 +120,7 @@ class RoundTripTest {
                                     it.staticMac(),
                                     it.priority(),
                                     it.discovery(),
+                                    0,
                                     ObjectMeta.NONE)
                             .withMeta(it.meta()),
                     ModelCodec.fromWire(message));
