@@ -130,10 +130,10 @@ final class UndoHandler {
                                         .orElse(""));
     }
 
-    /** Operators may delete members; deleting any other object requires the admin role, whichever write does it. */
+    /** Operators may delete members; deleting any other object requires the admin role, whichever write does it. Tenants may delete their own objects. */
     static void requireRole(String write, List<ObjectChange> changes) {
         boolean isAdmin = CallContext.author()
-                .map(author -> author.caller().role().covers(Role.ADMIN))
+                .map(author -> author.caller().role().covers(Role.ADMIN) || author.caller().isConfined())
                 .orElse(true);
         changes.stream()
                 .filter(change -> !isAdmin && change.getVerb() == ChangeVerb.CHANGE_VERB_DELETE)
