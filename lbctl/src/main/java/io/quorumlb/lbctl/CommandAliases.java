@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl;
 
 import io.quorumlb.lbctl.session.GlobalOptions;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -42,7 +43,7 @@ final class CommandAliases {
             words.set(first, noun.get());
             if (second.isPresent()) {
                 rewriteVerb(first, second.get());
-            } else if (!word.equals(noun.get()) && !words.contains("--help") && !words.contains("-h")) {
+            } else if (!word.equals(noun.get()) && Collections.disjoint(words, GlobalOptions.HELP)) {
                 words.add(first + 1, "list");
             }
         } else if (word.equals("version")) {

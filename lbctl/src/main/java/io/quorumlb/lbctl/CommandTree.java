@@ -100,6 +100,7 @@ import io.quorumlb.lbctl.service.ServiceDelete;
 import io.quorumlb.lbctl.service.ServiceList;
 import io.quorumlb.lbctl.service.ServiceSet;
 import io.quorumlb.lbctl.service.ServiceShow;
+import io.quorumlb.lbctl.session.GlobalOptions;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.lbctl.simulate.MaglevSimulate;
@@ -421,11 +422,13 @@ final class CommandTree {
         int nouns = words.isEmpty() || noun(words.getFirst()).isEmpty() ? 0 : 1;
         if (words.size() > nouns && words.get(nouns).equals(HELP)) {
             words.remove(nouns);
-            words.add("--help");
+            if (!words.contains(GlobalOptions.HELP_ALL)) {
+                words.add("--help");
+            }
         }
         CommandAliases.rewrite(words);
         if (isUnknown(words)) {
-            words.removeAll(List.of("--help", "-h"));
+            words.removeAll(GlobalOptions.HELP);
         }
         return words.toArray(String[]::new);
     }
@@ -502,10 +505,11 @@ final class CommandTree {
     private static void add(CommandLine parent, Verb verb, Predicate<Verb> scanned) {
         SessionCommand command = verb.command().get();
         parent.addSubcommand(verb.name(), scanned.test(verb) ? command : CommandSpec.wrapWithoutInspection(command));
+        CommandSpec spec =
+                Objects.requireNonNull(parent.getSubcommands().get(verb.name())).getCommandSpec();
+        ServiceArguments.addOption(spec);
         if (command instanceof WriteCommand) {
-            Objects.requireNonNull(parent.getSubcommands().get(verb.name()))
-                    .getCommandSpec()
-                    .addOption(OptionSpec.builder(DRY_RUN)
+            spec.addOption(OptionSpec.builder(DRY_RUN)
                             .type(boolean.class)
                             .description("Check the change and show its effect, without making it.")
                             .build());

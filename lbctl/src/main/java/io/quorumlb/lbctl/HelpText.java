@@ -11,6 +11,9 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** Formats {@code --help}: usage, description, commands, examples, arguments, options, and the global options last. */
 final class HelpText {
+    /** The height of a screen. */
+    static final int LINES = 40;
+
     private static final String INDENT = "  ";
 
     /** A longer option has its description on the next line. */
@@ -20,7 +23,7 @@ final class HelpText {
 
     private HelpText() {}
 
-    /** Returns the help of a command whose subcommands are all registered. */
+    /** Returns the complete help of a command whose subcommands are all registered. */
     static String of(CommandSpec spec) {
         var help = new HelpText();
         var command = new CommandHelp(spec);
@@ -32,6 +35,42 @@ final class HelpText {
             help.subcommand(command);
         }
         return help.text.toString();
+    }
+
+    /** Returns the complete help if it fits a screen, and otherwise its {@linkplain EverydayHelp everyday part}. */
+    static String brief(CommandSpec spec) {
+        String complete = of(spec);
+        if (complete.lines().count() <= LINES) {
+            return complete;
+        }
+        var help = new HelpText();
+        var command = new CommandHelp(spec);
+        help.wrap("Usage: ", command.synopsis());
+        help.description(command.description().subList(0, 1));
+        if (spec.parent() == null) {
+            help.briefRoot(command);
+        } else {
+            help.briefSubcommand(command);
+        }
+        return help.text.toString();
+    }
+
+    private void briefRoot(CommandHelp root) {
+        items("Everyday commands", EverydayHelp.commands(root));
+        examples(EverydayHelp.examples(root));
+        text.append("\nAll commands:\n");
+        wrap(INDENT, String.join(", ", root.spec().subcommands().keySet()));
+        text.append("\nRun 'lbctl COMMAND --help' for the options and examples of a command.\n")
+                .append("Run 'lbctl --help-all' for all commands, the exit status and global options such as --endpoints.\n");
+    }
+
+    private void briefSubcommand(CommandHelp command) {
+        items("Commands", commands(command));
+        examples(EverydayHelp.examples(command));
+        items("Arguments", command.arguments());
+        items("Everyday options", EverydayHelp.options(command));
+        text.append("\nRun '%s --help-all' for the details and all %d options.\n"
+                .formatted(command.name(), command.options().size()));
     }
 
     private void root(CommandHelp root) {
@@ -58,7 +97,7 @@ final class HelpText {
         examples(command.examples());
         items("Arguments", command.arguments());
         items("Options", command.options());
-        text.append("\nGlobal options (described in 'lbctl --help'):\n");
+        text.append("\nGlobal options (described in 'lbctl --help-all'):\n");
         wrap(
                 INDENT,
                 command.spec().options().stream()

@@ -11,6 +11,7 @@ import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.lbctl.session.WriteCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -76,7 +77,7 @@ final class Lbctl {
             return (console.flush() ? ExitCode.SUCCESS : ExitCode.UNKNOWN).status();
         }
         if (args.length == 0) {
-            console.err().print(HelpText.of(fullCommandLine().getCommandSpec()));
+            console.err().print(HelpText.brief(fullCommandLine().getCommandSpec()));
             return ExitCode.USAGE.status();
         }
         int status = runOnce(CommandTree.rewrite(args), console);
@@ -91,7 +92,7 @@ final class Lbctl {
 
     private static int runOnce(String[] args, Console console) {
         List<String> words = List.of(args);
-        return CommandTree.containsCommand(args) && !words.contains("-h") && !words.contains("--help")
+        return CommandTree.containsCommand(args) && Collections.disjoint(words, GlobalOptions.HELP)
                 // Parse invalid arguments again with all commands registered, so that the error can list them.
                 ? execute(args, console, line -> CommandTree.addNamed(line, args), _ -> runWithAll(args, console))
                 : runWithAll(args, console);
@@ -129,7 +130,9 @@ final class Lbctl {
     private static int execute(ParseResult parsed, Session session, Console console) {
         CommandLine last = parsed.asCommandLineList().getLast();
         if (parsed.asCommandLineList().stream().anyMatch(CommandLine::isUsageHelpRequested)) {
-            console.out().print(HelpText.of(last.getCommandSpec()));
+            CommandSpec spec = last.getCommandSpec();
+            boolean all = parsed.originalArgs().contains(GlobalOptions.HELP_ALL);
+            console.out().print(all ? HelpText.of(spec) : HelpText.brief(spec));
             return ExitCode.SUCCESS.status();
         }
         if (parsed.isVersionHelpRequested()) {
@@ -143,7 +146,7 @@ final class Lbctl {
             session.startDryRun();
         }
         try {
-            return session.run(command).status();
+            return ServiceArguments.run(command, last.getParseResult(), session).status();
         } catch (CommandFailure failure) {
             failure.lines().forEach(console::printMessage);
             return failure.code().status();

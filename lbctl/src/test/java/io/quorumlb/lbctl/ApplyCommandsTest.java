@@ -159,7 +159,8 @@ class ApplyCommandsTest {
 
                         pool web, generation 4, used by www
                         held: disruption-held: too many
-                        without guards: generation 5: be1 reweighted; 200 slots move (3 collateral), established connections are kept
+                        without guards: generation 5: be1 reweighted; 200 slots move (3 collateral), established connections
+                          are kept
                         MEMBER  SLOTS  AFTER  SHARE  SHARE AFTER  GAINED  LOST  COLLATERAL
                         be1       512    700  50.0%        68.4%     194     6           0
                         be2       512    324  50.0%        31.6%       6   194           3

@@ -22,6 +22,7 @@ import io.quorumlb.node.http.LocalEndpoint;
 import io.quorumlb.node.json.HostNames;
 import io.quorumlb.node.json.JsonGateway;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
+import io.quorumlb.proto.v1.ListAuditRecordsResponse;
 import io.quorumlb.proto.v1.ListGuardHoldsResponse;
 import io.quorumlb.proto.v1.ListPoolsRequest;
 import io.quorumlb.proto.v1.ListPoolsResponse;
@@ -131,6 +132,12 @@ final class FakeNode implements AutoCloseable {
         if (request instanceof ListPoolsRequest && !answers.containsKey(method)) {
             // Follows the creation of a member or listener, to look for a direct pool.
             observer.onNext(ListPoolsResponse.getDefaultInstance());
+            observer.onCompleted();
+            return;
+        }
+        if (method.equals("ListAuditRecords") && !answers.containsKey(method)) {
+            // Follows a write that may have changed nothing.
+            observer.onNext(ListAuditRecordsResponse.getDefaultInstance());
             observer.onCompleted();
             return;
         }

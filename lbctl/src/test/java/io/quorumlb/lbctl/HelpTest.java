@@ -77,8 +77,26 @@ class HelpTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--help, help.txt", "segment --help, help-group.txt", "help segment create, help-command.txt"})
+    @CsvSource({"--help, help-brief.txt", "--help-all, help.txt", "segment --help, help-group.txt", "help segment create --help-all, help-command.txt"})
     void helpListsCommandsAndExamplesBeforeOptions(String line, String golden) {
         CommandResult.line(line).endsWith(ExitCode.SUCCESS).writesGolden(golden);
+    }
+
+    @Test
+    void briefHelpFitsOneScreen() {
+        assertEquals(
+                List.of(),
+                commands()
+                        .map(command -> HelpText.brief(command.spec()))
+                        .filter(help -> help.lines().count() > HelpText.LINES
+                                || help.lines().anyMatch(line -> line.length() > Page.COLUMNS))
+                        .toList());
+    }
+
+    @Test
+    void rareOptionsAreBehindHelpAll() {
+        String brief = CommandResult.line("service create --help").out();
+        assertTrue(brief.contains("\n  --forwarding ") && !brief.contains("--tunnel-key"), brief);
+        assertTrue(CommandResult.line("service create --help-all").out().contains("--tunnel-key"));
     }
 }

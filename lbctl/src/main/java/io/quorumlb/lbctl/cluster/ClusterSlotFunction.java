@@ -30,6 +30,6 @@ public final class ClusterSlotFunction implements WriteCommand {
         return session.write(
                 stub -> stub.setSlotFunction(request),
                 (response, page) -> page.line(
-                        "slot function %s committed, revision %d".formatted(function, response.getRevision())));
+                        session.checked().summary("slot function %s committed".formatted(function), response.getRevision())));
     }
 }

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
                     + " did not respond."
         },
         footer = {
-            "lbctl connection list --service web",
+            "lbctl connection list web",
             "# Find the client that a member has logged as 192.0.2.14:44914",
             "lbctl connection list --source 192.0.2.14:44914"
         })

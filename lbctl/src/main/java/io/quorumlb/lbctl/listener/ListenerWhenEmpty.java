@@ -45,6 +45,6 @@ public final class ListenerWhenEmpty implements WriteCommand {
         return session.write(
                 stub -> stub.setListenerWhenEmpty(request),
                 (response, page) -> page.line(
-                        "listener %s when empty: %s, revision %d".formatted(name, policy, response.getRevision())));
+                        session.checked().summary("listener %s when empty: %s".formatted(name, policy), response.getRevision())));
     }
 }

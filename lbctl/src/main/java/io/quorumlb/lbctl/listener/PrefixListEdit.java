@@ -25,7 +25,7 @@ public abstract class PrefixListEdit extends PrefixListCommand {
         return session.write(
                 stub -> stub.updatePrefixList(request),
                 (response, page) ->
-                        page.line("prefix list %s updated, revision %d".formatted(name, response.getRevision())));
+                        page.line(session.checked().summary("prefix list %s updated".formatted(name), response.getRevision())));
     }
 
     /** Adds entries. */

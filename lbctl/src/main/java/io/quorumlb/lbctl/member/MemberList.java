@@ -11,6 +11,7 @@ import io.quorumlb.proto.v1.ListMembersRequest;
 import io.quorumlb.proto.v1.ListMembersResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -26,11 +27,11 @@ import picocli.CommandLine.Parameters;
             "lbctl member list -l rack=7 -o wide"
         })
 public final class MemberList implements SessionCommand {
-    @Parameters(paramLabel = "POOL", arity = "0..1", description = "List only the members of this pool.")
+    @Parameters(paramLabel = "POOL", arity = "0..1", description = "List only the members of this pool or service.")
     private String pool = "";
 
     @Option(names = "--pool", paramLabel = "POOL", description = "Same as the POOL argument.")
-    private String poolOption = "";
+    private Optional<String> poolOption = Optional.empty();
 
     @Option(
             names = "--host",
@@ -44,7 +45,7 @@ public final class MemberList implements SessionCommand {
     @Override
     public ExitCode run(Session session) {
         var request = ListMembersRequest.newBuilder()
-                .setPool(poolOption.isEmpty() ? pool : poolOption)
+                .setPool(poolOption.filter(name -> !name.isEmpty()).orElse(pool))
                 .setLabelSelector(options.selector())
                 .setIncludeTraffic(true)
                 .build();

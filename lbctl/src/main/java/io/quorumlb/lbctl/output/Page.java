@@ -15,8 +15,8 @@ public final class Page {
 
     private final Palette palette;
     private final Width width;
-    private final OptionalInt terminalColumns;
     private final List<String> lines = new ArrayList<>();
+    private OptionalInt wrapColumns;
 
     /** The level of detail. */
     public enum Width {
@@ -34,9 +34,9 @@ public final class Page {
         this(palette, width, OptionalInt.empty());
     }
 
-    private Page(Palette palette, Width width, OptionalInt terminalColumns) {
+    private Page(Palette palette, Width width, OptionalInt wrapColumns) {
         this.palette = palette;
-        this.terminalColumns = terminalColumns;
+        this.wrapColumns = wrapColumns;
         this.width = width;
     }
 
@@ -57,12 +57,18 @@ public final class Page {
     /** Adds a line that concatenates the cells. It is wrapped on a terminal. */
     public Page line(Cell... cells) {
         String line = List.of(cells).stream().map(palette::paint).collect(Collectors.joining());
-        lines.addAll(terminalColumns.isEmpty() ? List.of(line) : LineWrap.prose(line, terminalColumns.getAsInt()));
+        lines.addAll(wrapColumns.isEmpty() ? List.of(line) : LineWrap.prose(line, wrapColumns.getAsInt()));
         return this;
     }
 
-    /** Adds a heading followed by a list, on as many lines as it needs. The wide form keeps it on one line. */
+    /**
+     * Adds a heading followed by a list, on as many lines as it needs. The prose after it gets the same width, even in a
+     * pipe. The wide form keeps each on one line.
+     */
     Page list(String heading, List<String> items) {
+        if (width == Width.NORMAL) {
+            wrapColumns = OptionalInt.of(columns());
+        }
         List<String> parts = new ArrayList<>(List.of(ControlEscapes.of(heading) + (items.isEmpty() ? "" : ":")));
         for (int i = 0; i < items.size(); i++) {
             parts.add(ControlEscapes.of(items.get(i)) + (i + 1 < items.size() ? "," : ""));
@@ -73,7 +79,7 @@ public final class Page {
     }
 
     private int columns() {
-        return terminalColumns.orElse(COLUMNS);
+        return wrapColumns.orElse(COLUMNS);
     }
 
     /** Adds an already styled line without escaping it. The line must contain no untrusted text. */

@@ -58,7 +58,7 @@ public final class MonitorSet implements WriteCommand {
                     (response, page) -> page.line("no changes, revision %d".formatted(response.getRevision())));
         }
         return new Session.Write<>(stub -> stub.setHealthMonitor(request), (response, page) -> {
-            page.line("monitor of pool %s updated, revision %d".formatted(pool, response.getRevision()));
+            page.line(session.checked().summary("monitor of pool %s updated".formatted(pool), response.getRevision()));
             session.report(
                     "if most members fail the new check, they keep serving and 'lbctl status' reports it within seconds."
                             + " To revert: lbctl undo %d".formatted(response.getRevision()));

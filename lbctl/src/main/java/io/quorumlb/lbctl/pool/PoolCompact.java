@@ -53,11 +53,11 @@ public final class PoolCompact implements SessionCommand {
                         name,
                         CompactPoolResponse::getRevision,
                         "pool %s compacted".formatted(name),
-                        (response, page) -> page.line(describe(response)));
+                        (response, page) -> page.line(session.checked().summary(describe(response), response.getRevision())));
     }
 
     private String describe(CompactPoolResponse response) {
-        return "pool %s: %s %d deleted members %s, %d slots %s (%d collateral)%s"
+        return "pool %s: %s %d deleted members %s, %d slots %s (%d collateral)"
                 .formatted(
                         name,
                         dryRun ? "would remove" : "removed",
@@ -65,7 +65,6 @@ public final class PoolCompact implements SessionCommand {
                         response.getRetiredList(),
                         response.getMoved(),
                         dryRun ? "would move" : "moved",
-                        response.getCollateral(),
-                        dryRun ? "" : ", revision " + response.getRevision());
+                        response.getCollateral());
     }
 }

@@ -48,7 +48,7 @@ public final class PoolGuardsCommand implements WriteCommand {
                 .setGuards(guards)
                 .build();
         return session.write(stub -> stub.setPoolGuards(request), (response, page) -> {
-            page.line("guards of pool %s updated, revision %d".formatted(pool, response.getRevision()));
+            page.line(session.checked().summary("guards of pool %s updated".formatted(pool), response.getRevision()));
             page.blankLine().table(table(response.getGuards()));
         });
     }

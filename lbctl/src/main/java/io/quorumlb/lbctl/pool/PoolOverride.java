@@ -43,14 +43,13 @@ public final class PoolOverride implements WriteCommand {
         return session.write(
                 stub -> stub.overrideGuards(request),
                 (response, page) ->
-                        page.line("the successor of generation %d of pool %s may bypass guards %s, revision %d"
+                        page.line(session.checked().summary("the successor of generation %d of pool %s may bypass guards %s"
                                 .formatted(
                                         response.getOverride().getBaseGeneration(),
                                         pool,
                                         response.getOverride().getGuardsValueList().stream()
                                                 .map(PoolOverride::guardName)
-                                                .collect(Collectors.joining(", ")),
-                                        response.getRevision())));
+                                                .collect(Collectors.joining(", "))), response.getRevision())));
     }
 
     private static Guard parseGuard(String text) {

@@ -4,10 +4,13 @@ import com.google.protobuf.Message;
 import io.quorumlb.lbctl.option.MemberPath;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.output.View;
+import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.run.TimeBudget;
+import io.quorumlb.proto.v1.AuditOutcome;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
+import io.quorumlb.proto.v1.ListAuditRecordsRequest;
 import io.quorumlb.proto.v1.ObjectChange;
 import io.quorumlb.proto.v1.ObjectKind;
 import java.util.Collection;
@@ -65,7 +68,7 @@ public final class CheckedWrites {
                 pool,
                 revision,
                 done,
-                (response, page) -> page.line("%s, revision %d".formatted(done, revision.apply(response))));
+                (response, page) -> page.line(summary(done, revision.apply(response))));
     }
 
     /** Sends a write request and waits for the given level. Prints the response if the level needs no verification. */
@@ -97,7 +100,10 @@ public final class CheckedWrites {
         // The write keeps the short timeout, so that an unresponsive node is skipped quickly.
         try (ClusterClient client = clients.connect()) {
             long written = revision.apply(client.write(call));
-            console.printMessage("%s, committed as revision %d".formatted(done, written));
+            console.printMessage(
+                    createdNoRevision(written)
+                            ? withoutRevision(done)
+                            : "%s, committed as revision %d".formatted(done, written));
             return waits.awaitInstalled(client, waits.budget(), InstallTarget.ofRevision(pool, written));
         }
     }
@@ -136,6 +142,34 @@ public final class CheckedWrites {
                 worst = waits.awaitRevision(client, budget, revision.apply(response));
             }
             return worst == ExitCode.SUCCESS ? waits.servingWait(client, budget).await(members.apply(response)) : worst;
+        }
+    }
+
+    /**
+     * Returns the summary of the latest write, with its revision if it created one. Otherwise the response carries the
+     * revision of another change, which the user must not be led to undo.
+     */
+    public String summary(String done, long revision) {
+        return createdNoRevision(revision) ? withoutRevision(done) : "%s, revision %d".formatted(done, revision);
+    }
+
+    private static String withoutRevision(String done) {
+        return done.replaceFirst(" (drained|enabled|released|updated)$", " already $1") + "; no new revision";
+    }
+
+    /** Looks the latest write up in the audit log, which also covers retries and concurrent changes. */
+    private boolean createdNoRevision(long revision) {
+        var request = ListAuditRecordsRequest.newBuilder()
+                .setOutcome(AuditOutcome.AUDIT_OUTCOME_DONE)
+                .setRevision(revision)
+                .build();
+        try (ClusterClient client = clients.connectSilently()) {
+            return client.read(stub -> stub.listAuditRecords(request)).getRecordsList().stream()
+                    .anyMatch(write ->
+                            write.getRequestId().equals(clients.lastRequestId()) && write.getConfigurationUnchanged());
+        } catch (CommandFailure _) {
+            // The write is committed, so a failed lookup must not change the command's result.
+            return false;
         }
     }
 }

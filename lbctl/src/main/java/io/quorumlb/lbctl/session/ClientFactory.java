@@ -4,12 +4,14 @@ import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.run.TimeBudget;
+import io.quorumlb.proto.v1.WriteOptions;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Opens the clients of one command, with its timeout, its interceptors and the endpoints that have failed so far. */
@@ -20,6 +22,7 @@ final class ClientFactory {
     private Duration extraTime = Duration.ZERO;
     private List<String> takeOver = List.of();
     private boolean dryRun;
+    private volatile String lastRequestId = "";
 
     ClientFactory(GlobalOptions options, Console console) {
         this.options = options;
@@ -61,12 +64,12 @@ final class ClientFactory {
         if (options.interval().isPresent()) {
             throw new CommandFailure(ExitCode.USAGE, "--watch applies only to read-only commands: remove it");
         }
-        var addresses = new TakeOverInterceptor(takeOver);
+        var writes = new WriteOptionsInterceptor(this::complete);
         return new ClusterClient(
                 options,
                 budget,
                 console,
-                dryRun ? List.of(new DryRunInterceptor(), addresses) : List.of(addresses),
+                dryRun ? List.of(new DryRunInterceptor(), writes) : List.of(writes),
                 failedEndpoints);
     }
 
@@ -75,5 +78,19 @@ final class ClientFactory {
         var discarded = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         var quiet = new Console(console.out(), discarded, console.colour(), console.environment());
         return new ClusterClient(options, requestBudget(), quiet, List.of(), failedEndpoints);
+    }
+
+    /** Returns the request ID of the command's latest write; empty before the first. */
+    String lastRequestId() {
+        return lastRequestId;
+    }
+
+    private WriteOptions complete(WriteOptions given) {
+        WriteOptions.Builder write = given.toBuilder().addAllTakeOverAddresses(takeOver);
+        if (!dryRun && given.getRequestId().isEmpty()) {
+            write.setRequestId(UUID.randomUUID().toString());
+        }
+        lastRequestId = write.getRequestId();
+        return write.build();
     }
 }

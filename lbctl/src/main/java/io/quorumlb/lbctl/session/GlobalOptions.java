@@ -27,6 +27,12 @@ import picocli.CommandLine.ScopeType;
 
 /** The options that every command accepts, before or after the verb. */
 public final class GlobalOptions {
+    /** The option that shows the complete help. */
+    public static final String HELP_ALL = "--help-all";
+
+    /** The options that show help. */
+    public static final List<String> HELP = List.of("-h", "--help", HELP_ALL);
+
     /** The environment variable that lists the endpoints if {@code --endpoints} is absent. */
     public static final String ENDPOINTS_VARIABLE = "LBCTL_ENDPOINTS";
 
@@ -143,9 +149,9 @@ public final class GlobalOptions {
                         .description("Refresh the output in place until Ctrl-C. Read-only commands on a terminal only.")
                         .build(),
                 time(interval, "--every", "Refresh interval for --watch and top, 1ms..24h. Default: 2s."),
-                option(help, boolean.class, "-h", "--help")
+                option(help, boolean.class, "-h", "--help", HELP_ALL)
                         .usageHelp(true)
-                        .description("Show this help.")
+                        .description("Show the help. Only --help-all goes beyond one screen.")
                         .build());
     }
 

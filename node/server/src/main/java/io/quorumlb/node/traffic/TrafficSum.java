@@ -39,4 +39,12 @@ public final class TrafficSum {
     TrafficStats toWire() {
         return toWire(values.keySet());
     }
+
+    /**
+     * Returns a sum that lacks a node, without its zeros. One node carries all traffic of an owned VIP, so the others'
+     * zeros say nothing about it.
+     */
+    public TrafficStats toPartialWire(Collection<Figure> figures) {
+        return toWire(figures.stream().filter(figure -> get(figure) > 0).toList());
+    }
 }

@@ -1,12 +1,15 @@
 /**
  * Draws a slot table: one cell per slot in its owner's colour, with the owner's letter if it fits. Slots that the last change moved are
- * solid and the others pale. Slots in a handover are underlined.
+ * shaded and the others pale. Slots in a handover are underlined.
  */
-const HEIGHT_MAX = 320;
+const HEIGHT_MAX = 220;
 const CELL_MAX = 18;
 const LETTER_CELL_MIN = 9;
 const BAR_CELL_MIN = 4;
-const GOLDEN_ANGLE = 137.508;
+// From teal to violet: red, amber and green are the colours of states.
+const HUE_MIN = 175;
+const HUE_RANGE = 110;
+const GOLDEN_SECTION = 0.382;
 const LETTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789';
 
 /**
@@ -23,7 +26,7 @@ export function letter(index) {
  * @param {number} [opacity] 0..1
  */
 export function colour(index, dark, opacity = 1) {
-  return `hsl(${(210 + index * GOLDEN_ANGLE) % 360} 55% ${dark ? 70 : 30}% / ${opacity})`;
+  return `hsl(${HUE_MIN + ((index * GOLDEN_SECTION) % 1) * HUE_RANGE} 45% ${dark ? 70 : 32}% / ${opacity})`;
 }
 
 /**
@@ -53,11 +56,11 @@ export function draw(canvas, slots, dark) {
     const x = (slot % columns) * cell;
     const y = Math.floor(slot / columns) * cell;
     if (owner >= 0) {
-      context.fillStyle = colour(owner, dark, moved ? 1 : 0.3);
+      context.fillStyle = colour(owner, dark, moved ? 0.4 : 0.12);
       context.fillRect(x, y, cell - gap, cell - gap);
     }
     if (cell >= LETTER_CELL_MIN) {
-      context.fillStyle = moved && owner >= 0 ? (dark ? '#111' : '#fff') : dark ? '#ddd' : '#222';
+      context.fillStyle = dark ? '#ddd' : '#222';
       context.fillText(owner < 0 ? '·' : letter(owner), x + (cell - gap) / 2, y + (cell - gap) / 2 + 0.5);
     }
     if (handedOver && cell >= BAR_CELL_MIN) {

@@ -25,7 +25,7 @@ export function showSlots(table) {
   const time = Number(lastChange?.committedMillis ?? 0);
   const slots = count(owners.length, 'slot', 'slots');
   render('slots-change', lastChange
-    ? `The last change${time ? `, at ${formatTime(time)},` : ''} moved ${formatInteger(moved)} of ${slots} (solid cells): ${lastChange.reason}.`
+    ? `The last change${time ? `, at ${formatTime(time)},` : ''} moved ${formatInteger(moved)} of ${slots} (shaded cells): ${lastChange.reason}.`
     : `${slots}; none has moved.`);
   const inHandover = elders.filter((previousOwner) => previousOwner !== 0).length;
   render('slots-handover', inHandover > 0 && `${count(inHandover, 'slot is', 'slots are')} in a handover (underlined cells): existing connections stay on their members.`);
@@ -37,7 +37,7 @@ function redraw() {
   const index = new Map(members.map((member, position) => [member.id, position]));
   const cells = owners.map((owner, slot) => ({
     owner: index.get(owner) ?? -1,
-    moved: lastChange?.ownersBefore[slot] !== owner,
+    moved: lastChange !== undefined && lastChange.ownersBefore[slot] !== owner,
     handedOver: Boolean(elders[slot]),
   }));
   draw(picture, cells, dark.matches);

@@ -97,7 +97,7 @@ function draw({ id, title, format, series }, points) {
   const measured = values.flat().filter((value) => value !== null);
   setVisible(`${id}-chart`, measured.length > 0);
   setVisible(`${id}-none`, measured.length === 0);
-  render(`${id}-none`, series.length === 1 && points.some(({ traffic }) => traffic) ? 'Only source NAT counts connections.' : 'No history.');
+  render(`${id}-none`, series.length === 1 && points.some(({ traffic, partial }) => traffic && !partial) ? 'Only source NAT counts connections.' : 'No history.');
   if (measured.length === 0) return;
   const parent = element(`${id}-chart`, HTMLElement);
   parent.ariaLabel = `${title} in the last 15 minutes: between ${format(Math.min(...measured))} and ${format(Math.max(...measured))}`;

@@ -57,7 +57,7 @@ class WebUiStatusTest extends WebUiFixture {
         browser.await("#members", "web/be1\\s+silent, seen by 1 of 1 nodes\\s+down\\s+10.20.0.2:8080\\s+down n1");
         browser.await("#changes", "cluster\\s+pool web: 1 of 2 members eligible · be1 down");
         run("await page.click('#problems a');");
-        browser.await("#slots-change", "moved 1\\d\\d of 256 slots \\(solid cells\\): be1 down");
+        browser.await("#slots-change", "moved 1\\d\\d of 256 slots \\(shaded cells\\): be1 down");
         node.membersAnswer = false;
         browser.await("#headline", "www down");
         browser.await("#problems", "client packets are dropped");

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param desired the number of members that should receive traffic
  * @param nodes the number of nodes that export its VIP over an Established BGP session and have its table in their
  *     switch; for an owned VIP, the number that can forward it, or 0 unless its owner does
- * @param reasons one message for each reason why it is not fully serving
+ * @param reasons one message for each reason why it is not fully serving, followed by notes
  * @param sinceMillis the last change of the set of eligible members, in milliseconds since the epoch; 0 if unknown
  * @param vip the status of its VIP if that is an owned VIP
  */

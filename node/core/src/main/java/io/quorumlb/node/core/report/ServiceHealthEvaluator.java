@@ -2,6 +2,7 @@ package io.quorumlb.node.core.report;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.FormerLeases;
+import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Member;
@@ -49,9 +50,10 @@ public final class ServiceHealthEvaluator {
      *
      * @param out the reasons that degrade the listeners
      * @param kept notes that do not change the state
+     * @param excluded notes on the members that are out of traffic on purpose
      */
     private record PoolSummary(
-            int serving, int desired, List<String> out, List<String> kept, long sinceMillis, boolean hadMembers) {}
+            int serving, int desired, List<String> out, List<String> kept, List<String> excluded, long sinceMillis, boolean hadMembers) {}
 
     private ServiceHealthEvaluator(NodeState state, MonotonicTime now) {
         this.state = state;
@@ -80,6 +82,7 @@ public final class ServiceHealthEvaluator {
         forwarding.defect(listener).ifPresent(reasons::add);
         forwarding.withoutLease(listener).ifPresent(reasons::add);
         State found = evaluate(listener, pool, nodes, reasons);
+        reasons.addAll(pool.excluded);
         // The last members keep serving, so this does not change the state.
         DiscoveryProblems.of(cluster, listener.poolId()).ifPresent(reasons::add);
         return new ServiceHealth(
@@ -277,8 +280,29 @@ public final class ServiceHealthEvaluator {
                 serving.size() + lacking,
                 out,
                 notes,
+                describeExcluded(id, serving),
                 history.sinceMillis(),
                 history.everServed());
+    }
+
+    /** Names the members that count neither as serving nor as desired, by cause. */
+    private List<String> describeExcluded(int pool, SortedSet<Integer> serving) {
+        SortedMap<String, List<Member>> byCause = cluster.model().presentMembersOf(pool).stream()
+                .filter(member -> !serving.contains(member.id()) && !cluster.wantsTraffic(member))
+                .collect(Collectors.groupingBy(this::describeExclusion, TreeMap::new, Collectors.toList()));
+        return byCause.entrySet().stream()
+                .map(cause -> "%d %s: %s".formatted(cause.getValue().size(), cause.getKey(), names(cause.getValue())))
+                .toList();
+    }
+
+    private String describeExclusion(Member member) {
+        if (member.admin() == AdminState.DRAINED) {
+            return "drained";
+        }
+        if (!member.acceptsTraffic()) {
+            return member.weight() == 0 ? "with weight 0" : "with ceiling 0";
+        }
+        return cluster.acceptsTraffic(member) ? "reporting weight 0" : "held down";
     }
 
     /** A killed or failed deploy leaves its member drained, which does not degrade the service and would go unnoticed. */

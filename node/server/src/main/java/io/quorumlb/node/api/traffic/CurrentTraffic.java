@@ -59,18 +59,16 @@ public final class CurrentTraffic {
 
     /** Returns the total, the services and the nodes. */
     static GetTrafficResponse.Builder withoutMembers(NodeState state, ServiceSelection selection, NodeReports reports) {
-        Set<Figure> reported = reports.figures();
         var response = GetTrafficResponse.newBuilder()
                 .setAnsweredBy(state.settings().self().value())
                 .setSimulated(reports.simulated())
-                .setTotal(reports.total(selection::contains).toWire(selection.figures(selection.pools(), reported)))
+                .setTotal(reports.toWire(reports.total(selection::contains), selection.figures(selection.pools())))
                 .addAllNodes(nodes(selection, reports));
         Map<Integer, TrafficSum> sums = reports.byListener();
         for (Listener listener : selection.listeners().values()) {
             response.addServices(ServiceTraffic.newBuilder()
                     .setService(listener.name())
-                    .setTraffic(sum(sums, listener.id())
-                            .toWire(selection.figures(state.cluster().poolsReachedBy(listener), reported))));
+                    .setTraffic(reports.toWire(sum(sums, listener.id()), selection.figures(state.cluster().poolsReachedBy(listener)))));
         }
         return response;
     }
@@ -79,7 +77,6 @@ public final class CurrentTraffic {
             GetTrafficResponse.Builder response, ServiceSelection selection, NodeReports reports) {
         Model model = selection.cluster().model();
         Map<Integer, TrafficSum> sums = reports.byMember(selection::contains);
-        Set<Figure> reported = reports.figures();
         List<Member> members = new ArrayList<>();
         selection.pools().forEach(pool -> members.addAll(model.presentMembersOf(pool)));
         members.sort(
@@ -88,7 +85,7 @@ public final class CurrentTraffic {
             response.addMembers(MemberTraffic.newBuilder()
                     .setPool(model.pools().find(member.poolId()).orElseThrow().name())
                     .setMember(member.name())
-                    .setTraffic(sum(sums, member.id()).toWire(selection.figures(List.of(member.poolId()), reported))));
+                    .setTraffic(reports.toWire(sum(sums, member.id()), selection.figures(List.of(member.poolId())))));
         }
         response.setMembersOmitted(members.size() - response.getMembersCount());
     }
@@ -100,7 +97,7 @@ public final class CurrentTraffic {
             var traffic = NodeTraffic.newBuilder().setNode(node.value()).setError(report.getError());
             if (report.getError().isEmpty()) {
                 NodeReports one = reports.only(node);
-                traffic.setTraffic(one.total(selection::contains).toWire(selection.figures(pools, one.figures())));
+                traffic.setTraffic(one.toWire(one.total(selection::contains), selection.figures(pools)));
             }
             nodes.add(traffic.build());
         });
@@ -111,14 +108,13 @@ public final class CurrentTraffic {
     public static ListServicesResponse addTo(ListServicesResponse list, NodeState state, NodeReports reports) {
         var selection = ServiceSelection.visible(state.cluster());
         Map<Integer, TrafficSum> sums = reports.byListener();
-        Set<Figure> reported = reports.figures();
         var response = list.toBuilder().setTrafficSource(reports.source());
         for (ServiceStatus.Builder service : response.getServicesBuilderList()) {
             TrafficSum sum = sum(sums, service.getListener().getId());
-            service.setPacketsPerSecond(sum.toWire(reported).getReceivedPacketsPerSecond());
+            service.setPacketsPerSecond(sum.toWire(Set.of(Figure.RECEIVED_PACKETS)).getReceivedPacketsPerSecond());
             Listener listener = selection.listeners().get(service.getListener().getId());
             if (listener != null) {
-                service.setTraffic(sum.toWire(selection.figures(state.cluster().poolsReachedBy(listener), reported)));
+                service.setTraffic(reports.toWire(sum, selection.figures(state.cluster().poolsReachedBy(listener))));
             }
         }
         return response.build();
@@ -128,7 +124,6 @@ public final class CurrentTraffic {
     public static ListMembersResponse addTo(ListMembersResponse list, NodeState state, NodeReports reports) {
         var selection = ServiceSelection.visible(state.cluster());
         Map<Integer, TrafficSum> sums = reports.byMember(selection::contains);
-        Set<Figure> reported = reports.figures();
         SortedSet<Integer> pools = selection.pools();
         var response = list.toBuilder().setTrafficSource(reports.source());
         for (MemberStatus.Builder status : response.getMembersBuilderList()) {
@@ -138,7 +133,7 @@ public final class CurrentTraffic {
                     .find(status.getMember().getId())
                     .filter(member -> pools.contains(member.poolId()))
                     .ifPresent(member -> status.setTraffic(
-                            sum(sums, member.id()).toWire(selection.figures(List.of(member.poolId()), reported))));
+                            reports.toWire(sum(sums, member.id()), selection.figures(List.of(member.poolId())))));
         }
         return response.build();
     }

@@ -12,7 +12,6 @@ import io.quorumlb.proto.v1.GetTrafficHistoryResponse;
 import io.quorumlb.proto.v1.NodeTrafficReport;
 import io.quorumlb.proto.v1.TrafficPoint;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -44,7 +43,7 @@ public final class HistoryHandler {
         NodeReports all = collector.history(listeners);
         NodeReports reports = node.map(all::only).orElse(all);
         return GetTrafficHistoryResponse.newBuilder()
-                .addAllPoints(merge(reports, selection.figures(selection.pools(), EnumSet.allOf(Figure.class))))
+                .addAllPoints(merge(reports, selection.figures(selection.pools())))
                 .setIntervalMillis(INTERVAL_MILLIS)
                 .addAllMissingNodes(reports.missing())
                 .setSimulated(reports.simulated())
@@ -79,7 +78,8 @@ public final class HistoryHandler {
             boolean partial = samples < reports.reports().size();
             // One node carries all traffic of an owned VIP, so the others' zeros say nothing about it.
             if (samples > 0 && (!partial || sum.bits() > 0)) {
-                point.setTraffic(sum.toWire(counted ? figures : Figure.withoutOpenConnections(figures)))
+                var known = counted ? figures : Figure.withoutOpenConnections(figures);
+                point.setTraffic(partial ? sum.toPartialWire(known) : sum.toWire(known))
                         .setPartial(partial);
             }
             points.add(point.build());

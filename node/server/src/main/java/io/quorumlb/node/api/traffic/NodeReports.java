@@ -7,8 +7,8 @@ import io.quorumlb.proto.v1.NodeTraffic;
 import io.quorumlb.proto.v1.NodeTrafficReport;
 import io.quorumlb.proto.v1.TrafficEntry;
 import io.quorumlb.proto.v1.TrafficSource;
+import io.quorumlb.proto.v1.TrafficStats;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,18 +33,16 @@ public record NodeReports(SortedMap<NodeId, NodeTrafficReport> reports, boolean 
                 .toList();
     }
 
-    /** Returns the figures that can be summed. */
-    Set<Figure> figures() {
+    /** Returns the given figures of a sum over these reports. A zero is absent unless every node has reported it. */
+    TrafficStats toWire(TrafficSum sum, Set<Figure> figures) {
         List<NodeTrafficReport> included = included();
-        Set<Figure> figures = included.isEmpty() ? EnumSet.noneOf(Figure.class) : EnumSet.allOf(Figure.class);
-        // One node has all connections of an owned VIP, so the others' zeros say nothing about it.
-        if (!included.stream().allMatch(NodeTrafficReport::getCountsOpenConnections)
-                && included.stream()
-                        .flatMap(report -> report.getListenersList().stream())
-                        .allMatch(entry -> entry.getTraffic().getOpenConnections() == 0)) {
-            figures.remove(Figure.OPEN_CONNECTIONS);
+        if (included.isEmpty() || included.size() < reports.size()) {
+            return sum.toPartialWire(figures);
         }
-        return figures;
+        TrafficStats stats = sum.toWire(figures);
+        return stats.getOpenConnections() > 0 || included.stream().allMatch(NodeTrafficReport::getCountsOpenConnections)
+                ? stats
+                : stats.toBuilder().clearOpenConnections().build();
     }
 
     /** Returns the sums by listener ID. Idle listeners are absent. */

@@ -74,11 +74,10 @@ record ServiceSelection(ClusterState cluster, SortedMap<Integer, Listener> liste
         return pools;
     }
 
-    /** Returns those of the reported figures that are measured for at least one of the pools. */
-    Set<Figure> figures(Collection<Integer> pools, Set<Figure> reported) {
+    /** Returns the figures that are measured for at least one of the pools. */
+    Set<Figure> figures(Collection<Integer> pools) {
         Set<Figure> figures = EnumSet.noneOf(Figure.class);
         pools.forEach(pool -> figures.addAll(Figure.measuredWith(cluster.model().forwardingOf(pool))));
-        figures.retainAll(reported);
         return figures;
     }
 }

@@ -51,11 +51,9 @@ public final class TrafficScope {
     /** Returns the traffic of any member; empty if no selected service reaches it. */
     public Function<Member, Optional<TrafficStats>> members() {
         Map<Integer, TrafficSum> sums = reports.byMember(selection::contains);
-        var reported = reports.figures();
         Set<Integer> pools = selection.pools();
         return member -> pools.contains(member.poolId())
-                ? Optional.of(sums.getOrDefault(member.id(), new TrafficSum())
-                        .toWire(selection.figures(List.of(member.poolId()), reported)))
+                ? Optional.of(reports.toWire(sums.getOrDefault(member.id(), new TrafficSum()), selection.figures(List.of(member.poolId()))))
                 : Optional.empty();
     }
 }

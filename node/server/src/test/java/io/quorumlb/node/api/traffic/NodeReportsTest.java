@@ -39,7 +39,7 @@ class NodeReportsTest {
     }
 
     private static TrafficStats total(NodeReports reports) {
-        return reports.total(_ -> true).toWire(reports.figures());
+        return reports.toWire(reports.total(_ -> true), Set.of(Figure.values()));
     }
 
     private static NodeTrafficReport history(int ageMillis, double... bits) {
@@ -117,5 +117,24 @@ class NodeReportsTest {
                 List.of("0 3.0", "5000 2.0 partial", "10000 gap", "15000 gap", "20000 0.0"),
                 merged(5, history(0, 1, GAP, GAP, GAP, 0), history(0, 2, 2, 0, GAP, 0)));
         assertEquals(List.of("0 1.0 partial"), merged(1, history(0, 1), UNREACHABLE));
+    }
+
+    @Test
+    void serviceOfASilentOwnerHasNoFiguresBesideABusyService() {
+        NodeReports reports = of(CURRENT, UNREACHABLE);
+        assertEquals(
+                TrafficStats.getDefaultInstance(),
+                reports.toWire(reports.total(listener -> listener == 2), Set.of(Figure.values())));
+    }
+
+    @Test
+    void partialPointHasAGapInPlaceOfEachZero() {
+        var stray = NodeTrafficReport.newBuilder()
+                .addHistory(TrafficStats.newBuilder().setReceivedBitsPerSecond(1).setOpenConnections(0));
+        assertEquals(
+                TrafficStats.newBuilder().setReceivedBitsPerSecond(1).build(),
+                HistoryHandler.merge(of(stray.build(), UNREACHABLE), Set.of(Figure.values()))
+                        .getLast()
+                        .getTraffic());
     }
 }

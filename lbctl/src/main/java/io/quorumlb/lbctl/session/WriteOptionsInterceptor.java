@@ -8,10 +8,10 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ForwardingClientCall;
 import io.grpc.MethodDescriptor;
 import io.quorumlb.proto.v1.WriteOptions;
-import java.util.List;
+import java.util.function.UnaryOperator;
 
-/** Adds the addresses of {@code --take-over} to the options of every write and dry run. */
-record TakeOverInterceptor(List<String> addresses) implements ClientInterceptor {
+/** Edits the options of every write and dry run. */
+record WriteOptionsInterceptor(UnaryOperator<WriteOptions> edit) implements ClientInterceptor {
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
         return new ForwardingClientCall.SimpleForwardingClientCall<>(next.newCall(method, options)) {
@@ -19,22 +19,20 @@ record TakeOverInterceptor(List<String> addresses) implements ClientInterceptor 
             @SuppressWarnings("unchecked") // A message's builder builds the same type.
             public void sendMessage(Q request) {
                 super.sendMessage(
-                        !addresses.isEmpty() && request instanceof Message message
-                                ? (Q) withAddresses(message)
+                        request instanceof Message message
+                                ? (Q) withOptions(message)
                                 : request);
             }
         };
     }
 
-    private Message withAddresses(Message request) {
+    private Message withOptions(Message request) {
         return MessageFields.find(request, "options")
                 .map(field -> request.getField(field) instanceof WriteOptions options
                         ? request.toBuilder()
                                 .setField(
                                         field,
-                                        options.toBuilder()
-                                                .addAllTakeOverAddresses(addresses)
-                                                .build())
+                                        edit.apply(options))
                                 .build()
                         : request)
                 .orElse(request);

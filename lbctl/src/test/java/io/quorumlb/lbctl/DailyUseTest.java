@@ -1,0 +1,122 @@
+package io.quorumlb.lbctl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.lbctl.output.Page;
+import io.quorumlb.lbctl.run.ExitCode;
+import java.io.IOException;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs everyday changes against an {@code lbnode dev} cluster, whose service web-http has the pool web. */
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class DailyUseTest {
+    @SuppressWarnings("NullAway.Init") // set before the tests
+    private RunningDevCluster cluster;
+
+    @BeforeAll
+    void start() throws IOException {
+        cluster = new RunningDevCluster(27_630);
+        ok("service create again 203.0.113.1:80 a=10.20.0.101 b=10.20.0.102");
+    }
+
+    @AfterAll
+    void stop() throws InterruptedException {
+        cluster.stop();
+    }
+
+    private CommandResult ok(String line) {
+        return cluster.run(line).endsWith(ExitCode.SUCCESS);
+    }
+
+    private static boolean namesRevision(CommandResult result) {
+        return Pattern.compile("revision \\d").matcher(result.out() + result.err()).find();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "member drain again/a",
+                "member weight again/b 90 --wait committed",
+                "listener when-empty again reject",
+                "pool min-eligible web 2"
+            })
+    void repeatedWriteDoesNotNameTheRevisionOfAnotherChange(String write) {
+        assertTrue(namesRevision(ok(write)));
+        ok("pool set again --label other=" + write.length());
+        CommandResult repeated = ok(write);
+        assertFalse(namesRevision(repeated), repeated::toString);
+    }
+
+    @Test
+    void statusNamesTheMembersThatWereTakenOut() {
+        ok("service create out 203.0.113.2:80 a=10.20.0.111 b=10.20.0.112 c=10.20.0.113");
+        cluster.runUntil("status out", status -> status.out().contains("serving      3/3"));
+        ok("member drain out/a");
+        ok("member drain out/a").prints("out/a already drained");
+        ok("member hold out/b --down --for 1h");
+        cluster.runUntil(
+                "status out",
+                status -> status.status() == 0 && status.out().contains("out: 1 drained: a\nout: 1 held down: b\n"));
+    }
+
+    @Test
+    void newMemberInheritsTheLabelsThatItDoesNotOverride() {
+        ok("service create team 203.0.113.3:80 a=10.20.0.121 --label team=pay --label rack=1");
+        ok("member add team/b 10.20.0.122 --label rack=2");
+        assertTrue(ok("member list -l team=pay,rack=2 -o wide").out().contains("10.20.0.122"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "member list web-http",
+                "member list --service web-http",
+                "member show web-http/be1",
+                "member stats web-http",
+                "member add web-http/new 10.20.0.131 --dry-run",
+                "member add --service web-http 10.20.0.131 --dry-run",
+                "member drain web-http/be1 --dry-run",
+                "member enable --service web-http",
+                "member set web-http/be1 --label a=b",
+                "member run --service web-http --dry-run -- true",
+                "member run web-http/be1 --dry-run -- true",
+                "monitor show web-http",
+                "pool show web-http"
+            })
+    void serviceStandsForItsPool(String line) {
+        cluster.runWithDefaultTimeout("--timeout 120s " + line)
+                .endsWith(ExitCode.SUCCESS)
+                .prints("service web-http uses pool web");
+    }
+
+    @Test
+    void serviceNameNeverWidensASelectionOrADeletion() {
+        cluster.run("member drain --service nothing").endsWith(ExitCode.FAILURE);
+        cluster.run("member drain --service= -l a=b").endsWith(ExitCode.USAGE);
+        cluster.run("member drain --service wiki --pool web").endsWith(ExitCode.USAGE);
+        cluster.run("pool delete web-http").endsWith(ExitCode.FAILURE).prints("does not exist");
+    }
+
+    @Test
+    void connectionListTakesAService() {
+        cluster.runUntil("connection list wiki", listed -> listed.out().contains("wiki/"));
+        assertFalse(cluster.run("connection list again").out().contains("wiki/"));
+    }
+
+    @Test
+    void dryRunFitsThePageInAPipe() {
+        String out = ok("service create plan 203.0.113.4:80 10.20.0.141 10.20.0.142 10.20.0.143 --dry-run")
+                .out();
+        assertEquals(0, out.lines().filter(line -> line.length() > Page.COLUMNS).count(), out);
+    }
+}
