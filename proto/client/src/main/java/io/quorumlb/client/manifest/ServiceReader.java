@@ -6,24 +6,35 @@ import io.quorumlb.client.manifest.MessageReader.Entry;
 import io.quorumlb.client.manifest.YamlNode.Mapping;
 import io.quorumlb.client.manifest.YamlNode.Scalar;
 import io.quorumlb.client.manifest.YamlNode.Sequence;
+import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.PrefixList;
 import io.quorumlb.proto.v1.Protocol;
+import io.quorumlb.proto.v1.ServiceDefaults;
 import io.quorumlb.proto.v1.Site;
+import io.quorumlb.service.InvalidServiceException;
+import io.quorumlb.service.ServiceTemplate;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Reads a manifest's {@code services} and adds the objects that they define. */
 final class ServiceReader {
-    private static final Set<String> LISTENER_KEYS =
-            ManifestKey.bySpelling(ServiceKeys.LISTENER).keySet();
+    /** Bounds the members and listeners of all services, which aliases and lists of ports multiply. */
+    private static final int OBJECTS_MAX = 1 << 18;
+
+    private static final Map<String, ManifestKey> LISTENER_SPELLINGS = ManifestKey.bySpelling(ServiceKeys.LISTENER);
+    private static final Set<String> LISTENER_KEYS = LISTENER_SPELLINGS.keySet();
     private static final Set<String> POOL_KEYS =
             ManifestKey.bySpelling(ServiceKeys.POOL).keySet();
     private static final Set<String> MEMBER_KEYS =
@@ -37,6 +48,8 @@ final class ServiceReader {
     private final ManifestErrors errors;
     private final ObjectLines objects;
     private final MessageReader messages;
+    private final ServiceDefaults.Builder derived = ServiceDefaults.newBuilder();
+    private long objectCount;
 
     /** A member as written, with its line and those of its fields. */
     private record WrittenMember(Member member, int line, Map<String, Integer> lines) {}
@@ -47,8 +60,23 @@ final class ServiceReader {
         this.messages = messages;
     }
 
+    /** Returns a request with the defaults of the services that were read. */
+    ApplyRequest.Builder request() {
+        ApplyRequest.Builder request = ApplyRequest.newBuilder();
+        return derived.getServicesCount() == 0 ? request : request.setServiceDefaults(derived);
+    }
+
     void read(YamlNode list, Site.Builder site) {
         List<YamlNode> items = messages.items(list, ServiceKeys.SERVICES);
+        objectCount += items.stream().mapToLong(ServiceReader::countObjects).sum();
+        if (objectCount > OBJECTS_MAX) {
+            errors.add(
+                    list.line(),
+                    ServiceKeys.SERVICES,
+                    "with their aliases expanded, the services have %d members and ports; the limit is %d: split the file"
+                            .formatted(objectCount, OBJECTS_MAX));
+            return;
+        }
         for (int index = 0; index < items.size() && !errors.isFull(); index++) {
             String path = "%s[%d]".formatted(ServiceKeys.SERVICES, index);
             if (items.get(index) instanceof Mapping service) {
@@ -59,19 +87,69 @@ final class ServiceReader {
         }
     }
 
+    /** Counts the members and ports of a service and of the mappings that it merges, without reading them. */
+    private static long countObjects(YamlNode service) {
+        return switch (service) {
+            case Scalar _ -> 0;
+            case Sequence merged -> merged.items().stream().mapToLong(ServiceReader::countObjects).sum();
+            case Mapping mapping -> mapping.entries().stream()
+                    .mapToLong(entry -> switch (entry.key() instanceof Scalar key ? key.value() : "") {
+                        case "<<" -> countObjects(entry.value());
+                        case ServiceKeys.MEMBERS, ServiceKeys.PORTS, "vip" -> countItems(entry.value());
+                        default -> 0;
+                    })
+                    .sum();
+        };
+    }
+
+    private static long countItems(YamlNode value) {
+        return switch (value) {
+            case Scalar text -> 1 + text.value().chars().filter(letter -> letter == ',').count();
+            case Sequence list -> list.items().stream().mapToLong(ServiceReader::countItems).sum();
+            case Mapping _ -> 1;
+        };
+    }
+
+    /** Replaces each list of networks by the name of a prefix list, which it adds to the given ones. */
+    private List<Entry> nameFilters(List<Entry> entries, Map<String, Entry> lists) {
+        String service = only(entries, Set.of("name")).stream()
+                .map(entry -> entry.value() instanceof Scalar text ? text.value() : "")
+                .findFirst()
+                .orElse("");
+        Set<String> seen = new HashSet<>();
+        List<Entry> named = new ArrayList<>();
+        for (Entry entry : entries) {
+            String suffix = ServiceKeys.FILTERS.get(Objects.requireNonNull(LISTENER_SPELLINGS.get(entry.key().value())).field());
+            boolean effective = suffix != null && seen.add(suffix);
+            if (suffix != null && entry.value() instanceof Sequence networks) {
+                named.add(new Entry(entry.key(), new Scalar(service + suffix, false, networks.line()), entry.source()));
+                if (effective) {
+                    lists.put(service + suffix, entry);
+                }
+            } else {
+                named.add(entry);
+            }
+        }
+        return named;
+    }
+
     private Optional<Site> service(Mapping mapping, String path) {
         int earlierErrors = errors.count();
         List<Entry> entries = messages.entries(mapping, path);
         entries.stream().map(Entry::key).forEach(key -> checkKey(key, path));
         Listener.Builder listener = Listener.newBuilder();
         Pool.Builder pool = Pool.newBuilder();
-        Map<String, Integer> lines = new HashMap<>(messages.fields(listener, only(entries, LISTENER_KEYS), path));
+        Map<String, Entry> filters = new TreeMap<>();
+        Map<String, Integer> lines = new HashMap<>(messages.fields(listener, nameFilters(only(entries, LISTENER_KEYS), filters), path));
         lines.putAll(messages.fields(pool, only(entries, POOL_KEYS), path));
         only(entries, Set.copyOf(ServiceKeys.OWN))
                 .forEach(entry ->
                         lines.putIfAbsent(entry.key().value(), entry.key().line()));
         List<Protocol> protocols = messages.entry(entries, ServiceKeys.PROTOCOL, path)
                 .map(entry -> protocols(entry.value(), path + ".protocol"))
+                .orElse(List.of());
+        List<String> ports = messages.entry(entries, ServiceKeys.PORTS, path)
+                .map(entry -> texts(entry.value(), path + ".ports", "80 or 8000-8100"))
                 .orElse(List.of());
         Optional<Entry> memberList = messages.entry(entries, ServiceKeys.MEMBERS, path);
         Optional<Entry> segment = messages.entry(entries, ServiceKeys.SEGMENT, path);
@@ -86,20 +164,43 @@ final class ServiceReader {
             errors.add(mapping.line(), path, "members is missing: list the servers, set dns, or write 'members: []'");
         }
         try {
-            Site expanded = new ServiceDefinition(
-                            listener.build(),
+            ServiceTemplate service = ServiceTemplate.of(listener.build(), ports,
                             protocols,
                             pool.build(),
-                            members.stream().map(WrittenMember::member).toList())
-                    .expand();
+                            members.stream().map(WrittenMember::member).toList());
+            Site expanded = service.expand();
+            derived.mergeFrom(service.defaults(expanded));
             record(expanded, mapping.line(), lines, members);
-            return Optional.of(expanded);
-        } catch (ServiceException e) {
+            Site.Builder site = expanded.toBuilder();
+            filters.forEach((name, entry) -> {
+                PrefixList list = PrefixList.newBuilder()
+                        .setName(name)
+                        .addAllPrefixes(texts(entry.value(), path + "." + entry.key().value(), "198.51.100.0/24"))
+                        .putAllLabels(listener.getLabelsMap())
+                        .build();
+                objects.addOfService(list, entry.key().line(), Map.of());
+                site.addPrefixLists(list);
+            });
+            return Optional.of(site.build());
+        } catch (InvalidServiceException e) {
             if (complete) {
                 report(e, path, mapping.line(), lines, members);
             }
             return Optional.empty();
         }
+    }
+
+    /** Reads a list of single values, or one of them. */
+    private List<String> texts(YamlNode value, String path, String example) {
+        List<String> texts = new ArrayList<>();
+        for (YamlNode item : value instanceof Sequence list ? list.items() : List.of(value)) {
+            if (item instanceof Scalar text) {
+                texts.add(text.value());
+            } else {
+                errors.add(item.line(), path, "expected a single value such as " + example);
+            }
+        }
+        return texts;
     }
 
     private static List<Entry> only(List<Entry> entries, Set<String> keys) {
@@ -118,6 +219,8 @@ final class ServiceReader {
                     key.line(),
                     path,
                     "'%1$s' belongs to the health check: write 'monitor: {%1$s: ...}'".formatted(name));
+        } else if (name.matches("[0-9][0-9-]*")) {
+            errors.add(key.line(), path, "inside { }, the comma before %s ends the value: quote it, or write 'ports: [80, 443]'".formatted(name));
         } else if (name.equals("follow") || name.equals("pool")) {
             errors.add(
                     key.line(),
@@ -165,7 +268,7 @@ final class ServiceReader {
             Map<String, Integer> lines = new HashMap<>(defaultLines);
             YamlNode item = MessageReader.withoutBrackets(items.get(index));
             switch (item) {
-                case Scalar text -> member.mergeFrom(ServiceDefinition.member(text.isNull() ? "" : text.value()));
+                case Scalar text -> member.mergeFrom(ServiceTemplate.member(text.isNull() ? "" : text.value()));
                 case Mapping mapping -> lines.putAll(member(member, mapping, path));
                 case Sequence _ ->
                     errors.add(item.line(), path, "expected [NAME=]HOST[:PORT], or an object with address");
@@ -201,10 +304,16 @@ final class ServiceReader {
     }
 
     private void report(
-            ServiceException error, String path, int line, Map<String, Integer> lines, List<WrittenMember> members) {
+            InvalidServiceException error, String path, int line, Map<String, Integer> lines, List<WrittenMember> members) {
         String message = String.valueOf(error.getMessage());
         switch (error.part()) {
+            case NAME -> errors.add(line, path, message);
+            case LABELS -> errors.add(lines.getOrDefault("labels", line), path + ".labels", message);
             case VIP -> errors.add(lines.getOrDefault("vip", line), path + ".vip", message);
+            case PORTS -> {
+                String key = lines.containsKey(ServiceKeys.PORTS) ? ServiceKeys.PORTS : "vip";
+                errors.add(lines.getOrDefault(key, line), path + "." + key, message);
+            }
             case PROTOCOL -> errors.add(lines.getOrDefault("protocol", line), path + ".protocol", message);
             case MONITOR ->
                 errors.add(
