@@ -72,6 +72,7 @@ import io.quorumlb.lbctl.node.NodeMaintenanceCommand;
 import io.quorumlb.lbctl.node.NodeRemove;
 import io.quorumlb.lbctl.node.NodeReplace;
 import io.quorumlb.lbctl.node.NodeSetRole;
+import io.quorumlb.lbctl.object.ServiceArguments;
 import io.quorumlb.lbctl.pool.HealthMonitorType;
 import io.quorumlb.lbctl.pool.MonitorSet;
 import io.quorumlb.lbctl.pool.PoolCompact;

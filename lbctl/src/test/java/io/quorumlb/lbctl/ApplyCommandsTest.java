@@ -129,7 +129,7 @@ class ApplyCommandsTest {
                 .endsWith(ExitCode.SUCCESS)
                 .out();
         assertTrue(
-                output.endsWith("revision 7\nbefore applying %s again, set 'revision: 7' in it (currently 5)\n"
+                output.replace("\n  ", " ").endsWith("revision 7\nbefore applying %s again, set 'revision: 7' in it (currently 5)\n"
                         .formatted(file)),
                 output);
     }

@@ -119,4 +119,13 @@ class DailyUseTest {
                 .out();
         assertEquals(0, out.lines().filter(line -> line.length() > Page.COLUMNS).count(), out);
     }
+
+    @Test
+    void serviceNameCoversAllItsPorts() {
+        ok("service create edge 203.0.113.5:80,443 a=10.20.0.151");
+        assertTrue(ok("top edge --once").out().contains("edge-443"));
+        cluster.runUntil(
+                "connection list edge --limit 10000",
+                listed -> listed.out().contains(".5:80 ") && listed.out().contains(".5:443 "));
+    }
 }

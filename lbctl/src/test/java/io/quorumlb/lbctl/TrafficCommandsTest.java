@@ -55,6 +55,7 @@ class TrafficCommandsTest {
     @Test
     void topPrintsOnceWithoutATerminal() throws TextFormat.ParseException {
         node.answers("GetTraffic", TextFormat.parse(TRAFFIC, GetTrafficResponse.class));
+        node.answers("ListListeners", ListListenersResponse.getDefaultInstance());
         CommandResult.at(node, "top wiki media -l team=pay --node n1")
                 .endsWith(ExitCode.SUCCESS)
                 .writes("""
@@ -73,7 +74,7 @@ class TrafficCommandsTest {
                 TextFormat.parse(
                         "services: ['wiki', 'media'] label_selector: 'team=pay' node: 'n1' include_members: true",
                         GetTrafficRequest.class),
-                node.onlyRequest());
+                node.requests().getLast());
     }
 
     @Test

@@ -1,11 +1,13 @@
 package io.quorumlb.lbctl.connection;
 
+import io.quorumlb.lbctl.object.ServiceArguments;
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.output.TrafficText;
+import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -14,10 +16,14 @@ import io.quorumlb.proto.v1.ConnectionFilter;
 import io.quorumlb.proto.v1.ConnectionState;
 import io.quorumlb.proto.v1.ListClientConnectionsRequest;
 import io.quorumlb.proto.v1.ListClientConnectionsResponse;
+import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Protocol;
+import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** Lists one page of the cluster's source NAT connections. */
 @Command(
@@ -33,6 +39,12 @@ import picocli.CommandLine.Option;
         })
 public final class ConnectionList implements SessionCommand {
     private static final int DEFAULT_LIMIT = 100;
+
+    @Parameters(
+            paramLabel = "SERVICE",
+            arity = "0..1",
+            description = "Only the connections of this service; if it has several listeners, those of its pool.")
+    private Optional<String> service = Optional.empty();
 
     @Mixin
     private final FilterOptions options = new FilterOptions();
@@ -53,7 +65,7 @@ public final class ConnectionList implements SessionCommand {
     @Override
     public ExitCode run(Session session) {
         var request = ListClientConnectionsRequest.newBuilder()
-                .setFilter(options.filter())
+                .setFilter(filter(session))
                 .setPageSize(limit)
                 .setPageToken(token)
                 .build();
@@ -61,6 +73,23 @@ public final class ConnectionList implements SessionCommand {
         ListClientConnectionsResponse response = session.show(
                 stub -> stub.listClientConnections(request), (listed, page) -> show(request.getFilter(), listed, page));
         return response.getSilentCount() == 0 ? ExitCode.SUCCESS : ExitCode.UNKNOWN;
+    }
+
+    private ConnectionFilter filter(Session session) {
+        ConnectionFilter filter = options.filter();
+        if (service.isEmpty()) {
+            return filter;
+        }
+        if (!filter.getService().isEmpty() || !filter.getPool().isEmpty()) {
+            throw new CommandFailure(
+                    ExitCode.USAGE, "SERVICE cannot be combined with --service, --pool or --member: omit it");
+        }
+        List<Listener> listeners = ServiceArguments.listeners(service.get(), session);
+        return switch (listeners.size()) {
+            case 0 -> filter.toBuilder().setService(service.get()).build();
+            case 1 -> filter.toBuilder().setService(listeners.getFirst().getName()).build();
+            default -> filter.toBuilder().setPool(listeners.getFirst().getPool()).build();
+        };
     }
 
     private static void show(ConnectionFilter filter, ListClientConnectionsResponse response, Page page) {

@@ -9,17 +9,13 @@ import io.quorumlb.proto.v1.ConnectionFilter;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** The options that select connections. */
 final class FilterOptions {
     /** The time that the nodes may take to list their tables. */
     static final Duration LISTING_TIME = Duration.ofSeconds(21);
 
-    @Parameters(paramLabel = "SERVICE", arity = "0..1", description = "Same as --service.")
-    private Optional<String> argument = Optional.empty();
-
-    @Option(names = "--service", paramLabel = "SERVICE", description = "Only the connections of this service.")
+    @Option(names = "--service", paramLabel = "SERVICE", description = "Only the connections of this listener; for a service with several ports, use --pool.")
     private Optional<String> service = Optional.empty();
 
     @Option(names = "--pool", paramLabel = "POOL", description = "Only the connections to the members of this pool.")
@@ -55,11 +51,7 @@ final class FilterOptions {
         if (pool.isPresent() && member.isPresent()) {
             throw new CommandFailure(ExitCode.USAGE, "--pool cannot be combined with --member, which names its pool");
         }
-        if (argument.isPresent() && service.isPresent()) {
-            throw new CommandFailure(ExitCode.USAGE, "SERVICE cannot be combined with --service: name one service");
-        }
         var filter = ConnectionFilter.newBuilder();
-        argument.ifPresent(name -> filter.setService(required("SERVICE", name)));
         service.ifPresent(name -> filter.setService(required("--service", name)));
         pool.ifPresent(name -> filter.setPool(required("--pool", name)));
         member.ifPresent(path -> filter.setPool(path.pool()).setMember(path.member()));

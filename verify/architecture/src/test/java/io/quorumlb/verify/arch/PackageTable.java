@@ -565,7 +565,7 @@ final class PackageTable {
                 "manifest")) {
             lbctl(commands, "context", "file", "object", "option", "output", "run", "session");
         }
-        lbctl("top", "listener", "output", "run", "session");
+        lbctl("top", "listener", "object", "output", "run", "session");
         lbctl("deploy", "member", "option", "output", "run", "session");
         lbctl("service", "listener", "member", "object", "option", "output", "run", "session");
         lbctl("node", "ca", "context", "file", "object", "option", "output", "run", "session");

@@ -1,13 +1,13 @@
-package io.quorumlb.lbctl;
+package io.quorumlb.lbctl.object;
 
 import io.grpc.Status;
-import io.quorumlb.lbctl.object.ObjectPages;
 import io.quorumlb.lbctl.option.MemberPath;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.proto.v1.Listener;
+import io.quorumlb.service.ServiceObjects;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Model.ArgSpec;
@@ -19,14 +19,14 @@ import picocli.CommandLine.ParseResult;
  * Lets a service's name stand for its pool in every POOL argument. A pool of that name takes precedence, except with
  * {@code --service}.
  */
-final class ServiceArguments {
+public final class ServiceArguments {
     private static final String SERVICE = "--service";
     private static final String POOL = "--pool";
 
     private ServiceArguments() {}
 
     /** Adds {@code --service} to a member command that has {@code --pool}. */
-    static void addOption(CommandSpec command) {
+    public static void addOption(CommandSpec command) {
         if (selectsMembers(command)) {
             command.addOption(OptionSpec.builder(SERVICE)
                     .type(String.class)
@@ -41,7 +41,7 @@ final class ServiceArguments {
     }
 
     /** Runs a command. If a node rejects its pool as unknown and a service has that name, runs it with that service's pool. */
-    static ExitCode run(SessionCommand command, ParseResult parsed, Session session) {
+    public static ExitCode run(SessionCommand command, ParseResult parsed, Session session) {
         if (selectsMembers(parsed.commandSpec()) && parsed.hasMatchedOption(SERVICE)) {
             resolveOption(parsed, session);
         }
@@ -92,8 +92,7 @@ final class ServiceArguments {
 
     /** Returns and reports the pool of a service, if it has another name. */
     private static Optional<String> poolOf(String service, Session session) {
-        Optional<String> pool = session.read(ObjectPages.listeners()).getListenersList().stream()
-                .filter(listener -> listener.getName().equals(service))
+        Optional<String> pool = listeners(service, session).stream()
                 .map(Listener::getPool)
                 .filter(name -> !name.equals(service))
                 .findFirst();
@@ -113,5 +112,10 @@ final class ServiceArguments {
             case List<?> list -> list.stream().map(item -> withPool(item, service, pool)).toList();
             default -> value;
         };
+    }
+
+    /** Returns the listeners of a service; none if it does not exist. */
+    public static List<Listener> listeners(String service, Session session) {
+        return ServiceObjects.listeners(session.queryQuietly(ObjectPages.listeners()::fetchAll).getListenersList(), service);
     }
 }
