@@ -37,7 +37,7 @@ class UnobservedMembersTest {
 
         cluster.node(ClusterFixture.N2).error = Optional.of("internal error");
         cluster.run(LONG_ENOUGH);
-        String reason = "be1, be2, be3: health unknown, no fresh check results from a majority of the nodes";
+        String reason = "be1, be2, be3: health unknown, no fresh check results from a majority of the nodes", "1 drained: be4";
         assertEquals(ServiceHealth.State.DEGRADED, service().state());
         assertEquals(List.of(reason), service().reasons());
         assertEquals(List.of("pool web: " + reason), findings());
