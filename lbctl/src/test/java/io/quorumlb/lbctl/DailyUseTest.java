@@ -127,14 +127,14 @@ class DailyUseTest {
     @Test
     void serviceNameCoversAllItsPorts() {
         ok("service create edge 203.0.113.5:80,443 a=10.20.0.151");
-        assertTrue(ok("top edge --once").out().contains("edge-443"));
+        assertTrue(ok("top edge --once").out().contains("edge.443"));
     }
 
     @Test
     void connectionListOfSeveralPortsSelectsThePool() {
         var listeners = ListListenersResponse.newBuilder();
         listeners.addListenersBuilder().setName("edge").setPool("edge");
-        listeners.addListenersBuilder().setName("edge-443").setPool("edge");
+        listeners.addListenersBuilder().setName("edge.443").setPool("edge");
         try (var node = new FakeNode()
                 .answers("ListListeners", listeners.build())
                 .answers("ListClientConnections", ListClientConnectionsResponse.getDefaultInstance())) {

@@ -91,13 +91,13 @@ class ManifestApplyTest {
     @Test
     void exactRemovesWhatPlainApplyOnlyNames() throws IOException {
         serve("less", 85, "{name: a, address: 10.60.0.161, weight: 90}, b=10.60.0.162, c=10.60.0.163");
-        cluster.run("listener create less-81 10.60.0.85:81 --pool less").endsWith(ExitCode.SUCCESS);
+        cluster.run("listener create less.81 10.60.0.85:81 --pool less").endsWith(ExitCode.SUCCESS);
         cluster.run("listener create less-admin 10.60.0.85:82 --pool less").endsWith(ExitCode.SUCCESS);
         String file = service("less", 85, "a=10.60.0.161, b=10.60.0.162");
 
         cluster.run("diff" + file)
                 .endsWith(ExitCode.SUCCESS)
-                .prints("does not list listener less-81, member less/c, weight 90 of less/a;");
+                .prints("does not list listener less.81, member less/c, weight 90 of less/a;");
         assertOutput("3 changes", cluster.run("apply --exact" + file).endsWith(ExitCode.SUCCESS));
         assertEquals("", cluster.run("diff" + file).endsWith(ExitCode.SUCCESS).err());
     }

@@ -87,7 +87,7 @@ class ServiceCommandsTest {
         cluster.run("service set ports --vip 198.51.100.140:81").endsWith(ExitCode.FAILURE).prints("several ports");
         ok("listener delete ports");
         assertShows(ok("service show ports"), "address: tcp 198.51.100.140:443");
-        assertShows(ok("service delete ports"), "ports-443", "pool +ports");
+        assertShows(ok("service delete ports"), "ports.443", "pool +ports");
     }
 
     @Test

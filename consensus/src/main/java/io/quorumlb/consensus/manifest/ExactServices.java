@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.manifest;
 
+import io.quorumlb.net.ServiceNames;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Command.CreateListener;
 import io.quorumlb.consensus.machine.command.Command.DeleteMember.Departure;
@@ -15,7 +16,7 @@ public record ExactServices(SortedSet<String> names) {
     /** No service. */
     public static final ExactServices NONE = new ExactServices(List.of());
 
-    private static final Pattern LISTENER_SUFFIX = Pattern.compile("(-\\d{1,5}){0,2}(-udp)?");
+    
 
     public ExactServices {
         names = Collections.unmodifiableSortedSet(new TreeSet<>(names));
@@ -41,10 +42,7 @@ public record ExactServices(SortedSet<String> names) {
     }
 
     private boolean hasListener(CreateListener entry) {
-        String name = entry.listener().name();
-        return hasPool(entry.pool())
-                && name.startsWith(entry.pool())
-                && LISTENER_SUFFIX.matcher(name.substring(entry.pool().length())).matches();
+        return hasPool(entry.pool()) && ServiceNames.isListenerOf(entry.listener().name(), entry.pool());
     }
 
     /**

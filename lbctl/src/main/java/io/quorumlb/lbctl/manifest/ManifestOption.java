@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl.manifest;
 
+import io.quorumlb.net.ServiceNames;
 import io.quorumlb.client.FieldError;
 import io.quorumlb.client.manifest.ManifestEnvironment;
 import io.quorumlb.client.manifest.ManifestException;
@@ -88,7 +89,7 @@ final class ManifestOption {
     /** Returns the pools that the manifest lists together with a listener that is named after them. */
     private static List<String> services(Site site) {
         Set<String> served = site.getListenersList().stream()
-                .filter(listener -> (listener.getName() + "-").startsWith(listener.getPool() + "-"))
+                .filter(listener -> listener.getName().startsWith(listener.getPool() + "-") || ServiceNames.isListenerOf(listener.getName(), listener.getPool()))
                 .map(Listener::getPool)
                 .collect(Collectors.toSet());
         return site.getPoolsList().stream().map(Pool::getName).filter(served::contains).toList();

@@ -1,5 +1,6 @@
 package io.quorumlb.service;
 
+import io.quorumlb.net.ServiceNames;
 import io.quorumlb.net.HostAndPort;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
@@ -21,11 +22,11 @@ import java.util.stream.Stream;
 
 /**
  * Finds the existing objects of a service. The service NAME is the pool NAME, its members, and its listeners named NAME,
- * NAME-udp, NAME-PORT or NAME-PORT-udp.
+ * NAME-udp, NAME.PORT or NAME.PORT-udp.
  */
 public final class ServiceObjects {
     static final String UDP_SUFFIX = "-udp";
-    private static final Pattern SUFFIX = Pattern.compile("(-[0-9]{1,5}){0,2}(-udp)?");
+    
 
     private ServiceObjects() {}
 
@@ -46,8 +47,7 @@ public final class ServiceObjects {
 
     private static boolean belongsTo(Listener listener, String service) {
         return listener.getPool().equals(service)
-                && listener.getName().startsWith(service)
-                && SUFFIX.matcher(listener.getName().substring(service.length())).matches();
+                && ServiceNames.isListenerOf(listener.getName(), service);
     }
 
     private static boolean isTwin(Listener tcp, Listener udp) {
@@ -134,7 +134,7 @@ public final class ServiceObjects {
     }
 
     private static String suffix(Listener listener) {
-        return "-" + ServicePort.of(listener) + (listener.getProtocol() == Protocol.PROTOCOL_UDP ? UDP_SUFFIX : "");
+        return ServiceNames.PORT_SEPARATOR + ServicePort.of(listener) + (listener.getProtocol() == Protocol.PROTOCOL_UDP ? UDP_SUFFIX : "");
     }
 
     static String name(MemberOrBuilder member) {

@@ -1,5 +1,6 @@
 package io.quorumlb.service;
 
+import io.quorumlb.net.ServiceNames;
 import io.quorumlb.net.HostAndPort;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
@@ -107,7 +108,7 @@ public record ServiceTemplate(Listener listener, List<ServicePort> ports, List<P
             for (Protocol protocol : protocols) {
                 site.addListeners(listener.toBuilder()
                         .setName(listener.getName()
-                                + (port.equals(ports.getFirst()) ? "" : "-" + port)
+                                + (port.equals(ports.getFirst()) ? "" : ServiceNames.PORT_SEPARATOR + port)
                                 + (protocol == protocols.getFirst() ? "" : ServiceObjects.UDP_SUFFIX))
                         .setVip(vip.map(IpAddress::toString).orElse(""))
                         .setProtocol(protocol)

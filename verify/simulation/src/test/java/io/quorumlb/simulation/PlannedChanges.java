@@ -118,7 +118,12 @@ final class PlannedChanges {
         if (world.checks.canon.latest().empty(pool.id()) && dice.percent(60)) {
             return Command.setMemberAdmin(pool.name(), name, AdminState.ENABLED);
         }
-        return switch (dice.below(16)) {
+        if (world.settings.replacesMembers() && dice.percent(25)) {
+            return new Command.Batch(List.of(
+                    new Command.DeleteMember(pool.name(), name, Command.DeleteMember.Departure.WHEN_REPLACED),
+                    world.topology.createMember(pool.name(), (int) dice.between(1, WorldSettings.HOSTS_MAX), 1)));
+        }
+return switch (dice.below(16)) {
             case 0, 1, 2, 3 -> Command.setMemberAdmin(pool.name(), name, AdminState.DRAINED);
             case 4, 5, 6, 7 -> Command.setMemberAdmin(pool.name(), name, AdminState.ENABLED);
             case 8, 9, 10 -> Command.setMemberWeight(pool.name(), name, dice.below(5));

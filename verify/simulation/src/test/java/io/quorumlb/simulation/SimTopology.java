@@ -274,7 +274,7 @@ final class SimTopology {
         return createMember(POOL, host, weight);
     }
 
-    Command createMember(String pool, int host, int weight) {
+    Command.Edit createMember(String pool, int host, int weight) {
         return new Command.CreateMember(
                 pool, segmentOf(host), new Member(0, 0, 0, hostName(host), key(host), weight, AdminState.ENABLED));
     }

@@ -67,6 +67,7 @@ record WorldSettings(
         Duration syncMax) {
     static final int HOSTS_MAX = 8;
     static final int VOTERS_MAX = 5;
+    static final long FIRST_SEED_WITH_REPLACEMENTS = 1_000_000;
 
     private static final List<Kind> KINDS = kinds();
 
@@ -142,7 +143,12 @@ record WorldSettings(
                 Duration.ZERO);
     }
 
-    /** Returns the pool's initial setting.  */
+    /** Returns true if operators also replace members, as an exact apply does. Lower seeds replay known sequences. */
+    boolean replacesMembers() {
+        return network.nodeHosts() > 0 || seed >= FIRST_SEED_WITH_REPLACEMENTS;
+    }
+
+/** Returns the pool's initial setting.  */
     OnFailure onFailure() {
         return new SeededRandom(seed).fork("on failure").percent(60) ? OnFailure.DRAIN : OnFailure.RESET;
     }

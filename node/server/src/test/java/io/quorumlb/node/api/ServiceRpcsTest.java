@@ -73,16 +73,16 @@ class ServiceRpcsTest {
     @Test
     void remainingPortsKeepTheirListenersAndMembers() {
         call("CreateService", web("443,8443", MEMBER));
-        assertEquals(List.of("web-80"), update("80,443,8443"));
+        assertEquals(List.of("web.80"), update("80,443,8443"));
         assertEquals(List.of(), update("8443,443,80"));
-        assertEquals(List.of("web-8443"), update("80,443"));
+        assertEquals(List.of("web.8443"), update("80,443"));
         assertTrue(update("80").contains("web"));
-        assertEquals(List.of("web-80:80"), listeners());
+        assertEquals(List.of("web.80:80"), listeners());
         assertEquals("10.20.0.2:80", cluster.exported().getMembers(0).getAddress());
         call("DeleteService", "name: 'web'");
         assertEquals(0, cluster.exported().getPoolsCount());
         call("Undo", "revision: " + cluster.revision());
-        assertEquals(List.of("web-80:80"), listeners());
+        assertEquals(List.of("web.80:80"), listeners());
     }
 
     @Test
@@ -112,8 +112,8 @@ class ServiceRpcsTest {
         assertFails(Code.INVALID_ARGUMENT, "unknown", "CreateService", web("80", "pool {on_failure: 99}"));
         call("CreateService", web("80", ""));
         assertFails(Code.ALREADY_EXISTS, "web", "CreateService", web("80", ""));
-        call("CreateService", "service {name: 'web-443' vip: '10.20.0.51:443'}");
-        assertFails(Code.ALREADY_EXISTS, "web-443", "UpdateService", web("80,443", ""));
+        call("CreateService", "service {name: 'web.443' vip: '10.20.0.51:443'}");
+        assertFails(Code.ALREADY_EXISTS, "web.443", "UpdateService", web("80,443", ""));
     }
 
     @Test

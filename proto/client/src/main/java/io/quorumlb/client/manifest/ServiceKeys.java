@@ -36,7 +36,7 @@ final class ServiceKeys {
                     "Each service defines a listener, a pool and its members, with the defaults of 'lbctl service create'."),
             Map.entry(
                     "quorumlb.v1.Listener.name",
-                    "Required. The name of the pool and the listener. With tcp,udp the second listener is NAME-udp. Further ports get NAME-PORT."),
+                    "Required. The name of the pool and the listener. With tcp,udp the second listener is NAME-udp. Further ports get NAME.PORT."),
             Map.entry(
                     "quorumlb.v1.Listener.vip",
                     "ADDRESS:PORT, ADDRESS:FIRST-LAST, a list such as ADDRESS:80,443, or ADDRESS:all. Required unless the load balancer supplies the address."),

@@ -1,5 +1,6 @@
 package io.quorumlb.node.api.config;
 
+import io.quorumlb.net.ServiceNames;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.net.HostAndPort;
@@ -26,10 +27,10 @@ final class ServiceCompletion {
         if (request.hasServiceDefaults()) {
             Set<String> services = Set.copyOf(request.getServiceDefaults().getServicesList());
             site = ServiceObjects.keepExisting(site, request.getServiceDefaults(), objectsOf(services, model));
-            // The caller did not write a name such as web-443, and may not know that another service has it.
+            // The caller did not write a name such as web.443, and may not know that another service has it.
             site.getListenersList().stream()
                     .filter(listener -> !request.getPrune() && services.contains(listener.getPool()))
-                    .filter(listener -> listener.getName().startsWith(listener.getPool() + "-" + listener.getPort()))
+                    .filter(listener -> listener.getName().startsWith(listener.getPool() + ServiceNames.PORT_SEPARATOR + listener.getPort()))
                     .forEach(listener -> requireOwnName(listener, model));
         }
         return request.toBuilder().setSite(site).build();

@@ -1,0 +1,20 @@
+package io.quorumlb.net;
+
+import java.util.regex.Pattern;
+
+/**
+ * The names of a service's listeners: NAME, NAME-udp, NAME.PORT and NAME.PORT-udp. A dot precedes the port because users
+ * have named their own listeners NAME-PORT, and deleting the service must keep those.
+ */
+public final class ServiceNames {
+    public static final String PORT_SEPARATOR = ".";
+
+    private static final Pattern SUFFIX = Pattern.compile("(\\.[0-9]{1,5}(-[0-9]{1,5})?)?(-udp)?");
+
+    private ServiceNames() {}
+
+    /** Returns true if a listener belongs to the service that has the name of its pool. */
+    public static boolean isListenerOf(String listener, String pool) {
+        return listener.startsWith(pool) && SUFFIX.matcher(listener.substring(pool.length())).matches();
+    }
+}
