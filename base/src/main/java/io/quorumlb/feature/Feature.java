@@ -94,7 +94,7 @@ public enum Feature {
     FORMER_LEASES(4),
     /** A node may be a member of a direct pool. */
     DIRECT_NODE_MEMBERS(4),
-/** Least connections may give a member no slots. */
+    /** Least connections may give a member no slots. */
     SKIPPED_MEMBERS(4),
 
     /** A run keeps the members that an empty pool needs, and starts no panic mode. */

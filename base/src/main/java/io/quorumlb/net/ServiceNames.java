@@ -15,6 +15,7 @@ public final class ServiceNames {
 
     /** Returns true if a listener belongs to the service that has the name of its pool. */
     public static boolean isListenerOf(String listener, String pool) {
-        return listener.startsWith(pool) && SUFFIX.matcher(listener.substring(pool.length())).matches();
+        return listener.startsWith(pool)
+                && SUFFIX.matcher(listener.substring(pool.length())).matches();
     }
 }

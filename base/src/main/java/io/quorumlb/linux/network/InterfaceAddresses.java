@@ -26,7 +26,7 @@ public final class InterfaceAddresses {
     public static final int IFA_RT_PRIORITY = 9;
     public static final int IFA_F_NODAD = 0x02;
     public static final int IFA_F_NOPREFIXROUTE = 0x200;
-public static final int IFADDRMSG_BYTES = 8;
+    public static final int IFADDRMSG_BYTES = 8;
 
     /** Marks our addresses on an interface that other programs use too. Without a prefix route it has no other effect. */
     public static final int OWN_METRIC = 7400;
@@ -55,7 +55,9 @@ public static final int IFADDRMSG_BYTES = 8;
     /** Returns the addresses of all interfaces, including link-local ones, but no multicast groups or {@link LoopbackVips}. */
     public static SortedSet<IpAddress> readAll() throws LinuxException {
         SortedSet<IpAddress> found = new TreeSet<>();
-        entries().stream().filter(entry -> !entry.multicast() && !LoopbackVips.isVip(entry)).forEach(entry -> found.add(entry.address()));
+        entries().stream()
+                .filter(entry -> !entry.multicast() && !LoopbackVips.isVip(entry))
+                .forEach(entry -> found.add(entry.address()));
         return Collections.unmodifiableSortedSet(found);
     }
 

@@ -1,10 +1,10 @@
 package io.quorumlb.linux.redirect;
 
-import io.quorumlb.net.MacAddress;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.redirect.SharedInterface.Redirects;
 import io.quorumlb.linux.redirect.TrafficControl.Installed;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.SortedSet;
 public final class AddressFilters {
     private final Map<IpAddress, List<Installed>> byAddress = new HashMap<>();
     private final SortedSet<MacAddress> senders;
-private Redirects redirects;
+    private Redirects redirects;
 
     AddressFilters(Redirects redirects, List<Installed> installed, SortedSet<MacAddress> senders) {
         this.senders = senders;
@@ -37,7 +37,7 @@ private Redirects redirects;
         return senders;
     }
 
-public Redirects redirects() {
+    public Redirects redirects() {
         return redirects;
     }
 

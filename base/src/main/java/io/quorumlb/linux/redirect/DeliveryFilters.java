@@ -35,16 +35,18 @@ final class DeliveryFilters {
         Optional<MacAddress> sender(U32Filter filter) {
             return Optional.of(filter.keys())
                     .filter(keys -> keys.size() == 3)
-                    .map(keys -> new MacAddress(Integer.toUnsignedLong(keys.get(1).value()) << Short.SIZE
-                            | keys.get(2).value() >>> Short.SIZE))
+                    .map(keys ->
+                            new MacAddress(Integer.toUnsignedLong(keys.get(1).value()) << Short.SIZE
+                                    | keys.get(2).value() >>> Short.SIZE))
                     .filter(mac -> filter(filter.position(), mac).equals(filter));
         }
     }
 
     private static final Family IPV4 = new Family(
-            new Chain(Hook.INGRESS, 7398, RedirectRules.ETH_P_IP), new Match(8, BalancedPackets.TTL << 24, 0xff00_0000));
-    private static final Family IPV6 =
-            new Family(new Chain(Hook.INGRESS, 7399, RedirectRules.ETH_P_IPV6), new Match(4, BalancedPackets.TTL, 0xff));
+            new Chain(Hook.INGRESS, 7398, RedirectRules.ETH_P_IP),
+            new Match(8, BalancedPackets.TTL << 24, 0xff00_0000));
+    private static final Family IPV6 = new Family(
+            new Chain(Hook.INGRESS, 7399, RedirectRules.ETH_P_IPV6), new Match(4, BalancedPackets.TTL, 0xff));
 
     private DeliveryFilters() {}
 

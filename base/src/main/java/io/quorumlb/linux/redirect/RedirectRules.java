@@ -222,7 +222,7 @@ record RedirectRules(MacAddress mac, int shared, NetworkDevice hostEnd, Optional
         return mac(ETH_SOURCE, sender);
     }
 
-private List<Match> mac(int offset) {
+    private List<Match> mac(int offset) {
         return mac(offset, mac);
     }
 

@@ -1,6 +1,5 @@
 package io.quorumlb.linux.redirect;
 
-import io.quorumlb.net.MacAddress;
 import io.quorumlb.linux.Errno;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.network.InterfaceAddresses;
@@ -9,6 +8,7 @@ import io.quorumlb.linux.redirect.TrafficControl.Installed;
 import io.quorumlb.linux.redirect.U32Filter.Chain;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv6Address;
+import io.quorumlb.net.MacAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -249,7 +249,7 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
         }
     }
 
-/** Repairs the filters for the addresses that have any. */
+    /** Repairs the filters for the addresses that have any. */
     public void repairFilters() throws LinuxException {
         CHANGING.lock();
         try {
@@ -337,7 +337,7 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
             Optional<NetworkDevice> device = NetworkDevice.find(name);
             if (device.isPresent()) {
                 DeliveryFilters.set(device.get(), List.of());
-removeFilters(new TrafficControl(device.get()));
+                removeFilters(new TrafficControl(device.get()));
                 MulticastGroups.setOwn(name, new TreeSet<>());
             }
         } finally {

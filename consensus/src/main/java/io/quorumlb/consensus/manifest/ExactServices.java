@@ -1,22 +1,19 @@
 package io.quorumlb.consensus.manifest;
 
-import io.quorumlb.net.ServiceNames;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Command.CreateListener;
 import io.quorumlb.consensus.machine.command.Command.DeleteMember.Departure;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.net.ServiceNames;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /** The services that a manifest describes completely. Each is a pool, its members and the listeners named after it. */
 public record ExactServices(SortedSet<String> names) {
     /** No service. */
     public static final ExactServices NONE = new ExactServices(List.of());
-
-    
 
     public ExactServices {
         names = Collections.unmodifiableSortedSet(new TreeSet<>(names));
@@ -42,7 +39,8 @@ public record ExactServices(SortedSet<String> names) {
     }
 
     private boolean hasListener(CreateListener entry) {
-        return hasPool(entry.pool()) && ServiceNames.isListenerOf(entry.listener().name(), entry.pool());
+        return hasPool(entry.pool())
+                && ServiceNames.isListenerOf(entry.listener().name(), entry.pool());
     }
 
     /**
@@ -52,7 +50,9 @@ public record ExactServices(SortedSet<String> names) {
     List<Command.Edit> awaitingReplacements(List<Command.Edit> edits) {
         SortedSet<String> gaining = new TreeSet<>();
         for (Command.Edit edit : edits) {
-            if (edit instanceof Command.CreateMember create && hasPool(create.pool()) && create.member().acceptsTraffic()) {
+            if (edit instanceof Command.CreateMember create
+                    && hasPool(create.pool())
+                    && create.member().acceptsTraffic()) {
                 gaining.add(create.pool());
             }
         }
@@ -69,7 +69,8 @@ public record ExactServices(SortedSet<String> names) {
                 .flatMap(id -> after.members().find(id).stream())
                 .filter(member -> before.members()
                         .find(member.id())
-                        .filter(old -> old.replacedAfter() != member.replacedAfter() || !old.name().equals(member.name()))
+                        .filter(old -> old.replacedAfter() != member.replacedAfter()
+                                || !old.name().equals(member.name()))
                         .isPresent())
                 .map(member -> Manifest.named(member, after).pool())
                 .toList());

@@ -100,7 +100,12 @@ public final class ManifestDiff {
      * @param exact the services whose omitted members and listeners are deleted, and whose members may be replaced
      */
     public static ManifestPlan between(
-            Manifest desired, Model current, Absent absent, LabelSelector owned, Predicate<String> replaceable, ExactServices exact) {
+            Manifest desired,
+            Model current,
+            Absent absent,
+            LabelSelector owned,
+            Predicate<String> replaceable,
+            ExactServices exact) {
         Manifest all = Manifest.withCopies(current);
         Manifest deletable = switch (absent) {
             case KEPT -> prunable(desired, exact.partsOf(all).select(owned));
@@ -112,7 +117,13 @@ public final class ManifestDiff {
         }
         try {
             return new ManifestPlan.Changes(
-                    new ManifestDiff(desired, all.withoutDiscoveryStates(), deletable, replaceable.or(name -> exact.hasPool(name.substring(0, name.indexOf('/'))))).changes(), exact);
+                    new ManifestDiff(
+                                    desired,
+                                    all.withoutDiscoveryStates(),
+                                    deletable,
+                                    replaceable.or(name -> exact.hasPool(name.substring(0, name.indexOf('/')))))
+                            .changes(),
+                    exact);
         } catch (ImmutableFieldException e) {
             return new ManifestPlan.Rejected(e.rejection());
         }

@@ -19,8 +19,8 @@ public sealed interface ManifestPlan {
 
         /** Returns all changes as one batch. */
         public Command.Batch batch() {
-            return new Command.Batch(ManifestDiff.deletionsFirst(
-                    exact.awaitingReplacements(changes.stream().flatMap(change -> change.edits().stream()).toList())));
+            return new Command.Batch(ManifestDiff.deletionsFirst(exact.awaitingReplacements(
+                    changes.stream().flatMap(change -> change.edits().stream()).toList())));
         }
     }
 

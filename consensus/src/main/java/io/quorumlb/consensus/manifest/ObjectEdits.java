@@ -113,7 +113,12 @@ final class ObjectEdits<T> {
         return new ImmutableFieldException(
                 "members[%s].%s".formatted(name, field),
                 "members[%s]: %s cannot change from %s to %s: create a member with another name, then delete or prune this one%s"
-                        .formatted(name, field, before, after, field.equals("address") ? "; in a service, --exact does both" : ""));
+                        .formatted(
+                                name,
+                                field,
+                                before,
+                                after,
+                                field.equals("address") ? "; in a service, --exact does both" : ""));
     }
 
     static List<Command.Edit> of(LoadBalancer before, LoadBalancer after) {

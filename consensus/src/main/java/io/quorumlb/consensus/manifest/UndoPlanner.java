@@ -86,7 +86,8 @@ public final class UndoPlanner {
         if (!conflicts.isEmpty()) {
             return new UndoPlan.Blocked(conflicts);
         }
-        List<Command.Edit> gapless = ExactServices.replacedBetween(before, after).awaitingReplacements(edits);
+        List<Command.Edit> gapless =
+                ExactServices.replacedBetween(before, after).awaitingReplacements(edits);
         Optional<UndoPlan> timed = new TimerUndo(state, revision, since).plan(gapless);
         if (timed.isPresent()) {
             return timed.get();

@@ -117,7 +117,9 @@ final class GenerationReasons {
     private static String removalReason(ClusterState state, Member configured, PoolView view) {
         if (configured.replacedAfter() > 0) {
             return " at " + configured.key()
-                    + (view.verdict(configured.id()) instanceof Verdict.Down ? " down" + votes(view, configured.id()) : " replaced");
+                    + (view.verdict(configured.id()) instanceof Verdict.Down
+                            ? " down" + votes(view, configured.id())
+                            : " replaced");
         }
         if (configured.admin() != AdminState.ENABLED) {
             return configured.retired() ? " deleted" : " drained";

@@ -122,8 +122,8 @@ public final class Planner {
             return new Plan.Held(with(eligibility.holds(), interval()));
         }
         if (!configurationChanged) {
-            GenerationCause cause =
-                    cause(eligibility, (eligibility.monitorTried() && isCurrent(next)) || balancingEnds || endsReplacement());
+            GenerationCause cause = cause(
+                    eligibility, (eligibility.monitorTried() && isCurrent(next)) || balancingEnds || endsReplacement());
             return commit(eligibility, next, definition(next), cause, Basis.CONFIGURED, eligibility.holds());
         }
         // Evaluated without health changes, so that a held change cannot slip through when a member dies.
@@ -214,7 +214,8 @@ public final class Planner {
 
     /** Only a generation ends an outgoing member, even one that is down and has no slots. */
     private boolean endsReplacement() {
-        return current.filter(last -> !OutgoingMembers.replacedIn(state, pool, last.members()).isEmpty())
+        return current.filter(last ->
+                        !OutgoingMembers.replacedIn(state, pool, last.members()).isEmpty())
                 .isPresent();
     }
 
@@ -245,7 +246,8 @@ public final class Planner {
     /** A deleted member leaves at once, unless it is outgoing. A drained or reweighted one keeps its effective weight while it is healthy. */
     private TableMember overPrevious(TableMember before, SortedSet<Integer> in) {
         Optional<Member> present = configured.stream()
-                .filter(member -> member.id() == before.id() && (!member.retired() || OutgoingMembers.contains(state, member)))
+                .filter(member ->
+                        member.id() == before.id() && (!member.retired() || OutgoingMembers.contains(state, member)))
                 .findFirst();
         if (present.isEmpty()) {
             return at(before, 0);

@@ -188,7 +188,10 @@ public final class EntryCodec {
             }
             case DELETE_MEMBER -> {
                 MemberName name = entry.getDeleteMember();
-                yield new Command.DeleteMember(name.getPool(), name.getMember(), name.getWhenReplaced() ? Departure.WHEN_REPLACED : Departure.AT_ONCE);
+                yield new Command.DeleteMember(
+                        name.getPool(),
+                        name.getMember(),
+                        name.getWhenReplaced() ? Departure.WHEN_REPLACED : Departure.AT_ONCE);
             }
             case SYNC_DISCOVERED -> DiscoveryCodec.fromWire(entry.getSyncDiscovered());
             case COMPACT_POOL ->

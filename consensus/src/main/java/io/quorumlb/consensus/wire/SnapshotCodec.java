@@ -154,9 +154,9 @@ public final class SnapshotCodec {
 
     static Member fromWire(SnapshotMember message) {
         return MemberCodec.fromWire(
-                message.getMember(),
-                WireField.number("snapshot.members.pool_id", message.getPoolId()),
-                WireField.number("snapshot.members.segment_id", message.getSegmentId()))
+                        message.getMember(),
+                        WireField.number("snapshot.members.pool_id", message.getPoolId()),
+                        WireField.number("snapshot.members.segment_id", message.getSegmentId()))
                 .withReplacedAfter(WireField.number("snapshot.members.replaced_after", message.getReplacedAfter()));
     }
 

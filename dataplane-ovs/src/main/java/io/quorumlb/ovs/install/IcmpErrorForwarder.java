@@ -1,6 +1,5 @@
 package io.quorumlb.ovs.install;
 
-import io.quorumlb.ovs.pipeline.direct.DirectFlows;
 import io.quorumlb.net.BalancedPackets;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
@@ -13,6 +12,7 @@ import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.openflow.OutgoingFrame;
 import io.quorumlb.ovs.packet.IcmpError;
+import io.quorumlb.ovs.pipeline.direct.DirectFlows;
 import io.quorumlb.ovs.pipeline.egress.ClientRouteFlows;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
@@ -163,9 +163,10 @@ final class IcmpErrorForwarder {
         IpAddress sender = direct ? error.sender() : member.address();
         int senderPort = direct ? error.senderPort() : memberPort(listener, member, error);
         List<Action> output = List.of(new Action.Output(segment.port().number()));
-        boolean onNode = pool.forwarding() == Forwarding.DIRECT && member.mac().filter(segment::isNode).isPresent();
+        boolean onNode = pool.forwarding() == Forwarding.DIRECT
+                && member.mac().filter(segment::isNode).isPresent();
         List<Action> delivery = onNode ? List.of(DirectFlows.MARK_BALANCED, output.getFirst()) : output;
-return member.mac()
+        return member.mac()
                 .filter(_ -> !onNode || error.ttl() > BalancedPackets.TTL)
                 .flatMap(mac -> error.toSender(segment.port().mac(), mac, sender, senderPort))
                 .map(frame -> new OutgoingFrame(

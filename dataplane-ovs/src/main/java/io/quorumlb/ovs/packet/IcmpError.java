@@ -187,7 +187,7 @@ public final class IcmpError {
         return ReceivedPacket.ETHERNET_BYTES + (isIpv4() ? 8 : 7);
     }
 
-private boolean isIpv4() {
+    private boolean isIpv4() {
         return packet.family() == IpFamily.IPV4;
     }
 

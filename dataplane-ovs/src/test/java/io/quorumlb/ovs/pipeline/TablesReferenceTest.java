@@ -1,6 +1,5 @@
 package io.quorumlb.ovs.pipeline;
 
-
 import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.pipeline.TableOwnershipTest.Declaration;
 import io.quorumlb.ovs.pipeline.layout.Cookie;

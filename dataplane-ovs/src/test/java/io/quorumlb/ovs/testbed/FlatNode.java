@@ -1,10 +1,9 @@
 package io.quorumlb.ovs.testbed;
 
-import java.util.Set;
-import io.quorumlb.linux.network.LoopbackVips;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.linux.conntrack.ConntrackSockets;
+import io.quorumlb.linux.network.LoopbackVips;
 import io.quorumlb.linux.redirect.SharedInterface;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
@@ -30,6 +29,7 @@ import io.quorumlb.testing.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -186,7 +186,7 @@ public final class FlatNode implements AutoCloseable {
         }));
     }
 
-/** Sends gratuitous ARP or an unsolicited neighbour advertisement for an address. */
+    /** Sends gratuitous ARP or an unsolicited neighbour advertisement for an address. */
     public void announce(IpAddress address) throws DatapathException {
         for (AddressFrame frame : AddressFrame.announcements(mac(), address)) {
             datapath().packetOut(FlatFixture.PORT, frame.bytes());

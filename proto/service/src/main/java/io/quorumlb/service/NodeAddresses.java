@@ -37,7 +37,9 @@ public record NodeAddresses(List<NodeHost> hosts, List<Segment> segments) {
                 .noneMatch(mode -> mode == Forwarding.FORWARDING_DIRECT || mode == Forwarding.FORWARDING_NAT);
         return allSegments(site)
                 .anyMatch(segment -> contains(segment, address)
-                        || (routes && !(address.family() == IpFamily.IPV4 ? segment.getRouter() : segment.getRouter6()).isEmpty()));
+                        || (routes
+                                && !(address.family() == IpFamily.IPV4 ? segment.getRouter() : segment.getRouter6())
+                                        .isEmpty()));
     }
 
     /**
@@ -49,7 +51,8 @@ public record NodeAddresses(List<NodeHost> hosts, List<Segment> segments) {
      */
     public IpAddress address(String node, Member member, Site site) {
         Optional<IpAddress> vip = site.getListenersList().stream()
-                .filter(listener -> List.of(listener.getPool(), listener.getFallbackPool()).contains(member.getPool()))
+                .filter(listener ->
+                        List.of(listener.getPool(), listener.getFallbackPool()).contains(member.getPool()))
                 .filter(listener -> !listener.getVip().isEmpty())
                 .findFirst()
                 .map(listener -> IpAddress.parse(listener.getVip()));
@@ -60,7 +63,10 @@ public record NodeAddresses(List<NodeHost> hosts, List<Segment> segments) {
                 .filter(address -> !vip.equals(Optional.of(address)))
                 .toList();
         IpFamily family = vip.map(IpAddress::family)
-                .orElse(reported.stream().anyMatch(address -> address.family() == IpFamily.IPV4) ? IpFamily.IPV4 : IpFamily.IPV6);
+                .orElse(
+                        reported.stream().anyMatch(address -> address.family() == IpFamily.IPV4)
+                                ? IpFamily.IPV4
+                                : IpFamily.IPV6);
         Optional<String> required = Optional.of(member.getSegment())
                 .filter(name -> !name.isEmpty())
                 .or(() -> vip.flatMap(address -> allSegments(site)
@@ -77,11 +83,16 @@ public record NodeAddresses(List<NodeHost> hosts, List<Segment> segments) {
         if (fitting.isEmpty()) {
             throw new IllegalArgumentException(
                     "node %s has reported no %s address in %s, only %s; start the node, or give the IP address"
-                            .formatted(node, family.label(), required.map("segment "::concat).orElse("any segment"), reported));
+                            .formatted(
+                                    node,
+                                    family.label(),
+                                    required.map("segment "::concat).orElse("any segment"),
+                                    reported));
         }
         if (fitting.size() > 1) {
             throw new IllegalArgumentException(
-                    "node %s has the addresses %s in different segments; give the segment or the IP address".formatted(node, fitting));
+                    "node %s has the addresses %s in different segments; give the segment or the IP address"
+                            .formatted(node, fitting));
         }
         return fitting.getFirst();
     }

@@ -1,7 +1,7 @@
 package io.quorumlb.service;
 
-import io.quorumlb.net.ServiceNames;
 import io.quorumlb.net.HostAndPort;
+import io.quorumlb.net.ServiceNames;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.MemberOrBuilder;
@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,7 +25,6 @@ import java.util.stream.Stream;
  */
 public final class ServiceObjects {
     static final String UDP_SUFFIX = "-udp";
-    
 
     private ServiceObjects() {}
 
@@ -36,7 +34,8 @@ public final class ServiceObjects {
      */
     public static List<Listener> listeners(List<Listener> all, String name) {
         Optional<Listener> single = all.stream()
-                .filter(listener -> listener.getName().equals(name) && !listener.getPool().equals(name))
+                .filter(listener ->
+                        listener.getName().equals(name) && !listener.getPool().equals(name))
                 .findFirst();
         return all.stream()
                 .filter(listener -> single.map(first -> first.equals(listener) || isTwin(first, listener))
@@ -46,8 +45,7 @@ public final class ServiceObjects {
     }
 
     private static boolean belongsTo(Listener listener, String service) {
-        return listener.getPool().equals(service)
-                && ServiceNames.isListenerOf(listener.getName(), service);
+        return listener.getPool().equals(service) && ServiceNames.isListenerOf(listener.getName(), service);
     }
 
     private static boolean isTwin(Listener tcp, Listener udp) {
@@ -85,14 +83,17 @@ public final class ServiceObjects {
                 .filter(listener -> belongsTo(listener, listener.getPool()))
                 .collect(Collectors.groupingBy(Listener::getPool));
         Map<String, List<Listener.Builder>> listeners = site.getListenersBuilderList().stream()
-                .filter(listener -> services.contains(listener.getPool()) && belongsTo(listener.build(), listener.getPool()))
+                .filter(listener ->
+                        services.contains(listener.getPool()) && belongsTo(listener.build(), listener.getPool()))
                 .collect(Collectors.groupingBy(Listener.Builder::getPool));
         listeners.forEach((service, own) -> keepNames(own, existing.getOrDefault(service, List.of())));
 
         Set<String> portless = Set.copyOf(defaults.getPortlessMembersList());
         Map<String, Integer> ports = current.getMembersList().stream()
                 .filter(member -> portless.contains(name(member)))
-                .collect(Collectors.toMap(ServiceObjects::name, member -> HostAndPort.parse(member.getAddress()).port()));
+                .collect(Collectors.toMap(
+                        ServiceObjects::name,
+                        member -> HostAndPort.parse(member.getAddress()).port()));
         for (Member.Builder member : site.getMembersBuilderList()) {
             int port = ports.getOrDefault(name(member), 0);
             if (port != 0
@@ -125,7 +126,9 @@ public final class ServiceObjects {
             }
         }
         for (Listener.Builder listener : added) {
-            Stream.concat(Stream.of(listener.getName(), listener.getPool() + suffix(listener.build())), derived.stream())
+            Stream.concat(
+                            Stream.of(listener.getName(), listener.getPool() + suffix(listener.build())),
+                            derived.stream())
                     .filter(name -> !taken.contains(name))
                     .findFirst()
                     .ifPresent(listener::setName);
@@ -134,7 +137,9 @@ public final class ServiceObjects {
     }
 
     private static String suffix(Listener listener) {
-        return ServiceNames.PORT_SEPARATOR + ServicePort.of(listener) + (listener.getProtocol() == Protocol.PROTOCOL_UDP ? UDP_SUFFIX : "");
+        return ServiceNames.PORT_SEPARATOR
+                + ServicePort.of(listener)
+                + (listener.getProtocol() == Protocol.PROTOCOL_UDP ? UDP_SUFFIX : "");
     }
 
     static String name(MemberOrBuilder member) {

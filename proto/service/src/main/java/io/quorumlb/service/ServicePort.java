@@ -17,7 +17,8 @@ public record ServicePort(int first, int last) {
 
     /** Returns the port or range of a listener. */
     public static ServicePort of(Listener listener) {
-        return new ServicePort(listener.getPort(), listener.getPortLast() == listener.getPort() ? 0 : listener.getPortLast());
+        return new ServicePort(
+                listener.getPort(), listener.getPortLast() == listener.getPort() ? 0 : listener.getPortLast());
     }
 
     /** Parses a list such as {@code 80,443,8000-8100}, and sorts it. */

@@ -1,9 +1,9 @@
 package io.quorumlb.service;
 
-import io.quorumlb.net.ServiceNames;
 import io.quorumlb.net.HostAndPort;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.ServiceNames;
 import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Listener;
@@ -36,7 +36,8 @@ import java.util.stream.IntStream;
  * @param pool the pool's settings, without name and labels
  * @param members each with an address or a host name; name, port and segment are optional
  */
-public record ServiceTemplate(Listener listener, List<ServicePort> ports, List<Protocol> protocols, Pool pool, List<Member> members) {
+public record ServiceTemplate(
+        Listener listener, List<ServicePort> ports, List<Protocol> protocols, Pool pool, List<Member> members) {
     private static final Pattern VIP_WITH_PORTS = Pattern.compile("([0-9]+\\.[0-9.]+|\\[[^\\]]+\\]):([^:]*)");
     private static final int MEMBERS_MAX = 65_536;
     private static final int LABELS_MAX = 16;
@@ -66,7 +67,10 @@ public record ServiceTemplate(Listener listener, List<ServicePort> ports, List<P
             return new ServiceTemplate(listener, List.of(port), protocols, pool, members);
         }
         String text = ports.isEmpty() ? vip.group(2) : String.join(",", ports);
-        if ((inVip && !ports.isEmpty()) || listener.getPort() != 0 || listener.getPortLast() != 0 || listener.getAllPorts()) {
+        if ((inVip && !ports.isEmpty())
+                || listener.getPort() != 0
+                || listener.getPortLast() != 0
+                || listener.getAllPorts()) {
             throw new InvalidServiceException(
                     Part.PORTS, "there are other ports besides '%s'; list all of them in one place".formatted(text));
         }
@@ -136,7 +140,8 @@ public record ServiceTemplate(Listener listener, List<ServicePort> ports, List<P
             return false;
         }
         if (members.isEmpty()) {
-            return !pool.hasDns() || ports.contains(new ServicePort(pool.getDns().getPort(), 0));
+            return !pool.hasDns()
+                    || ports.contains(new ServicePort(pool.getDns().getPort(), 0));
         }
         List<Boolean> portless = members.stream()
                 .map(member -> HostAndPort.parse(member.getAddress()).port() == 0)
@@ -156,12 +161,14 @@ public record ServiceTemplate(Listener listener, List<ServicePort> ports, List<P
         checkLength(Part.NAME, listener.getName());
         if (members.size() > MEMBERS_MAX) {
             throw new InvalidServiceException(
-                    MEMBERS_MAX, "a service has at most %d members, got %d; split it".formatted(MEMBERS_MAX, members.size()));
+                    MEMBERS_MAX,
+                    "a service has at most %d members, got %d; split it".formatted(MEMBERS_MAX, members.size()));
         }
         if (listener.getLabelsCount() > LABELS_MAX) {
             throw new InvalidServiceException(
                     Part.LABELS,
-                    "at most %d labels are allowed, got %d; remove some".formatted(LABELS_MAX, listener.getLabelsCount()));
+                    "at most %d labels are allowed, got %d; remove some"
+                            .formatted(LABELS_MAX, listener.getLabelsCount()));
         }
         listener.getLabelsMap().forEach((key, value) -> {
             checkLength(Part.LABELS, key);
@@ -173,14 +180,16 @@ public record ServiceTemplate(Listener listener, List<ServicePort> ports, List<P
     private static void checkLength(Part part, String text) {
         if (text.length() > TEXT_MAX) {
             throw new InvalidServiceException(
-                    part, "'%.20s...' has %d characters; shorten it to at most %d".formatted(text, text.length(), TEXT_MAX));
+                    part,
+                    "'%.20s...' has %d characters; shorten it to at most %d".formatted(text, text.length(), TEXT_MAX));
         }
     }
 
     /** Returns empty if the load balancer supplies the VIP. */
     private Optional<IpAddress> vip() {
         if (listener.getVip().isEmpty() && listener.getLoadBalancer().isEmpty()) {
-            throw new InvalidServiceException(Part.VIP, "missing; give the address and port, for example 192.0.2.50:80");
+            throw new InvalidServiceException(
+                    Part.VIP, "missing; give the address and port, for example 192.0.2.50:80");
         }
         Optional<IpAddress> vip =
                 Optional.of(listener.getVip()).filter(text -> !text.isEmpty()).map(ServiceTemplate::parseVip);
@@ -220,7 +229,8 @@ public record ServiceTemplate(Listener listener, List<ServicePort> ports, List<P
 
     private Pool expandPool(Optional<IpAddress> vip) {
         MonitorType type = monitorType()
-                .orElseThrow(() -> new InvalidServiceException(Part.MONITOR, "a UDP service has no default health check"));
+                .orElseThrow(
+                        () -> new InvalidServiceException(Part.MONITOR, "a UDP service has no default health check"));
         Pool.Builder expanded = pool.toBuilder()
                 .setName(listener.getName())
                 .putAllLabels(listener.getLabelsMap())

@@ -397,7 +397,8 @@ final class ConfigTransaction {
     /** Deletes a serving member and makes it outgoing. */
     void retireWhenReplaced(Member member) {
         remove(member);
-        Member outgoing = member.withAdmin(AdminState.RETIRED).withReplacedAfter(before.lastIds().member());
+        Member outgoing = member.withAdmin(AdminState.RETIRED)
+                .withReplacedAfter(before.lastIds().member());
         members = members.with(outgoing.id(), outgoing);
         index(outgoing);
         touched.retiring.put(member.poolId(), subject);
@@ -407,7 +408,8 @@ final class ConfigTransaction {
     private boolean isOutgoing(Member member) {
         return OutgoingMembers.contains(before, member)
                 && pools.find(member.poolId())
-                        .filter(pool -> !pool.singlePrimary() && pool.forwarding() == before.model().forwardingOf(pool.id()))
+                        .filter(pool -> !pool.singlePrimary()
+                                && pool.forwarding() == before.model().forwardingOf(pool.id()))
                         .isPresent();
     }
 

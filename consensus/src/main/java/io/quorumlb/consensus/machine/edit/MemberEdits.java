@@ -110,7 +110,9 @@ public final class MemberEdits {
      */
     static Optional<Rejected> tooManyRetired(Model before, Pool pool, List<Member> members) {
         long base = weight(members);
-        List<Member> retired = members.stream().filter(member -> member.retired() && member.replacedAfter() == 0).toList();
+        List<Member> retired = members.stream()
+                .filter(member -> member.retired() && member.replacedAfter() == 0)
+                .toList();
         if (!tooManyRetired(retired.size(), weight(retired), base)) {
             return Optional.empty();
         }
@@ -216,9 +218,10 @@ public final class MemberEdits {
                                     movedMax));
         }
         Model next = without(state.model(), compaction.retired());
-        Optional<Rejected> disruption = OutgoingMembers.of(state, pool.get().id()).isEmpty()
-                ? Optional.empty()
-                : DeletionGuard.check(state, next, pool.get());
+        Optional<Rejected> disruption =
+                OutgoingMembers.of(state, pool.get().id()).isEmpty()
+                        ? Optional.empty()
+                        : DeletionGuard.check(state, next, pool.get());
         return disruption
                 .map(rejection -> new ApplyResult(state, rejection))
                 .orElseGet(() -> ApplyResults.changed(state, next, pool.get().id()));

@@ -32,7 +32,8 @@ public final class NodeMemberRule {
         }
         return state.supports(Feature.DIRECT_NODE_MEMBERS)
                 ? Optional.empty()
-                : Optional.of("a node in a direct pool needs feature level %d: upgrade all nodes, or use forwarding source_nat"
-                        .formatted(Feature.DIRECT_NODE_MEMBERS.level()));
+                : Optional.of(
+                        "a node in a direct pool needs feature level %d: upgrade all nodes, or use forwarding source_nat"
+                                .formatted(Feature.DIRECT_NODE_MEMBERS.level()));
     }
 }

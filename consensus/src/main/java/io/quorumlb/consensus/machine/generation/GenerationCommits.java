@@ -229,7 +229,12 @@ public final class GenerationCommits {
         planned.membersOf(poolId)
                 .forEach(member -> members.put(
                         member.id(),
-                        new PoolSettings.MemberSettings(member.weight(), OutgoingMembers.contains(state, member) && !replaced.contains(member.id()) ? AdminState.ENABLED : member.effectiveAdmin(), member.ceiling())));
+                        new PoolSettings.MemberSettings(
+                                member.weight(),
+                                OutgoingMembers.contains(state, member) && !replaced.contains(member.id())
+                                        ? AdminState.ENABLED
+                                        : member.effectiveAdmin(),
+                                member.ceiling())));
         PoolSettings now = new PoolSettings(members);
         return state.generation(poolId)
                 .map(PoolGeneration::settings)

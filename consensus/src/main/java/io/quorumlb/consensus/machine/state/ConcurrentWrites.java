@@ -76,7 +76,10 @@ public final class ConcurrentWrites {
     /** Checks one member that receives traffic in the proposed generation. */
     private static Optional<String> conflict(
             ClusterState state, Member planned, SortedSet<Integer> serving, Basis basis) {
-        Optional<Member> current = state.model().members().find(planned.id()).filter(member -> !member.retired() || OutgoingMembers.contains(state, member));
+        Optional<Member> current = state.model()
+                .members()
+                .find(planned.id())
+                .filter(member -> !member.retired() || OutgoingMembers.contains(state, member));
         boolean enters = !serving.contains(planned.id());
         if (current.isEmpty()) {
             // The deletion guard checked the current table, not one with other weights or members.

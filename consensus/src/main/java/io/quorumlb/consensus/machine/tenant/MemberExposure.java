@@ -72,7 +72,9 @@ final class MemberExposure {
         List<PortRange> ports = usedPorts(after, poolId);
         List<PortRange> earlier = usedPorts(before, poolId);
         boolean widened = !ports.stream().allMatch(earlier::contains);
-        for (Member member : after.membersOf(poolId).stream().filter(MemberExposure::mayServe).toList()) {
+        for (Member member : after.membersOf(poolId).stream()
+                .filter(MemberExposure::mayServe)
+                .toList()) {
             boolean known = before.members()
                     .find(member.id())
                     .filter(old -> mayServe(old) && old.key().equals(member.key()))

@@ -1,7 +1,5 @@
 package io.quorumlb.consensus.machine.edit;
 
-import io.quorumlb.net.Forwarding;
-import io.quorumlb.feature.Feature;
 import static io.quorumlb.consensus.machine.edit.FlatNetwork.V4;
 import static io.quorumlb.consensus.machine.edit.FlatNetwork.V6;
 import static io.quorumlb.consensus.machine.edit.FlatNetwork.batch;
@@ -31,7 +29,9 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.monitor.ProbeAddress;
 import io.quorumlb.consensus.wire.FeatureLevels;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.PortRange;

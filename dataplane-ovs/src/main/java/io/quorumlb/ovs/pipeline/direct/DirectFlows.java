@@ -1,17 +1,16 @@
 package io.quorumlb.ovs.pipeline.direct;
 
-import io.quorumlb.net.Forwarding;
-import io.quorumlb.ovs.pipeline.direct.Priorities.NodeMemberPriority;
-import io.quorumlb.ovs.pipeline.layout.Feature;
-import io.quorumlb.ovs.pipeline.egress.EgressFlows;
-import io.quorumlb.ovs.flow.Instruction;
-import io.quorumlb.ovs.flow.Action;
-import io.quorumlb.net.IpFamily;
-import io.quorumlb.net.BalancedPackets;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
 
+import io.quorumlb.net.BalancedPackets;
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
+import io.quorumlb.ovs.pipeline.direct.Priorities.NodeMemberPriority;
+import io.quorumlb.ovs.pipeline.egress.EgressFlows;
 import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
@@ -19,6 +18,7 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.layout.Feature;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.match.Headers;
@@ -34,7 +34,7 @@ public final class DirectFlows {
     /** Makes a node pass the packet to its host. See {@link BalancedPackets}. */
     public static final Action MARK_BALANCED = new Action.SetField(Field.IP_TTL, BalancedPackets.TTL);
 
-private final SwitchIntent intent;
+    private final SwitchIntent intent;
     private final FlowList flows;
 
     public DirectFlows(SwitchIntent intent, FlowList flows) {
@@ -83,7 +83,8 @@ private final SwitchIntent intent;
             SegmentPort segment = intent.segments().get(member.segment());
             if (segment != null) {
                 // The MAC address of a tunnel's member may be that of its router.
-                boolean onNode = pool.forwarding() == Forwarding.DIRECT && member.mac().filter(segment::isNode).isPresent();
+                boolean onNode = pool.forwarding() == Forwarding.DIRECT
+                        && member.mac().filter(segment::isNode).isPresent();
                 listeners.forEach(listener -> flows.add(
                         MemberPriority.MEMBER,
                         Match.of().with(Field.REG2, member.id()).with(Field.REG3, listener.id()),

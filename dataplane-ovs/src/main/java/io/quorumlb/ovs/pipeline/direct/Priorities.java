@@ -19,7 +19,7 @@ final class Priorities {
         private NodeMemberPriority() {}
     }
 
-/** Table 70. */
+    /** Table 70. */
     static final class ProbeReplyPriority {
         static final Priority ICMP_ERROR = Priority.of(PROBE_REPLY, 110);
         static final Priority REPLY = Priority.of(PROBE_REPLY, 100);

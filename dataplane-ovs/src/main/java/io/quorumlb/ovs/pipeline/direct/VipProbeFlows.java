@@ -1,6 +1,5 @@
 package io.quorumlb.ovs.pipeline.direct;
 
-import io.quorumlb.ovs.pipeline.match.ActionList;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
 
 import io.quorumlb.net.InterfacePrefix;
@@ -31,6 +30,7 @@ import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.Feature;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.Reversal;
 import io.quorumlb.ovs.pipeline.priority.IngressPriority;
@@ -52,7 +52,7 @@ public final class VipProbeFlows {
 
     private static final List<Action> TO_NODE = List.of(DirectFlows.MARK_BALANCED);
 
-private VipProbeFlows() {}
+    private VipProbeFlows() {}
 
     /** Adds table 70 and the flows that carry the probes and their replies. */
     public static void add(SwitchIntent intent, VipProbes probes, FlowList flows) {
@@ -61,7 +61,8 @@ private VipProbeFlows() {}
         probes.standIns().forEach((path, standIn) -> {
             SegmentPort segment = intent.segments().get(path.segment());
             if (segment != null) {
-                required(host, segment.port(), path, standIn, segment.isNode(path.member()) ? TO_NODE : List.of()).forEach(flows::add);
+                required(host, segment.port(), path, standIn, segment.isNode(path.member()) ? TO_NODE : List.of())
+                        .forEach(flows::add);
                 addRelays(segment, probes.peerGateways(), path, standIn, flows);
             }
         });
@@ -87,8 +88,9 @@ private VipProbeFlows() {}
             return Optional.empty();
         }
         return writtenSource(reply.flow())
-                .filter(standIn ->
-                        Stream.of(List.<Action>of(), TO_NODE).anyMatch(marking -> required(host, port, path, standIn, marking).stream().allMatch(flow -> holds(snapshot, flow))));
+                .filter(standIn -> Stream.of(List.<Action>of(), TO_NODE)
+                        .anyMatch(marking -> required(host, port, path, standIn, marking).stream()
+                                .allMatch(flow -> holds(snapshot, flow))));
     }
 
     /** Returns true if the switch has exactly this flow. */
@@ -110,16 +112,22 @@ private VipProbeFlows() {}
         };
     }
 
-    private static List<Flow> required(SwitchPort host, Port port, VipProbes.Path path, IpAddress standIn, List<Action> marking) {
+    private static List<Flow> required(
+            SwitchPort host, Port port, VipProbes.Path path, IpAddress standIn, List<Action> marking) {
         IpFamily family = standIn.family();
         Stream<Flow> translations = Stream.of(
                 flow(
                         ingress(Headers.to(Headers.ip(family), standIn).with(Field.IN_PORT, host.number())),
-                        new ActionList(marking).then(Headers.setSource(path.source()),
-                                Headers.setDestination(path.vip()),
-                                new Action.SetField(Field.ETH_SRC, port.mac().value()),
-                                new Action.SetField(Field.ETH_DST, path.member().value()),
-                                new Action.Output(port.number())).apply()),
+                        new ActionList(marking)
+                                .then(
+                                        Headers.setSource(path.source()),
+                                        Headers.setDestination(path.vip()),
+                                        new Action.SetField(
+                                                Field.ETH_SRC, port.mac().value()),
+                                        new Action.SetField(
+                                                Field.ETH_DST, path.member().value()),
+                                        new Action.Output(port.number()))
+                                .apply()),
                 flow(
                         ingress(Headers.to(replies(port, path), path.source())),
                         Instruction.ApplyActions.of(Headers.setSource(standIn)),

@@ -71,7 +71,7 @@ public record SegmentPort(
         return mac.equals(port.mac()) || peers.contains(mac);
     }
 
-/** Returns true if the switch responds to ARP or neighbour discovery for the owned VIP. */
+    /** Returns true if the switch responds to ARP or neighbour discovery for the owned VIP. */
     public boolean answers(IpAddress vip) {
         SegmentVip ownership = vips.get(vip);
         return ownership != null && ownership.owner() && !yielded.contains(vip);

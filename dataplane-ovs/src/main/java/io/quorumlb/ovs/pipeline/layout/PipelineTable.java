@@ -71,7 +71,7 @@ public enum PipelineTable {
      * {@code docs/internals/pipeline/direct.md#members-on-nodes}.
      */
     NODE_MEMBER(19, Feature.DIRECT),
-/** Decrements the TTL. */
+    /** Decrements the TTL. */
     TTL(20, Feature.EGRESS),
     /** Writes MAC addresses and sends a request to its member, its tunnel or the lease gate. */
     EGRESS(21, Feature.EGRESS),

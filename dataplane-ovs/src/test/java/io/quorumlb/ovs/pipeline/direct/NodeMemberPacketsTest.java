@@ -11,14 +11,14 @@ import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.pipeline.TestIntents;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
-import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.VipProbes;
 import io.quorumlb.ovs.testbed.DirectFixture;
 import io.quorumlb.ovs.testbed.FlatFixture;
-import io.quorumlb.ovs.testbed.FlatHost.Greeting;
 import io.quorumlb.ovs.testbed.FlatHost;
+import io.quorumlb.ovs.testbed.FlatHost.Greeting;
 import io.quorumlb.ovs.testbed.FlatNetwork;
 import io.quorumlb.ovs.testbed.FlatNode;
 import io.quorumlb.testing.Namespace;
@@ -93,7 +93,8 @@ public class NodeMemberPacketsTest {
                         member.segment(),
                         Optional.of(
                                 member.id() % 10 == OTHER
-                                        ? DirectFixture.path(1, 1, FlatFixture.vip(family)).member()
+                                        ? DirectFixture.path(1, 1, FlatFixture.vip(family))
+                                                .member()
                                         : FlatFixture.nodeMac(member.id() % 10))))
                 .toList();
         return FlatFixture.intent(
@@ -218,7 +219,15 @@ public class NodeMemberPacketsTest {
                 Greeting connection = network.farClient().connect(FlatFixture.vip(family), PORT);
 
                 assertEquals(FlatHost.OK, network.farClient().echo(connection, BULK_BYTES));
-                String route = network.node(member).host().namespace().ip("route", "get", client, "from", FlatFixture.vip(family).toString());
+                String route = network.node(member)
+                        .host()
+                        .namespace()
+                        .ip(
+                                "route",
+                                "get",
+                                client,
+                                "from",
+                                FlatFixture.vip(family).toString());
                 assertTrue(route.contains("mtu 1300"), route);
             }
         } finally {
@@ -233,13 +242,17 @@ public class NodeMemberPacketsTest {
         FlatNode node = network.node(1);
         IpAddress vip = FlatFixture.vip(family);
         for (int member = 1; member <= 2; member++) {
-            var path = new VipProbes.Path(FlatFixture.SEGMENT, FlatFixture.nodeMac(member), vip, FlatFixture.gateway(family, 1));
+            var path = new VipProbes.Path(
+                    FlatFixture.SEGMENT, FlatFixture.nodeMac(member), vip, FlatFixture.gateway(family, 1));
             SwitchIntent intent = intent(1, 1, family, OTHER)
-                    .withProbes(Optional.of(new VipProbes(DirectFixture.PROBE_PORT, new TreeSet<>(List.of(path)), new TreeMap<>())));
+                    .withProbes(Optional.of(
+                            new VipProbes(DirectFixture.PROBE_PORT, new TreeSet<>(List.of(path)), new TreeMap<>())));
             node.install(intent);
-            IpAddress standIn = VipProbeFlows.installedStandIn(node.datapath().readBack(), intent.uplink(), path).orElseThrow();
+            IpAddress standIn = VipProbeFlows.installedStandIn(node.datapath().readBack(), intent.uplink(), path)
+                    .orElseThrow();
 
-            for (Greeting greeting : List.of(node.host().connect(standIn, PORT), node.host().datagram(standIn, PORT, 10))) {
+            for (Greeting greeting :
+                    List.of(node.host().connect(standIn, PORT), node.host().datagram(standIn, PORT, 10))) {
                 assertEquals(List.of(name(member), vip), List.of(greeting.server(), greeting.called()));
             }
         }

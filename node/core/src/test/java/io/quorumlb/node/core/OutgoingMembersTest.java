@@ -37,7 +37,9 @@ class OutgoingMembersTest {
                 .presentMembersOf(ClusterFixture.WEB)
                 .forEach(member -> edits.add(new Command.DeleteMember("web", member.name(), Departure.WHEN_REPLACED)));
         OLD.forEach(id -> edits.add((Command.Edit) ClusterFixture.createMember(
-                prefix + id, ClusterFixture.segmentOf(id), new MemberKey(ClusterFixture.key(id).address(), port))));
+                prefix + id,
+                ClusterFixture.segmentOf(id),
+                new MemberKey(ClusterFixture.key(id).address(), port))));
         cluster.log.operator(new Command.Batch(edits));
         return state().revision();
     }
@@ -61,7 +63,8 @@ class OutgoingMembersTest {
     }
 
     private void undo(long revision) {
-        cluster.log.operator(assertInstanceOf(UndoPlan.Possible.class, UndoPlanner.of(state(), revision)).command());
+        cluster.log.operator(assertInstanceOf(UndoPlan.Possible.class, UndoPlanner.of(state(), revision))
+                .command());
     }
 
     @Test
@@ -73,7 +76,9 @@ class OutgoingMembersTest {
         cluster.log.cutOff.clear();
         cluster.restartControllers(ClusterFixture.N1, ClusterFixture.N3);
         assertReachesWithoutGap(OLD);
-        assertEquals(state().model(), SnapshotCodec.fromWire(SnapshotCodec.toWire(state())).model());
+        assertEquals(
+                state().model(),
+                SnapshotCodec.fromWire(SnapshotCodec.toWire(state())).model());
 
         cluster.answers(5, true);
         assertReachesWithoutGap(List.of(2, 3, 4, 5));
@@ -135,6 +140,9 @@ class OutgoingMembersTest {
     @Test
     void compactionDoesNotEmptyThePool() {
         replace("be", 9090);
-        assertInstanceOf(Outcome.Rejected.class, StateMachine.apply(state(), new Command.CompactPool("web", 65_536)).outcome());
+        assertInstanceOf(
+                Outcome.Rejected.class,
+                StateMachine.apply(state(), new Command.CompactPool("web", 65_536))
+                        .outcome());
     }
 }

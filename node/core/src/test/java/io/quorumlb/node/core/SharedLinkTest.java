@@ -1,7 +1,5 @@
 package io.quorumlb.node.core;
 
-import io.quorumlb.node.core.network.state.LocalDelivery;
-import io.quorumlb.feature.Feature;
 import static io.quorumlb.node.core.ClusterFixture.N1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -16,6 +14,7 @@ import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Forwarding;
@@ -28,6 +27,7 @@ import io.quorumlb.node.core.network.SharedLinkCheck;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.HostRoutes;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
+import io.quorumlb.node.core.network.state.LocalDelivery;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.network.state.SharedLinkView;
 import io.quorumlb.node.core.query.GenerationVerification;
@@ -321,7 +321,8 @@ class SharedLinkTest {
                 "edge", "lan", new Member(0, 0, 0, "n1", new MemberKey(HOST, 80), 1, AdminState.ENABLED)));
         run(3);
         assertEquals(LocalDelivery.NONE, local());
-        log.operator(new Command.CreateListener("edge", ((Command.CreateListener) listener(SECOND)).listener().withName("edge")));
+        log.operator(new Command.CreateListener(
+                "edge", ((Command.CreateListener) listener(SECOND)).listener().withName("edge")));
         until(() -> local().vips().equals(set(SECOND)));
     }
 
@@ -348,7 +349,7 @@ class SharedLinkTest {
         assertEquals(List.of(), node.wanted(NodeEffect.RedirectAddresses.class));
     }
 
-@Test
+    @Test
     void addressThatTheHostGainsIsReleasedAndReported() {
         serve();
         setHostAddresses(HOST, VIP);

@@ -104,8 +104,8 @@ final class DeletedMembers {
             ClusterState cluster, ServedPool pool, ServedMember member, ReplyKeyIndex taken) {
         boolean otherFamily = cluster.model().forwardingOf(pool.id()) != Forwarding.TUNNEL
                 && cluster.listenersReaching(pool.id()).stream()
-                .anyMatch(
-                        listener -> listener.vip().family() != member.address().family());
+                        .anyMatch(listener ->
+                                listener.vip().family() != member.address().family());
         var departed = new Member(
                 member.id(),
                 pool.id(),

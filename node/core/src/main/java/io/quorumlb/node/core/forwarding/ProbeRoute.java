@@ -80,7 +80,12 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
                 .pools()
                 .find(member.poolId())
                 // The switch has no paths to the VIPs of a deleted member, unless it is outgoing.
-                .filter(_ -> !member.retired() || cluster.model().members().find(member.id()).filter(cluster::acceptsTraffic).isPresent())
+                .filter(_ -> !member.retired()
+                        || cluster.model()
+                                .members()
+                                .find(member.id())
+                                .filter(cluster::acceptsTraffic)
+                                .isPresent())
                 .filter(_ -> !step.settings().isWitness())
                 .map(pool -> VipProbePaths.vips(cluster, pool))
                 .orElseGet(TreeSet::new);

@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.forwarding;
 
-import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Member;
@@ -12,6 +11,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.ProbeNetwork;
+import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.intent.Port;
@@ -51,7 +51,9 @@ final class VipProbePaths {
                 continue;
             }
             SortedSet<IpAddress> vips = vips(step.log().cluster(), pool);
-            for (Member member : vips.isEmpty() ? List.<Member>of() : OutgoingMembers.andPresent(step.log().cluster(), pool.id())) {
+            for (Member member : vips.isEmpty()
+                    ? List.<Member>of()
+                    : OutgoingMembers.andPresent(step.log().cluster(), pool.id())) {
                 model.segments()
                         .find(member.segmentId())
                         .ifPresent(segment -> Optional.ofNullable(segments.get(segment.name()))

@@ -1,7 +1,5 @@
 package io.quorumlb.node.core.network;
 
-import io.quorumlb.node.core.network.state.RedirectState.Request;
-import io.quorumlb.node.core.network.state.LocalDelivery;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
@@ -9,8 +7,10 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.network.state.LocalDelivery;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.network.state.RedirectState;
+import io.quorumlb.node.core.network.state.RedirectState.Request;
 import io.quorumlb.node.core.network.state.SharedLinkView;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeSettings;
@@ -55,7 +55,8 @@ public final class AddressRedirects {
         SortedMap<String, Request> pending = pending(step);
         boolean request = retry || !pending.equals(before.pending());
         if (request) {
-            pending.forEach((name, desired) -> step.emit(new NodeEffect.RedirectAddresses(name, desired.addresses(), desired.local())));
+            pending.forEach((name, desired) ->
+                    step.emit(new NodeEffect.RedirectAddresses(name, desired.addresses(), desired.local())));
         }
         step.setRedirects(new RedirectState(inputs, pending, request ? step.now.plus(RETRY) : before.nextRequest()));
     }

@@ -1,7 +1,7 @@
 package io.quorumlb.node.core.network;
 
-import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
@@ -53,11 +53,13 @@ final class LocalMembers {
         }
         if (!vips.isEmpty()) {
             interfaceOf(step, attachment).ifPresent(link -> senders.add(link.mac()));
-            cluster.nodeLinks().values().forEach(links -> links.forEach((segment, link) -> {
-                if (attachment.equals(step.settings().segments().get(segment))) {
-                    senders.add(link.mac());
-                }
-            }));
+            cluster.nodeLinks()
+                    .values()
+                    .forEach(links -> links.forEach((segment, link) -> {
+                        if (attachment.equals(step.settings().segments().get(segment))) {
+                            senders.add(link.mac());
+                        }
+                    }));
         }
         return new LocalDelivery(vips, senders);
     }

@@ -102,7 +102,8 @@ public final class NeighbourResolution {
             }
         }
         step.log().cluster().model().members().values().stream()
-                .filter(member -> !member.retired() || OutgoingMembers.contains(step.log().cluster(), member))
+                .filter(member ->
+                        !member.retired() || OutgoingMembers.contains(step.log().cluster(), member))
                 .forEach(
                         member -> key(step, member).ifPresent(key -> require(step, required, key, member.staticMac())));
         return required;

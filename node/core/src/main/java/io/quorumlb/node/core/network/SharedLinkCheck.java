@@ -80,7 +80,9 @@ public final class SharedLinkCheck {
     private static String describe(Attachment attachment, SharedLinkView link) {
         String name = attachment.interfaceName();
         if (link.problem().isEmpty()) {
-            return link.error().isEmpty() ? link.localProblem() : "cannot change the tc filters of shared interface %s: %s".formatted(name, link.error());
+            return link.error().isEmpty()
+                    ? link.localProblem()
+                    : "cannot change the tc filters of shared interface %s: %s".formatted(name, link.error());
         }
         return "shared interface %s is not connected to the switch: %s%s"
                 .formatted(name, link.problem(), link.error().isEmpty() ? "" : " (%s)".formatted(link.error()));

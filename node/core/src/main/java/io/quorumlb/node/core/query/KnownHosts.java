@@ -80,7 +80,7 @@ final class KnownHosts {
                         .anyMatch(link -> !link.shared());
     }
 
-/** Returns a node whose link to the segment is shared with its host. */
+    /** Returns a node whose link to the segment is shared with its host. */
     static Optional<NodeId> sharing(NodeState state, String segment) {
         Attachment own = state.settings().segments().get(segment);
         if (own != null && own.shared()) {

@@ -1,13 +1,13 @@
 package io.quorumlb.node.core.query;
 
-import io.quorumlb.net.Forwarding;
-import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.machine.edit.NodeMemberRule;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.state.NodeState;
 import java.util.Collections;
@@ -60,7 +60,7 @@ public final class LinkCheck {
                 : KnownHosts.node(state, member.key().address());
     }
 
-/** Returns false if no new member can conflict, so that its creation need not be simulated. */
+    /** Returns false if no new member can conflict, so that its creation need not be simulated. */
     public static boolean restrictsMembers(NodeState state) {
         Model model = state.cluster().model();
         return Stream.concat(
@@ -139,7 +139,7 @@ public final class LinkCheck {
                                 .formatted(pool.name(), member.name(), node, segment.name()));
     }
 
-private Optional<String> checkMember(Pool pool, Member member) {
+    private Optional<String> checkMember(Pool pool, Member member) {
         return switch (pool.forwarding()) {
             case NAT ->
                 after.segments()

@@ -22,9 +22,14 @@ public final class NodeHosts {
         for (NodeId node : state.settings().nodes()) {
             IpAddress peerAddress = state.settings().membership().addresses().get(node);
             Stream<IpAddress> reported = report(state, node).stream()
-                    .flatMap(report -> Stream.concat(report.addresses().values().stream(), report.uplinkAddresses().stream()))
+                    .flatMap(report ->
+                            Stream.concat(report.addresses().values().stream(), report.uplinkAddresses().stream()))
                     .sorted(Comparator.comparing(address -> !address.equals(peerAddress)));
-            addresses.put(node, Stream.concat(reported, Stream.ofNullable(peerAddress)).distinct().toList());
+            addresses.put(
+                    node,
+                    Stream.concat(reported, Stream.ofNullable(peerAddress))
+                            .distinct()
+                            .toList());
         }
         return addresses;
     }

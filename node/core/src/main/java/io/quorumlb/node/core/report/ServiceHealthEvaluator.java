@@ -54,7 +54,13 @@ public final class ServiceHealthEvaluator {
      * @param excluded notes on the members that are out of traffic on purpose
      */
     private record PoolSummary(
-            int serving, int desired, List<String> out, List<String> kept, List<String> excluded, long sinceMillis, boolean hadMembers) {}
+            int serving,
+            int desired,
+            List<String> out,
+            List<String> kept,
+            List<String> excluded,
+            long sinceMillis,
+            boolean hadMembers) {}
 
     private ServiceHealthEvaluator(NodeState state, MonotonicTime now) {
         this.state = state;

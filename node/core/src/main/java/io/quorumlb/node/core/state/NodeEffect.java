@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.state;
 
-import io.quorumlb.node.core.network.state.LocalDelivery;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.DnsSource;
@@ -14,6 +13,7 @@ import io.quorumlb.net.LeaseUpdate;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.health.state.ProbeTarget;
+import io.quorumlb.node.core.network.state.LocalDelivery;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.flow.FlowDelta;
@@ -192,7 +192,8 @@ public sealed interface NodeEffect {
      * Also prepares the host as a member of direct pools, or reverts that.
      * Results in {@link NodeEvent.NetworkRead}.
      */
-    record RedirectAddresses(String interfaceName, SortedSet<IpAddress> addresses, LocalDelivery local) implements NodeEffect {
+    record RedirectAddresses(String interfaceName, SortedSet<IpAddress> addresses, LocalDelivery local)
+            implements NodeEffect {
         public RedirectAddresses {
             addresses = Collections.unmodifiableSortedSet(new TreeSet<>(addresses));
         }

@@ -55,7 +55,8 @@ public record BuiltTable(
     public BuiltTable withDeleted(ClusterState cluster) {
         SortedMap<Integer, TableMember> committed = new TreeMap<>(cluster.deletedMembers(generation.poolId()));
         OutgoingMembers.of(cluster, generation.poolId())
-                .forEach(member -> committed.put(member.id(), TableMember.full(member.id(), member.key(), member.weight())));
+                .forEach(member ->
+                        committed.put(member.id(), TableMember.full(member.id(), member.key(), member.weight())));
         return committed.equals(deleted) ? this : new BuiltTable(generation, table, digest, committed, upgradeTable);
     }
 

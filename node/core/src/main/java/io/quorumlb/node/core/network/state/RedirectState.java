@@ -15,8 +15,7 @@ import java.util.TreeMap;
  * @param pending the request of each shared interface that differs from it
  * @param nextRequest the time at which to repeat the pending requests
  */
-public record RedirectState(
-        DecisionInputs inputs, SortedMap<String, Request> pending, MonotonicTime nextRequest) {
+public record RedirectState(DecisionInputs inputs, SortedMap<String, Request> pending, MonotonicTime nextRequest) {
     /** The addresses to redirect, and the host's state as a member. */
     public record Request(SortedSet<IpAddress> addresses, LocalDelivery local) {}
 

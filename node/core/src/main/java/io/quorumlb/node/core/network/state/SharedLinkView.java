@@ -21,9 +21,16 @@ public record SharedLinkView(
         boolean exact,
         String problem,
         String error,
-        SortedSet<IpAddress> hostAddresses, LocalDelivery local, String localProblem) {
+        SortedSet<IpAddress> hostAddresses,
+        LocalDelivery local,
+        String localProblem) {
     /** Creates the view of a host that is no member of a direct pool. */
-    public SharedLinkView(SortedSet<IpAddress> redirected, boolean exact, String problem, String error, SortedSet<IpAddress> hostAddresses) {
+    public SharedLinkView(
+            SortedSet<IpAddress> redirected,
+            boolean exact,
+            String problem,
+            String error,
+            SortedSet<IpAddress> hostAddresses) {
         this(redirected, exact, problem, error, hostAddresses, LocalDelivery.NONE, "");
     }
 
