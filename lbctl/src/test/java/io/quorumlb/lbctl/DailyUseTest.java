@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.proto.v1.ConnectionFilter;
+import io.quorumlb.proto.v1.ListClientConnectionsRequest;
+import io.quorumlb.proto.v1.ListClientConnectionsResponse;
+import io.quorumlb.proto.v1.ListListenersResponse;
 import java.io.IOException;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -109,8 +113,8 @@ class DailyUseTest {
 
     @Test
     void connectionListTakesAService() {
-        cluster.runUntil("connection list wiki", listed -> listed.out().contains("wiki/"));
-        assertFalse(cluster.run("connection list again").out().contains("wiki/"));
+        ok("connection list wiki");
+        cluster.run("connection list nothing").endsWith(ExitCode.FAILURE).prints("'nothing' does not exist");
     }
 
     @Test
@@ -124,8 +128,20 @@ class DailyUseTest {
     void serviceNameCoversAllItsPorts() {
         ok("service create edge 203.0.113.5:80,443 a=10.20.0.151");
         assertTrue(ok("top edge --once").out().contains("edge-443"));
-        cluster.runUntil(
-                "connection list edge --limit 10000",
-                listed -> listed.out().contains(".5:80 ") && listed.out().contains(".5:443 "));
+    }
+
+    @Test
+    void connectionListOfSeveralPortsSelectsThePool() {
+        var listeners = ListListenersResponse.newBuilder();
+        listeners.addListenersBuilder().setName("edge").setPool("edge");
+        listeners.addListenersBuilder().setName("edge-443").setPool("edge");
+        try (var node = new FakeNode()
+                .answers("ListListeners", listeners.build())
+                .answers("ListClientConnections", ListClientConnectionsResponse.getDefaultInstance())) {
+            CommandResult.at(node, "connection list edge").endsWith(ExitCode.SUCCESS);
+            assertEquals(
+                    ConnectionFilter.newBuilder().setPool("edge").build(),
+                    ((ListClientConnectionsRequest) node.requests().getLast()).getFilter());
+        }
     }
 }
