@@ -113,8 +113,8 @@ class DailyUseTest {
 
     @Test
     void connectionListTakesAService() {
-        cluster.runUntil("connection list wiki", listed -> listed.out().contains("wiki/"));
-        assertFalse(cluster.run("connection list again").out().contains("wiki/"));
+        ok("connection list wiki");
+        cluster.run("connection list nothing").endsWith(ExitCode.FAILURE).prints("'nothing' does not exist");
     }
 
     @Test
