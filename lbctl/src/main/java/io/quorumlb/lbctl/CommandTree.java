@@ -511,9 +511,9 @@ final class CommandTree {
         ServiceArguments.addOption(spec);
         if (command instanceof WriteCommand) {
             spec.addOption(OptionSpec.builder(DRY_RUN)
-                            .type(boolean.class)
-                            .description("Check the change and show its effect, without making it.")
-                            .build());
+                    .type(boolean.class)
+                    .description("Check the change and show its effect, without making it.")
+                    .build());
         }
     }
 }

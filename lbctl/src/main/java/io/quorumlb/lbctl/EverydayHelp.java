@@ -43,7 +43,8 @@ final class EverydayHelp {
                 .map(name -> {
                     CommandLine command = root.spec().commandLine();
                     for (String word : name.split(" ", -1)) {
-                        command = Objects.requireNonNull(command.getSubcommands().get(word), name);
+                        command =
+                                Objects.requireNonNull(command.getSubcommands().get(word), name);
                     }
                     return new Item(name, new CommandHelp(command.getCommandSpec()).summary());
                 })
@@ -80,6 +81,9 @@ final class EverydayHelp {
 
     private static Item shorten(Item option) {
         return new Item(
-                option.syntax(), option.description().replaceFirst("\\. .*?(Default: .*|Required\\.)?$", ". $1").strip());
+                option.syntax(),
+                option.description()
+                        .replaceFirst("\\. .*?(Default: .*|Required\\.)?$", ". $1")
+                        .strip());
     }
 }

@@ -61,7 +61,8 @@ final class HelpText {
         text.append("\nAll commands:\n");
         wrap(INDENT, String.join(", ", root.spec().subcommands().keySet()));
         text.append("\nRun 'lbctl COMMAND --help' for the options and examples of a command.\n")
-                .append("Run 'lbctl --help-all' for all commands, the exit status and global options such as --endpoints.\n");
+                .append(
+                        "Run 'lbctl --help-all' for all commands, the exit status and global options such as --endpoints.\n");
     }
 
     private void briefSubcommand(CommandHelp command) {

@@ -129,8 +129,9 @@ class ApplyCommandsTest {
                 .endsWith(ExitCode.SUCCESS)
                 .out();
         assertTrue(
-                output.replace("\n  ", " ").endsWith("revision 7\nbefore applying %s again, set 'revision: 7' in it (currently 5)\n"
-                        .formatted(file)),
+                output.replace("\n  ", " ")
+                        .endsWith("revision 7\nbefore applying %s again, set 'revision: 7' in it (currently 5)\n"
+                                .formatted(file)),
                 output);
     }
 

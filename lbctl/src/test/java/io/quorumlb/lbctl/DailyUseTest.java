@@ -43,7 +43,9 @@ class DailyUseTest {
     }
 
     private static boolean namesRevision(CommandResult result) {
-        return Pattern.compile("revision \\d").matcher(result.out() + result.err()).find();
+        return Pattern.compile("revision \\d")
+                .matcher(result.out() + result.err())
+                .find();
     }
 
     @ParameterizedTest

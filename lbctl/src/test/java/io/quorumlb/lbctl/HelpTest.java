@@ -77,7 +77,12 @@ class HelpTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--help, help-brief.txt", "--help-all, help.txt", "segment --help, help-group.txt", "help segment create --help-all, help-command.txt"})
+    @CsvSource({
+        "--help, help-brief.txt",
+        "--help-all, help.txt",
+        "segment --help, help-group.txt",
+        "help segment create --help-all, help-command.txt"
+    })
     void helpListsCommandsAndExamplesBeforeOptions(String line, String golden) {
         CommandResult.line(line).endsWith(ExitCode.SUCCESS).writesGolden(golden);
     }

@@ -77,7 +77,9 @@ class ManifestApplyTest {
     }
 
     private String service(String name, int host, String members) throws IOException {
-        return " -f " + manifest("services: [{name: %s, vip: '10.60.0.%d:80', members: [%s]}]".formatted(name, host, members));
+        return " -f "
+                + manifest(
+                        "services: [{name: %s, vip: '10.60.0.%d:80', members: [%s]}]".formatted(name, host, members));
     }
 
     private static void assertOutput(String expected, CommandResult ran) {
@@ -115,7 +117,9 @@ class ManifestApplyTest {
         cluster.run("apply --exact" + file).endsWith(ExitCode.SUCCESS);
 
         cluster.run("diff --exact" + file).endsWith(ExitCode.SUCCESS);
-        assertOutput("ADMIN_STATE_DRAINED", cluster.run("member show moved/d -o json").endsWith(ExitCode.SUCCESS));
+        assertOutput(
+                "ADMIN_STATE_DRAINED",
+                cluster.run("member show moved/d -o json").endsWith(ExitCode.SUCCESS));
     }
 
     @Test
@@ -126,7 +130,9 @@ class ManifestApplyTest {
         String apply = "apply --exact" + service("stuck", 87, "b=10.60.0.168");
         cluster.run(apply + " --wait committed").endsWith(ExitCode.SUCCESS);
 
-        cluster.runWithDefaultTimeout(apply + " --timeout 5s").endsWith(ExitCode.FAILURE).prints("NOT SERVING");
+        cluster.runWithDefaultTimeout(apply + " --timeout 5s")
+                .endsWith(ExitCode.FAILURE)
+                .prints("NOT SERVING");
         assertOutput("removed member 10.60.0.167:80 stays until its replacement serves", cluster.run("status -o json"));
 
         cluster.run("dev heal stuck/b").endsWith(ExitCode.SUCCESS);
@@ -151,9 +157,16 @@ class ManifestApplyTest {
     @Test
     void checkFollowsTheMemberPort() throws IOException {
         serve("ported", 88, "a=10.60.0.169");
-        assertOutput("monitor.port", cluster.run("service set ported --member-port 81").endsWith(ExitCode.SUCCESS));
-        assertOutput("monitor.port 81", cluster.run("service set ported --member-port 0").endsWith(ExitCode.SUCCESS));
-        assertEquals("", cluster.run("service set ported --member-port 81 --probe-port 99").err());
+        assertOutput(
+                "monitor.port",
+                cluster.run("service set ported --member-port 81").endsWith(ExitCode.SUCCESS));
+        assertOutput(
+                "monitor.port 81",
+                cluster.run("service set ported --member-port 0").endsWith(ExitCode.SUCCESS));
+        assertEquals(
+                "",
+                cluster.run("service set ported --member-port 81 --probe-port 99")
+                        .err());
         cluster.run("service set ported --member-port 82").prints("stays on port 99");
     }
 

@@ -84,7 +84,9 @@ class ServiceCommandsTest {
         assertShows(ok("service show ports"), "tcp 198.51.100.140:80 and tcp 198.51.100.140:443");
         ok("service set ports --connection-rate 77");
         assertShows(ok("export --minimal"), "198.51.100.140:80,443");
-        cluster.run("service set ports --vip 198.51.100.140:81").endsWith(ExitCode.FAILURE).prints("several ports");
+        cluster.run("service set ports --vip 198.51.100.140:81")
+                .endsWith(ExitCode.FAILURE)
+                .prints("several ports");
         ok("listener delete ports");
         assertShows(ok("service show ports"), "address: tcp 198.51.100.140:443");
         assertShows(ok("service delete ports"), "ports.443", "pool +ports");

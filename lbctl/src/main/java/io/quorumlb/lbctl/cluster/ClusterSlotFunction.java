@@ -29,7 +29,7 @@ public final class ClusterSlotFunction implements WriteCommand {
                 .build();
         return session.write(
                 stub -> stub.setSlotFunction(request),
-                (response, page) -> page.line(
-                        session.checked().summary("slot function %s committed".formatted(function), response.getRevision())));
+                (response, page) -> page.line(session.checked()
+                        .summary("slot function %s committed".formatted(function), response.getRevision())));
     }
 }

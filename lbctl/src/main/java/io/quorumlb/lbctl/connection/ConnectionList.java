@@ -87,8 +87,10 @@ public final class ConnectionList implements SessionCommand {
         List<Listener> listeners = ServiceArguments.listeners(service.get(), session);
         return switch (listeners.size()) {
             case 0 -> filter.toBuilder().setService(service.get()).build();
-            case 1 -> filter.toBuilder().setService(listeners.getFirst().getName()).build();
-            default -> filter.toBuilder().setPool(listeners.getFirst().getPool()).build();
+            case 1 ->
+                filter.toBuilder().setService(listeners.getFirst().getName()).build();
+            default ->
+                filter.toBuilder().setPool(listeners.getFirst().getPool()).build();
         };
     }
 

@@ -15,7 +15,10 @@ final class FilterOptions {
     /** The time that the nodes may take to list their tables. */
     static final Duration LISTING_TIME = Duration.ofSeconds(21);
 
-    @Option(names = "--service", paramLabel = "SERVICE", description = "Only the connections of this listener; for a service with several ports, use --pool.")
+    @Option(
+            names = "--service",
+            paramLabel = "SERVICE",
+            description = "Only the connections of this listener; for a service with several ports, use --pool.")
     private Optional<String> service = Optional.empty();
 
     @Option(names = "--pool", paramLabel = "POOL", description = "Only the connections to the members of this pool.")

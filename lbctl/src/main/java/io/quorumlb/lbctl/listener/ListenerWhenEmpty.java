@@ -44,7 +44,7 @@ public final class ListenerWhenEmpty implements WriteCommand {
                 .build();
         return session.write(
                 stub -> stub.setListenerWhenEmpty(request),
-                (response, page) -> page.line(
-                        session.checked().summary("listener %s when empty: %s".formatted(name, policy), response.getRevision())));
+                (response, page) -> page.line(session.checked()
+                        .summary("listener %s when empty: %s".formatted(name, policy), response.getRevision())));
     }
 }

@@ -24,8 +24,8 @@ public abstract class PrefixListEdit extends PrefixListCommand {
         var request = request(entries).setName(name).build();
         return session.write(
                 stub -> stub.updatePrefixList(request),
-                (response, page) ->
-                        page.line(session.checked().summary("prefix list %s updated".formatted(name), response.getRevision())));
+                (response, page) -> page.line(
+                        session.checked().summary("prefix list %s updated".formatted(name), response.getRevision())));
     }
 
     /** Adds entries. */

@@ -48,7 +48,8 @@ public final class ServiceFilter {
         Set<String> selected = all.getServicesList().stream()
                 .map(service -> service.getListener().getName())
                 .collect(Collectors.toCollection(HashSet::new));
-        List<Listener> listeners = all.getServicesList().stream().map(ServiceStatus::getListener).toList();
+        List<Listener> listeners =
+                all.getServicesList().stream().map(ServiceStatus::getListener).toList();
         Set<String> named = new HashSet<>();
         for (String name : names) {
             List<Listener> own = ServiceObjects.listeners(listeners, name);

@@ -29,9 +29,10 @@ import picocli.CommandLine.Option;
 
 /** Applies a manifest. */
 @Command(
-        description = "Apply a manifest atomically. Objects missing from the manifest are kept unless --exact or --prune is given;"
-                + " with -l, --prune deletes only matching objects. Exits with 1 if a guard holds the change, unless"
-                + " --wait committed is given.",
+        description =
+                "Apply a manifest atomically. Objects missing from the manifest are kept unless --exact or --prune is given;"
+                        + " with -l, --prune deletes only matching objects. Exits with 1 if a guard holds the change, unless"
+                        + " --wait committed is given.",
         footer = {
             "# Make the services match the manifest, and wait until that is installed",
             "lbctl apply -f site.yaml --exact",
@@ -113,7 +114,8 @@ public final class Apply implements SessionCommand {
         if (prune && !outageAllowed && !emptyAllowed) {
             PruneGuard.check(session, request.getSite(), selection.selector());
         }
-        WaitLevel requested = wait.level(request.getExactServicesCount() > 0 ? WaitLevel.INSTALLED : WaitLevel.COMMITTED);
+        WaitLevel requested =
+                wait.level(request.getExactServicesCount() > 0 ? WaitLevel.INSTALLED : WaitLevel.COMMITTED);
         ExitCode exitCode = switch (requested) {
             case NONE, COMMITTED -> {
                 boolean held = session.checked()

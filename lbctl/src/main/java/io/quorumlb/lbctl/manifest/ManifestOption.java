@@ -1,18 +1,18 @@
 package io.quorumlb.lbctl.manifest;
 
-import io.quorumlb.net.ServiceNames;
 import io.quorumlb.client.FieldError;
 import io.quorumlb.client.manifest.ManifestEnvironment;
 import io.quorumlb.client.manifest.ManifestException;
 import io.quorumlb.client.manifest.ManifestReader;
 import io.quorumlb.lbctl.file.InputFile;
+import io.quorumlb.lbctl.object.SegmentFinder;
 import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.output.View;
-import io.quorumlb.lbctl.object.SegmentFinder;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.run.Rejection;
 import io.quorumlb.lbctl.session.Session;
+import io.quorumlb.net.ServiceNames;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.Listener;
@@ -72,7 +72,10 @@ final class ManifestOption {
         text = input().commentedText(BYTES_MAX);
         try {
             ApplyRequest.Builder request = ManifestReader.readRequest(
-                    input().name(), text, ManifestEnvironment.of(input().path(), session.environment()), () -> SegmentFinder.readNodes(session))
+                    input().name(),
+                    text,
+                    ManifestEnvironment.of(input().path(), session.environment()),
+                    () -> SegmentFinder.readNodes(session))
                     .toBuilder();
             List<String> services = services(request.getSite());
             if (request.getSite().toBuilder().clearRevision().build().getSerializedSize() == 0) {
@@ -89,10 +92,14 @@ final class ManifestOption {
     /** Returns the pools that the manifest lists together with a listener that is named after them. */
     private static List<String> services(Site site) {
         Set<String> served = site.getListenersList().stream()
-                .filter(listener -> listener.getName().startsWith(listener.getPool() + "-") || ServiceNames.isListenerOf(listener.getName(), listener.getPool()))
+                .filter(listener -> listener.getName().startsWith(listener.getPool() + "-")
+                        || ServiceNames.isListenerOf(listener.getName(), listener.getPool()))
                 .map(Listener::getPool)
                 .collect(Collectors.toSet());
-        return site.getPoolsList().stream().map(Pool::getName).filter(served::contains).toList();
+        return site.getPoolsList().stream()
+                .map(Pool::getName)
+                .filter(served::contains)
+                .toList();
     }
 
     /** Returns the extra default timeout for this manifest. The cluster's work grows with its size. */

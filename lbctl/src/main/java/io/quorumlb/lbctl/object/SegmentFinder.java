@@ -21,7 +21,8 @@ public final class SegmentFinder {
     /** Reads the addresses of the nodes with their segments. Release 1.0.0 reports no addresses. */
     public static NodeAddresses readNodes(Session session) {
         return new NodeAddresses(
-                session.query(stub -> stub.listNodes(ListNodesRequest.getDefaultInstance())).getHostsList(),
+                session.query(stub -> stub.listNodes(ListNodesRequest.getDefaultInstance()))
+                        .getHostsList(),
                 session.read(ObjectPages.segments()).getSegmentsList());
     }
 

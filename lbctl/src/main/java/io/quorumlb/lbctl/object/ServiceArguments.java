@@ -109,13 +109,15 @@ public final class ServiceArguments {
             case String text when namesPool(text, service) -> pool + text.substring(service.length());
             case MemberPath path -> new MemberPath(pool, path.member());
             case Optional<?> optional -> optional.map(present -> withPool(present, service, pool));
-            case List<?> list -> list.stream().map(item -> withPool(item, service, pool)).toList();
+            case List<?> list ->
+                list.stream().map(item -> withPool(item, service, pool)).toList();
             default -> value;
         };
     }
 
     /** Returns the listeners of a service; none if it does not exist. */
     public static List<Listener> listeners(String service, Session session) {
-        return ServiceObjects.listeners(session.queryQuietly(ObjectPages.listeners()::fetchAll).getListenersList(), service);
+        return ServiceObjects.listeners(
+                session.queryQuietly(ObjectPages.listeners()::fetchAll).getListenersList(), service);
     }
 }

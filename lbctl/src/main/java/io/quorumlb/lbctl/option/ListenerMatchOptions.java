@@ -31,8 +31,9 @@ public final class ListenerMatchOptions {
     @Option(
             names = "--port",
             paramLabel = "PORTS",
-            description = "Port, range such as 8000-8100, or all; for a service also a list such as 80,443. Not valid with --protocol any."
-                    + " With a range or all, the destination port is not translated.")
+            description =
+                    "Port, range such as 8000-8100, or all; for a service also a list such as 80,443. Not valid with --protocol any."
+                            + " With a range or all, the destination port is not translated.")
     private Optional<String> ports = Optional.empty();
 
     @Option(

@@ -69,7 +69,8 @@ public final class ForwardingText {
 
     /** Returns the reminder for a direct pool, whose members serve only after they have been set up. */
     public static String setupHint(String pool) {
-        return "each member must hold the VIPs: 'lbctl pool member-setup %s' prints the commands; a node needs none".formatted(pool);
+        return "each member must hold the VIPs: 'lbctl pool member-setup %s' prints the commands; a node needs none"
+                .formatted(pool);
     }
 
     /** Returns true if members hold the VIP and their replies bypass the nodes. */

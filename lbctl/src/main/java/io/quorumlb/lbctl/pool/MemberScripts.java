@@ -82,7 +82,8 @@ final class MemberScripts {
 
     private static List<String> directHeader(String pool, SortedSet<IpAddress> vips) {
         List<String> lines = new ArrayList<>(List.of(
-                "# Pool %s with direct server return: run this as root on every member that is not a node.".formatted(pool),
+                "# Pool %s with direct server return: run this as root on every member that is not a node."
+                        .formatted(pool),
                 "# The server must listen on the VIP or, for TCP only, on all addresses."));
         if (hasIpv4(vips)) {
             lines.add("# The sysctls come first: without them the member answers ARP and takes the VIP's traffic.");

@@ -53,7 +53,8 @@ public final class PoolCompact implements SessionCommand {
                         name,
                         CompactPoolResponse::getRevision,
                         "pool %s compacted".formatted(name),
-                        (response, page) -> page.line(session.checked().summary(describe(response), response.getRevision())));
+                        (response, page) ->
+                                page.line(session.checked().summary(describe(response), response.getRevision())));
     }
 
     private String describe(CompactPoolResponse response) {

@@ -37,7 +37,9 @@ public final class PoolMinEligible implements WriteCommand {
                 .build();
         return session.write(
                 stub -> stub.setPoolMinEligible(request),
-                (response, page) -> page.line(session.checked().summary("pool %s now needs %d eligible members to recover from empty"
-                        .formatted(pool, members), response.getRevision())));
+                (response, page) -> page.line(session.checked()
+                        .summary(
+                                "pool %s now needs %d eligible members to recover from empty".formatted(pool, members),
+                                response.getRevision())));
     }
 }

@@ -42,14 +42,16 @@ public final class PoolOverride implements WriteCommand {
                 .build();
         return session.write(
                 stub -> stub.overrideGuards(request),
-                (response, page) ->
-                        page.line(session.checked().summary("the successor of generation %d of pool %s may bypass guards %s"
-                                .formatted(
-                                        response.getOverride().getBaseGeneration(),
-                                        pool,
-                                        response.getOverride().getGuardsValueList().stream()
-                                                .map(PoolOverride::guardName)
-                                                .collect(Collectors.joining(", "))), response.getRevision())));
+                (response, page) -> page.line(session.checked()
+                        .summary(
+                                "the successor of generation %d of pool %s may bypass guards %s"
+                                        .formatted(
+                                                response.getOverride().getBaseGeneration(),
+                                                pool,
+                                                response.getOverride().getGuardsValueList().stream()
+                                                        .map(PoolOverride::guardName)
+                                                        .collect(Collectors.joining(", "))),
+                                response.getRevision())));
     }
 
     private static Guard parseGuard(String text) {

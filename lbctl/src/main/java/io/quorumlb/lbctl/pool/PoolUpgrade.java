@@ -81,8 +81,8 @@ public final class PoolUpgrade implements SessionCommand {
         if (cancel) {
             return session.write(
                     stub -> stub.upgradePool(request.setCancel(true).build()),
-                    (response, page) -> page.line(session.checked().summary("pool %s keeps its current slot table"
-                            .formatted(name), response.getRevision())));
+                    (response, page) -> page.line(session.checked()
+                            .summary("pool %s keeps its current slot table".formatted(name), response.getRevision())));
         }
         UpgradePoolRequest dryRun = request.build().toBuilder().setDryRun(true).build();
         var view = new UpgradeView(name, changeRequested);

@@ -67,16 +67,18 @@ public final class ServiceCreate implements SessionCommand {
     @Parameters(
             index = "1",
             paramLabel = "VIP:PORT",
-            description = "Unused address that clients connect to, with one or more ports, as in 192.0.2.50:80,443. One node answers ARP/NDP for a VIP inside a"
-                    + " segment; any other VIP is announced by BGP.")
+            description =
+                    "Unused address that clients connect to, with one or more ports, as in 192.0.2.50:80,443. One node answers ARP/NDP for a VIP inside a"
+                            + " segment; any other VIP is announced by BGP.")
     private String vip = "";
 
     @Parameters(
             index = "2..*",
             arity = "1..*",
             paramLabel = "MEMBER",
-            description = "A server, as [NAME=]HOST[:PORT]. A host name or node ID is resolved once, by lbctl. The name defaults"
-                    + " to the host, and the port to --member-port or the VIP's.")
+            description =
+                    "A server, as [NAME=]HOST[:PORT]. A host name or node ID is resolved once, by lbctl. The name defaults"
+                            + " to the host, and the port to --member-port or the VIP's.")
     private List<String> members = new ArrayList<>();
 
     @Option(
@@ -136,7 +138,8 @@ public final class ServiceCreate implements SessionCommand {
         Site.Builder service = request.getSiteBuilder();
         // Nodes of earlier releases do not infer the segment.
         SegmentFinder segments = SegmentFinder.read(session);
-        Optional<IpAddress> address = Optional.of(HostPort.address("VIP", service.getListeners(0).getVip()));
+        Optional<IpAddress> address =
+                Optional.of(HostPort.address("VIP", service.getListeners(0).getVip()));
         for (Member.Builder member : service.getMembersBuilderList()) {
             member.setSegment(segment.orElseGet(() ->
                     segments.find(HostPort.parse("MEMBER", member.getAddress()).address(), address)));
@@ -155,7 +158,9 @@ public final class ServiceCreate implements SessionCommand {
         } catch (InvalidServiceException e) {
             // The cluster has the same limits for names and labels, so these are rejections.
             throw new CommandFailure(
-                    e.part() == InvalidServiceException.Part.NAME || e.part() == InvalidServiceException.Part.LABELS ? ExitCode.FAILURE : ExitCode.USAGE,
+                    e.part() == InvalidServiceException.Part.NAME || e.part() == InvalidServiceException.Part.LABELS
+                            ? ExitCode.FAILURE
+                            : ExitCode.USAGE,
                     switch (e.part()) {
                         case NAME -> "rejected: name: " + e.getMessage();
                         case LABELS -> "rejected: labels: " + e.getMessage();
@@ -183,7 +188,9 @@ public final class ServiceCreate implements SessionCommand {
         Pool.Builder pool = Pool.newBuilder();
         poolOptions.applyTo(pool);
         List<Member> servers = members.stream()
-                .map(text -> ServiceTemplate.member(text).toBuilder().setSegment(segment.orElse("")).build())
+                .map(text -> ServiceTemplate.member(text).toBuilder()
+                        .setSegment(segment.orElse(""))
+                        .build())
                 .toList();
         return ServiceTemplate.of(listener.build(), ports, match.protocols(), pool.build(), servers);
     }

@@ -84,15 +84,19 @@ final class ServiceCreation {
             return plan;
         }
         if (plan.getChangesCount() > 0) {
-            
+
             throw nameInUse(plan.getChangesList().stream()
                     .map(ServiceCreation::describe)
                     .toList());
         }
         List<Listener> listeners = existingListeners();
         if (listeners.stream().map(ServicePort::of).distinct().count()
-                > request.getSite().getListenersList().stream().map(ServicePort::of).distinct().count()) {
-            throw nameInUse(List.of("it listens on " + NameList.of(listeners.stream().map(ListenerText::address).toList())));
+                > request.getSite().getListenersList().stream()
+                        .map(ServicePort::of)
+                        .distinct()
+                        .count()) {
+            throw nameInUse(List.of("it listens on "
+                    + NameList.of(listeners.stream().map(ListenerText::address).toList())));
         }
         Set<String> given =
                 request.getSite().getMembersList().stream().map(Member::getName).collect(Collectors.toSet());
@@ -164,7 +168,8 @@ final class ServiceCreation {
                                 ForwardingText.name(pool.get().getForwardingValue())));
             }
         } else if (listener.isEmpty() && pool.isEmpty()) {
-            lines.add("rejected: another service has a listener named like those of '%s'; nothing was changed".formatted(name));
+            lines.add("rejected: another service has a listener named like those of '%s'; nothing was changed"
+                    .formatted(name));
         } else {
             lines.add("rejected: %s '%s' exists already; nothing was changed"
                     .formatted(listener.isPresent() ? "listener" : "pool", name));

@@ -29,7 +29,9 @@ final class ServiceListeners {
 
     /** Returns the status of each listener of a service, in the same order; none if it does not exist. */
     static List<ServiceStatus> statuses(ListServicesResponse response, String name) {
-        List<Listener> all = response.getServicesList().stream().map(ServiceStatus::getListener).toList();
+        List<Listener> all = response.getServicesList().stream()
+                .map(ServiceStatus::getListener)
+                .toList();
         return ServiceObjects.listeners(all, name).stream()
                 .map(listener -> response.getServices(all.indexOf(listener)))
                 .toList();

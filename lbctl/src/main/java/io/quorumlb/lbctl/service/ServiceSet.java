@@ -90,7 +90,9 @@ public final class ServiceSet implements WriteCommand {
         Site all = current.getSite();
         List<Listener> listeners = ServiceListeners.of(all.getListenersList(), name);
         if (listeners.stream().map(ServicePort::of).distinct().count() > 1
-                && (memberPort.equals(Optional.of(0)) || vip.filter(text -> HostPort.parse("--vip", text).port() != 0).isPresent())) {
+                && (memberPort.equals(Optional.of(0))
+                        || vip.filter(text -> HostPort.parse("--vip", text).port() != 0)
+                                .isPresent())) {
             throw new CommandFailure(
                     ExitCode.FAILURE,
                     "rejected: service '%s' has several ports; change them with 'lbctl apply --exact', or one with 'lbctl listener set'"
@@ -136,7 +138,8 @@ public final class ServiceSet implements WriteCommand {
         }
         boolean followsTraffic = probed == 0 || probed == listeners.getFirst().getMemberPort();
         boolean setByOption = all.getPoolsList().stream()
-                .anyMatch(old -> old.getName().equals(pool.getName()) && old.getMonitor().getPort() != probed);
+                .anyMatch(old ->
+                        old.getName().equals(pool.getName()) && old.getMonitor().getPort() != probed);
         if (setByOption) {
             return;
         }

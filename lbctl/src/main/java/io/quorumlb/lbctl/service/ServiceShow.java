@@ -46,8 +46,7 @@ public final class ServiceShow implements SessionCommand {
     private ListServicesResponse read(ControlServiceBlockingStub stub) {
         ListServicesResponse all = stub.listServices(ListServicesRequest.getDefaultInstance());
         List<ServiceStatus> own = ServiceListeners.statuses(all, name);
-        ServiceStatus service = own.stream().findFirst()
-                .orElseThrow(() -> ServiceFilter.notFound(name));
+        ServiceStatus service = own.stream().findFirst().orElseThrow(() -> ServiceFilter.notFound(name));
         members = stub.listMembers(ListMembersRequest.newBuilder()
                 .setPool(service.getListener().getPool())
                 .setPageSize(MEMBERS_MAX)
@@ -57,7 +56,8 @@ public final class ServiceShow implements SessionCommand {
     }
 
     private void show(ListServicesResponse response, Page page) {
-        ServiceStatus service = ServiceListeners.worst(response.getServicesList()).orElseThrow();
+        ServiceStatus service =
+                ServiceListeners.worst(response.getServicesList()).orElseThrow();
         Listener listener = service.getListener();
         Cell state = ServicesView.state(service.getState());
         page.line(
@@ -67,7 +67,9 @@ public final class ServiceShow implements SessionCommand {
         service.getReasonsList().forEach(reason -> page.line(new Cell("  " + reason, state.tone())));
         page.line("address: %s, %s"
                 .formatted(
-                        response.getServicesList().stream().map(one -> ListenerText.address(one.getListener())).collect(Collectors.joining(" and ")),
+                        response.getServicesList().stream()
+                                .map(one -> ListenerText.address(one.getListener()))
+                                .collect(Collectors.joining(" and ")),
                         service.getVipOwned()
                                 ? "owned by " + (service.getVipOwner().isEmpty() ? "no node" : service.getVipOwner())
                                 : "announced over BGP by %d of %d nodes"

@@ -111,7 +111,10 @@ public final class Waits {
 
     /** Waits until the pools have no removed member that waits for its replacement, and reports those that remain. */
     public ExitCode awaitReplaced(List<String> pools, long revision) {
-        var request = ListGuardHoldsRequest.newBuilder().addAllPools(pools).setRevision(revision).build();
+        var request = ListGuardHoldsRequest.newBuilder()
+                .addAllPools(pools)
+                .setRevision(revision)
+                .build();
         Set<String> reported = new HashSet<>();
         var last = pollUntil(WAIT_DEFAULT.plus(extraTime), stub -> stub.listGuardHolds(request), response -> {
             for (GuardHold pending : response.getReplacementsList()) {

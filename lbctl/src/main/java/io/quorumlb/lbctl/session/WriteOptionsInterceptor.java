@@ -18,10 +18,7 @@ record WriteOptionsInterceptor(UnaryOperator<WriteOptions> edit) implements Clie
             @Override
             @SuppressWarnings("unchecked") // A message's builder builds the same type.
             public void sendMessage(Q request) {
-                super.sendMessage(
-                        request instanceof Message message
-                                ? (Q) withOptions(message)
-                                : request);
+                super.sendMessage(request instanceof Message message ? (Q) withOptions(message) : request);
             }
         };
     }
@@ -30,9 +27,7 @@ record WriteOptionsInterceptor(UnaryOperator<WriteOptions> edit) implements Clie
         return MessageFields.find(request, "options")
                 .map(field -> request.getField(field) instanceof WriteOptions options
                         ? request.toBuilder()
-                                .setField(
-                                        field,
-                                        edit.apply(options))
+                                .setField(field, edit.apply(options))
                                 .build()
                         : request)
                 .orElse(request);

@@ -85,7 +85,9 @@ final class MemberHosts {
     }
 
     MacAddress mac(int host) {
-        return host <= nodeHosts ? SimTopology.ownMac(new NodeId("n" + host), "p2") : new MacAddress(0x0200_0000_be00L + host + macs[host] * 0x1_0000L);
+        return host <= nodeHosts
+                ? SimTopology.ownMac(new NodeId("n" + host), "p2")
+                : new MacAddress(0x0200_0000_be00L + host + macs[host] * 0x1_0000L);
     }
 
     /** Another machine takes the host's address over. */

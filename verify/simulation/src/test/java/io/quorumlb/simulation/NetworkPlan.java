@@ -20,7 +20,8 @@ record NetworkPlan(
         boolean routedHosts,
         List<Forwarding> modes,
         int connectionRate,
-        boolean witness, int nodeHosts) {
+        boolean witness,
+        int nodeHosts) {
     /** Dedicated links, BGP and NAT: the only plan that every feature level supports. */
     static final NetworkPlan DEDICATED_NAT = new NetworkPlan(false, false, false, List.of(Forwarding.NAT), 0);
 

@@ -20,10 +20,11 @@ class NodeMembersTest {
     @Test
     @Tag("long")
     void replacementsKeepTheInvariantsInOtherModesToo() {
-        RunSummary.require(new Workload(Profile.CONNECTIONS).from(WorldSettings.FIRST_SEED_WITH_REPLACEMENTS + 1, 9, 3));
+        RunSummary.require(
+                new Workload(Profile.CONNECTIONS).from(WorldSettings.FIRST_SEED_WITH_REPLACEMENTS + 1, 9, 3));
     }
 
-@Test
+    @Test
     @Tag("long")
     void invariantsHoldInMoreWorlds() {
         RunSummary.require(NODE_MEMBERS.from(4, 15, 3));

@@ -50,7 +50,8 @@ final class PacketCorpus {
                         packet.address(Field.TUN_DST), packet.destinationPort(), mac, Forwarding.TUNNEL));
             }
             if (packet.destination().equals(request.destination())) {
-                return world.lan.nodeAt(departure.port(), mac)
+                return world.lan
+                        .nodeAt(departure.port(), mac)
                         .filter(_ -> packet.get(Field.IP_TTL) == BalancedPackets.TTL)
                         .map(node -> SimTopology.number(node.id))
                         .or(() -> Optional.of(SimTopology.host(mac)))

@@ -123,7 +123,7 @@ final class PlannedChanges {
                     new Command.DeleteMember(pool.name(), name, Command.DeleteMember.Departure.WHEN_REPLACED),
                     world.topology.createMember(pool.name(), (int) dice.between(1, WorldSettings.HOSTS_MAX), 1)));
         }
-return switch (dice.below(16)) {
+        return switch (dice.below(16)) {
             case 0, 1, 2, 3 -> Command.setMemberAdmin(pool.name(), name, AdminState.DRAINED);
             case 4, 5, 6, 7 -> Command.setMemberAdmin(pool.name(), name, AdminState.ENABLED);
             case 8, 9, 10 -> Command.setMemberWeight(pool.name(), name, dice.below(5));

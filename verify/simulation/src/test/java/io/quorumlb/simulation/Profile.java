@@ -43,7 +43,8 @@ enum Profile {
     List<Minimum> minimums() {
         return switch (this) {
             case ANY, CHECKS, WITNESS, LARGE -> general();
-            case CONNECTIONS, NODE_MEMBERS -> List.of(
+            case CONNECTIONS, NODE_MEMBERS ->
+                List.of(
                         new ConnectionShare(67),
                         new PerRun(Measure.CONNECTIONS, 120),
                         new PerRun(Measure.THROUGH_FAULT, 50),

@@ -1,8 +1,8 @@
 package io.quorumlb.simulation;
 
-import io.quorumlb.net.BalancedPackets;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.BalancedPackets;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.flow.Field;
@@ -71,7 +71,8 @@ final class SimConnection {
             case DIRECT -> keepsSource && keepsDestination;
             case TUNNEL -> keepsSource && keepsDestination && isOwnSource(first.address(Field.TUN_SRC));
         };
-        boolean onNode = world.lan.nodeAt(opened.get().port(), first.destinationMac()).isPresent();
+        boolean onNode =
+                world.lan.nodeAt(opened.get().port(), first.destinationMac()).isPresent();
         if (!translated || first.get(Field.IP_TTL) != (onNode ? BalancedPackets.TTL : syn.get(Field.IP_TTL) - 1)) {
             return Optional.of("with %s the SYN %s leaves as %s".formatted(mode, syn, first));
         }

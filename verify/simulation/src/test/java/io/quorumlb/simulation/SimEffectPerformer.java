@@ -1,6 +1,5 @@
 package io.quorumlb.simulation;
 
-import java.util.SortedSet;
 import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
@@ -30,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -306,7 +306,9 @@ final class SimEffectPerformer {
             }
             neighbours.put(network, known);
             if (topology.attachment(network).shared()) {
-                shared.put(network, new SharedLinkView(node.ovs.redirected(), true, "", "", own.addresses(), node.ovs.local(), ""));
+                shared.put(
+                        network,
+                        new SharedLinkView(node.ovs.redirected(), true, "", "", own.addresses(), node.ovs.local(), ""));
             }
         }
         return new NetworkView(interfaces, neighbours).withSharedLinks(shared);

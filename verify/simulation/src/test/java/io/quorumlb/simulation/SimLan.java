@@ -226,7 +226,7 @@ final class SimLan {
                 .filter(node -> !node.ovs.deliversToHost(departure.packet()));
     }
 
-/** Returns the node with the MAC address on the network that a port leads to. */
+    /** Returns the node with the MAC address on the network that a port leads to. */
     Optional<SimNode> nodeAt(int port, MacAddress mac) {
         return SimTopology.networkAt(port)
                 .flatMap(network -> world.find(new NodeId("n" + (mac.value() & 0xff)))

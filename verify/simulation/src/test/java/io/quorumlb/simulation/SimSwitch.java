@@ -1,11 +1,11 @@
 package io.quorumlb.simulation;
 
-import io.quorumlb.net.BalancedPackets;
-import io.quorumlb.node.core.network.state.LocalDelivery;
 import io.quorumlb.maglev.SlotFunction;
+import io.quorumlb.net.BalancedPackets;
 import io.quorumlb.net.ClientRateTag;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.network.state.LocalDelivery;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.ovs.connection.StoredEntry;

@@ -66,7 +66,7 @@ final class SimVipProbe {
                 .filter(out ->
                         isForMember(out.packet()) && out.packet().destination().equals(vip.address()))
                 .filter(out -> world.lan.nextSwitch(out).isEmpty())
-.flatMap(this::reply)
+                .flatMap(this::reply)
                 .filter(back -> back.port() == PORT.number()
                         && back.packet().source().equals(vip.standIn())
                         && back.packet().destination().equals(host))

@@ -148,7 +148,7 @@ record WorldSettings(
         return network.nodeHosts() > 0 || seed >= FIRST_SEED_WITH_REPLACEMENTS;
     }
 
-/** Returns the pool's initial setting.  */
+    /** Returns the pool's initial setting.  */
     OnFailure onFailure() {
         return new SeededRandom(seed).fork("on failure").percent(60) ? OnFailure.DRAIN : OnFailure.RESET;
     }
@@ -234,7 +234,7 @@ record WorldSettings(
                 .on(new NetworkPlan(true, seed % 4 != 0, false, List.of(Forwarding.DIRECT), 0, seed % 3 == 0, 2));
     }
 
-/** Returns a usual world in which crashes lose unsynced writes. The bound for write load assumes no disk delay. */
+    /** Returns a usual world in which crashes lose unsynced writes. The bound for write load assumes no disk delay. */
     static WorldSettings withPowerLosses(long seed, int nodes) {
         WorldSettings usual = drawn(seed, nodes);
         return new WorldSettings(

@@ -51,7 +51,8 @@ class TunnelRulesTest {
     void tunnelKeepsPortsAndEndsAtNoNode() {
         network.assertRejected(
                 listener("tls", "far", "192.0.2.50", 443), "listener.port", "tunnel cannot change ports");
-        network.assertRejected(member("far", "n1", "192.0.2.11", 80), "member.address", "tunnel pool needs the VIP");
+        network.assertRejected(
+                member("far", "n1", "192.0.2.11", 80), "member.address", "cannot be a member of a tunnel pool");
     }
 
     @Test

@@ -68,10 +68,13 @@ class ServiceHealthEvaluatorTest {
         assertEquals(List.of(), web().reasons());
 
         step(new RunAction.Drain(1));
-        assertEquals(List.of("be1 has its turn in run a; see 'lbctl member list web'", "1 drained: be1"), web().reasons());
+        assertEquals(
+                List.of("be1 has its turn in run a; see 'lbctl member list web'", "1 drained: be1"), web().reasons());
 
         step(new RunAction.Stop());
-        assertEquals(List.of("be1 was left drained by run a; see 'lbctl member list web'", "1 drained: be1"), web().reasons());
+        assertEquals(
+                List.of("be1 was left drained by run a; see 'lbctl member list web'", "1 drained: be1"),
+                web().reasons());
         assertEquals(State.SERVING, web().state());
     }
 
@@ -160,7 +163,9 @@ class ServiceHealthEvaluatorTest {
         assertEquals(State.SERVING, web().state());
         assertEquals(List.of(1, 1), List.of(web().serving(), web().desired()));
         assertEquals(
-                List.of("be4 is drained or held down but still receives traffic; see 'lbctl pool plan web'", "3 drained: be1, be2, be3"),
+                List.of(
+                        "be4 is drained or held down but still receives traffic; see 'lbctl pool plan web'",
+                        "3 drained: be1, be2, be3"),
                 web().reasons());
     }
 }

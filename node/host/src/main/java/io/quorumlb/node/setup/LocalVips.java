@@ -54,7 +54,8 @@ public final class LocalVips {
             try {
                 Sysctls.write(ConntrackSysctl.ROOT, key, value);
             } catch (IOException e) {
-                throw new IOException("cannot set %s=%d (%s); set it yourself".formatted(key, value, e.getMessage()), e);
+                throw new IOException(
+                        "cannot set %s=%d (%s); set it yourself".formatted(key, value, e.getMessage()), e);
             }
         }
     }
@@ -150,7 +151,8 @@ public final class LocalVips {
 
     private Saved load() throws IOException {
         var saved = new Saved(new TreeSet<>(), new EnumMap<>(ArpSetting.class));
-        for (String line : Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1) : List.<String>of()) {
+        for (String line :
+                Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1) : List.<String>of()) {
             try {
                 parse(line.strip(), saved);
             } catch (IllegalArgumentException _) {

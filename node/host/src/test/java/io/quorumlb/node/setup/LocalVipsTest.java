@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.linux.network.LoopbackVips;
 import io.quorumlb.linux.network.InterfaceAddresses;
+import io.quorumlb.linux.network.LoopbackVips;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.testing.Namespace;
 import java.io.IOException;
@@ -46,11 +46,17 @@ class LocalVipsTest {
     }
 
     private static void setArp(Namespace host, int ignore, int announce) {
-        host.run("sysctl", "-qw", "net.ipv4.conf.all.arp_ignore=" + ignore, "net.ipv4.conf.all.arp_announce=" + announce);
+        host.run(
+                "sysctl",
+                "-qw",
+                "net.ipv4.conf.all.arp_ignore=" + ignore,
+                "net.ipv4.conf.all.arp_announce=" + announce);
     }
 
     private static List<String> arp(Namespace host) {
-        return host.run("sysctl", "-n", "net.ipv4.conf.all.arp_ignore", "net.ipv4.conf.all.arp_announce").lines().toList();
+        return host.run("sysctl", "-n", "net.ipv4.conf.all.arp_ignore", "net.ipv4.conf.all.arp_announce")
+                .lines()
+                .toList();
     }
 
     private void set(Namespace on, IpAddress... vips) {

@@ -1,9 +1,9 @@
 package io.quorumlb.node.cli;
 
-import io.quorumlb.node.setup.LocalVips;
 import io.quorumlb.node.config.ConfigurationException;
 import io.quorumlb.node.config.ConfigurationFile;
 import io.quorumlb.node.config.NodeConfiguration;
+import io.quorumlb.node.setup.LocalVips;
 import io.quorumlb.node.setup.NetworkSetup;
 import io.quorumlb.node.setup.SavedRuleset;
 import io.quorumlb.node.setup.WitnessUnit;
@@ -41,7 +41,8 @@ final class SetupCommand implements NodeCommand {
 
     @Option(
             names = "--vips",
-            description = "Only restore the VIPs that servers on this host may bind. The quorumlb-vips unit does so early at boot.")
+            description =
+                    "Only restore the VIPs that servers on this host may bind. The quorumlb-vips unit does so early at boot.")
     private boolean vips;
 
     @Override
@@ -52,7 +53,7 @@ final class SetupCommand implements NodeCommand {
         if (vips && (check || undo)) {
             throw new IllegalArgumentException("--vips cannot be combined with --check or --undo");
         }
-PrintStream out = environment.out();
+        PrintStream out = environment.out();
         NodeConfiguration configuration = ConfigurationFile.load(file);
         var localVips = new LocalVips(environment.resolve(configuration.data()));
         if (vips) {
@@ -60,7 +61,7 @@ PrintStream out = environment.out();
             out.printf("VIPs for the servers on this host: %s%n", localVips.saved());
             return ExitCode.OK;
         }
-if (configuration.isWitness()) {
+        if (configuration.isWitness()) {
             return setUpWitness(out);
         }
         if (!check && SystemHost.isRunByUnit(file) && WitnessUnit.SYSTEM.remove()) {

@@ -178,7 +178,8 @@ final class Forwarder {
             throws IOException, InterruptedException, RaftStartException {
         List<String> interfaces =
                 settings.attachments().stream().map(Attachment::interfaceName).toList();
-        var kernel = new KernelNetwork(interfaces, configuration.sharedLinks(), configuration.data(), limits::onGroupRejected, contested);
+        var kernel = new KernelNetwork(
+                interfaces, configuration.sharedLinks(), configuration.data(), limits::onGroupRejected, contested);
         try (kernel;
                 var meters = controller
                         .meters(

@@ -59,7 +59,7 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>>, AutoClosea
     private final SortedSet<String> interfaces;
     private final SharedLinkFilters filters;
     private final LocalVipKeeper localVips;
-private final NetworkChanges changes;
+    private final NetworkChanges changes;
     private final Runnable onGroupRejected;
     private final ConntrackHeadroom headroom = new ConntrackHeadroom();
     /** The permanent neighbour entries that this process wrote on shared interfaces. */
@@ -79,17 +79,18 @@ private final NetworkChanges changes;
      * @param interfaces the node's interface names; the interfaces need not exist yet
      * @param shared the links among them that the host keeps
      * @param data the node's data directory; used only with shared links
-* @param onGroupRejected called when the kernel has no memory for another multicast group
+     * @param onGroupRejected called when the kernel has no memory for another multicast group
      * @param contested counts the losses of tc filters
      */
     KernelNetwork(
             Collection<String> interfaces,
-            List<SharedLink> shared, Path data,
+            List<SharedLink> shared,
+            Path data,
             Runnable onGroupRejected,
             ContestedSettings contested) {
         this.onGroupRejected = onGroupRejected;
         this.localVips = new LocalVipKeeper(data);
-this.filters = new SharedLinkFilters(shared, localVips, this::onJoinError, contested);
+        this.filters = new SharedLinkFilters(shared, localVips, this::onJoinError, contested);
         this.interfaces = Collections.unmodifiableSortedSet(new TreeSet<>(interfaces));
         List<String> followed = new ArrayList<>(interfaces);
         shared.forEach(link -> followed.addAll(List.of(link.hostEnd(), link.switchEnd())));
@@ -112,7 +113,7 @@ this.filters = new SharedLinkFilters(shared, localVips, this::onJoinError, conte
             if (localVips.leaksArp()) {
                 changes.mark(Part.HOST_ADDRESSES);
             }
-last = read(changes.take());
+            last = read(changes.take());
             complete = true;
             logReadState("");
             return Optional.of(last);

@@ -1,12 +1,12 @@
 package io.quorumlb.node.runtime;
 
-import io.quorumlb.node.core.network.state.LocalDelivery;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.network.InterfaceAddresses;
 import io.quorumlb.linux.redirect.AddressFilters;
 import io.quorumlb.linux.redirect.SharedInterface;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.contest.ContestedSettings;
+import io.quorumlb.node.core.network.state.LocalDelivery;
 import io.quorumlb.node.core.network.state.SharedLinkView;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.setup.SharedLink;
@@ -43,7 +43,11 @@ final class SharedLinkFilters {
      * @param onError receives the error of each change that fails
      * @param contested counts the losses of filters
      */
-    SharedLinkFilters(List<SharedLink> links, LocalVipKeeper localVips, Consumer<LinuxException> onError, ContestedSettings contested) {
+    SharedLinkFilters(
+            List<SharedLink> links,
+            LocalVipKeeper localVips,
+            Consumer<LinuxException> onError,
+            ContestedSettings contested) {
         this.localVips = localVips;
         this.onError = onError;
         this.contested = contested;
@@ -76,14 +80,16 @@ final class SharedLinkFilters {
                 contested.countRepair("the tc filters of " + device.name(), "some were missing");
             }
             LocalVipKeeper.State local = localVips.read();
-views.put(
+            views.put(
                     device.name(),
                     new SharedLinkView(
                             found.addresses(),
                             found.exact(),
                             found.problem(),
                             errors.getOrDefault(device.name(), ""),
-                            hostAddresses(), new LocalDelivery(local.vips(), filters.senders()), local.problem()));
+                            hostAddresses(),
+                            new LocalDelivery(local.vips(), filters.senders()),
+                            local.problem()));
         }
         return views;
     }
@@ -107,7 +113,8 @@ views.put(
                 localVips.set(desired.local().vips());
                 try {
                     AddressFilters filters = known.remove(device.name());
-                    if (filters == null || !filters.senders().equals(desired.local().senders())) {
+                    if (filters == null
+                            || !filters.senders().equals(desired.local().senders())) {
                         // First, or the redirects would take the balanced packets of a host that has just booted.
                         device.deliverFrom(desired.local().senders());
                         device.redirect(desired.addresses());

@@ -32,7 +32,9 @@ class OpenApiConformanceTest {
             Map.entry("ChangeMembers", "'selector': {'hosts': ['10.20.0.2']}, 'drain': {}, 'dryRun': true"),
             Map.entry("CreateSegment", "'segment': {'name': 'p3', 'prefix': '10.30.0.0/24', 'labels': {'a': 'b'}}"),
             Map.entry("DeleteCascade", "'kind': 'OBJECT_KIND_POOL', 'name': 'web', 'dryRun': true"),
-            Map.entry("CreateService", "'service': {'name': 'mail', 'vip': '10.99.0.77:25,587', 'pool': {'forwarding': 'FORWARDING_NAT', 'onFailure': 'ON_FAILURE_RESET'}}, 'dryRun': true"),
+            Map.entry(
+                    "CreateService",
+                    "'service': {'name': 'mail', 'vip': '10.99.0.77:25,587', 'pool': {'forwarding': 'FORWARDING_NAT', 'onFailure': 'ON_FAILURE_RESET'}}, 'dryRun': true"),
             Map.entry("DeleteService", "'name': 'web', 'dryRun': true"),
             Map.entry("DiffGenerations", "'pool': 'web', 'from': '1'"),
             Map.entry("ExplainMember", BE1),

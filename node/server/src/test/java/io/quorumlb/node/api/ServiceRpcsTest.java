@@ -38,8 +38,12 @@ class ServiceRpcsTest {
     void createSegment() throws InterruptedException {
         var _ = cluster.node.commit(new Command.SetFeatureLevel(4));
         assertTrue(cluster.node.watch.await(
-                state -> state.cluster().featureLevel() == 4 && state.network().view().isPresent(), Duration.ofSeconds(60)));
-        call("CreateSegment", "segment {name: 'p2' prefix: '10.20.0.0/24' gateways {node: 'n1' address: '10.20.0.241'}}");
+                state -> state.cluster().featureLevel() == 4
+                        && state.network().view().isPresent(),
+                Duration.ofSeconds(60)));
+        call(
+                "CreateSegment",
+                "segment {name: 'p2' prefix: '10.20.0.0/24' gateways {node: 'n1' address: '10.20.0.241'}}");
     }
 
     @AfterEach
@@ -56,7 +60,10 @@ class ServiceRpcsTest {
     }
 
     private List<String> listeners() {
-        return cluster.exported().getListenersList().stream().map(one -> one.getName() + ":" + one.getPort()).sorted().toList();
+        return cluster.exported().getListenersList().stream()
+                .map(one -> one.getName() + ":" + one.getPort())
+                .sorted()
+                .toList();
     }
 
     private List<String> update(String ports) {
@@ -88,7 +95,9 @@ class ServiceRpcsTest {
     @Test
     void dryRunWarnsAndCommitsNothing() {
         String check = " pool {monitor {headers {key: 'Authorization' value: 'Bearer ${TOKEN}'}}}";
-        String warnings = ApiCalls.field(call("CreateService", web("443", MEMBER + check) + " dry_run: true"), "warnings").toString();
+        String warnings = ApiCalls.field(
+                        call("CreateService", web("443", MEMBER + check) + " dry_run: true"), "warnings")
+                .toString();
         assertTrue(warnings.contains("unexpanded") && warnings.contains("plain HTTP to port 443"), warnings);
         assertEquals(List.of(), listeners());
     }
@@ -127,7 +136,8 @@ class ServiceRpcsTest {
         for (MatchResult example : examples) {
             var command = new ProcessBuilder("bash", "-c", example.group(1));
             command.environment().put("API", "127.0.0.3:" + cluster.node.server.apiPort());
-            ClientDocExamplesTest.assertContains(example.group(2), ClientDocExamplesTest.succeeded(command), example.group(1));
+            ClientDocExamplesTest.assertContains(
+                    example.group(2), ClientDocExamplesTest.succeeded(command), example.group(1));
         }
     }
 }

@@ -1,33 +1,33 @@
 package io.quorumlb.node.runtime;
 
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.stream.LongStream;
-import java.nio.file.Path;
-import io.quorumlb.net.MacAddress;
-import io.quorumlb.node.core.network.state.LocalDelivery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.linux.redirect.SharedInterface;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.contest.ContestedSettings;
+import io.quorumlb.node.core.network.state.LocalDelivery;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.network.state.SharedLinkView;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.setup.SharedLink;
 import io.quorumlb.testing.Namespace;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,7 +50,7 @@ class SharedLinkFiltersTest {
         kernel = new KernelNetwork(List.of("eth0"), List.of(link), data, () -> {}, contested);
     }
 
-@BeforeEach
+    @BeforeEach
     void redirectManyAddresses() {
         host.ip("link", "add", "eth0", "up", "type", "veth", "peer", "name", "wire");
         assertEquals(redirect(1), read().redirected());
@@ -73,7 +73,8 @@ class SharedLinkFiltersTest {
     /** Makes the host a member, and requires that its VIP stays redirected. */
     private void deliver(long... senders) {
         SortedSet<IpAddress> vips = new TreeSet<>(List.of(IpAddress.parse("192.0.2.50")));
-        var local = new LocalDelivery(vips, LongStream.of(senders).mapToObj(MacAddress::new).collect(Collectors.toCollection(TreeSet::new)));
+        var local = new LocalDelivery(
+                vips, LongStream.of(senders).mapToObj(MacAddress::new).collect(Collectors.toCollection(TreeSet::new)));
         var _ = host.call(() -> {
             kernel.redirect(new NodeEffect.RedirectAddresses("eth0", vips, local));
             return local;
@@ -99,7 +100,7 @@ class SharedLinkFiltersTest {
         assertEquals(LocalDelivery.NONE, read().local());
     }
 
-private NetworkView view() {
+    private NetworkView view() {
         return host.call(kernel::get).orElseThrow();
     }
 

@@ -62,7 +62,8 @@ public final class HostNames {
             Optional<HostAndPort> named = named(member.getAddress());
             try {
                 if (named.isPresent()) {
-                    IpAddress address = hostOrNode(named.get(), Optional.ofNullable(families.get(member.getPool())), member, site);
+                    IpAddress address =
+                            hostOrNode(named.get(), Optional.ofNullable(families.get(member.getPool())), member, site);
                     result.getMembersBuilder(index)
                             .setAddress(new HostAndPort(
                                             address.toString(), named.get().port())

@@ -100,7 +100,8 @@ public final class ManifestReader {
             reader.errors.throwIfFull();
         });
         reader.errors.throwIfAny();
-        return reader.services.request()
+        return reader.services
+                .request()
                 .setSite(site)
                 .addAllReplaceableMembers(HostNames.namedMembers(written))
                 .build();

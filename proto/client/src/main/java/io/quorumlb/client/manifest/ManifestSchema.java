@@ -114,7 +114,9 @@ public final class ManifestSchema {
                                         .formatted(
                                                 stringForm("%1$s(?: *, *%1$s)*".formatted(protocol)),
                                                 stringForm(protocol))),
-                        Map.entry(ServiceKeys.PORTS, "{\"type\": [\"array\", \"string\", \"integer\", \"null\"], \"items\": {\"type\": [\"string\", \"integer\"]}}"),
+                        Map.entry(
+                                ServiceKeys.PORTS,
+                                "{\"type\": [\"array\", \"string\", \"integer\", \"null\"], \"items\": {\"type\": [\"string\", \"integer\"]}}"),
                         Map.entry(ServiceKeys.SEGMENT, TEXT)));
         define("ServiceMember", ServiceKeys.MEMBER, List.of());
         definitions.put("Secret", SECRET);
@@ -145,7 +147,8 @@ public final class ManifestSchema {
             String type = type(key);
             if (self.startsWith("#/$defs/Service")) {
                 if (ServiceKeys.FILTERS.containsKey(key.field())) {
-                    type = "{\"anyOf\": [%s, {\"type\": \"array\", \"items\": {\"type\": \"string\"}}]}".formatted(type);
+                    type = "{\"anyOf\": [%s, {\"type\": \"array\", \"items\": {\"type\": \"string\"}}]}"
+                            .formatted(type);
                 }
                 description = ServiceKeys.DESCRIPTIONS.getOrDefault(key.field().getFullName(), description);
             }

@@ -249,7 +249,10 @@ final class MessageReader {
                 } else if (value instanceof Mapping reference && field.equals(SecretReader.STEPS)) {
                     secrets.step(reference, at).ifPresent(this::store);
                 } else if (value instanceof Sequence && ServiceKeys.FILTERS.containsKey(field)) {
-                    errors.add(value.line(), at, "only a service takes networks here: define them under prefixLists, and give that name");
+                    errors.add(
+                            value.line(),
+                            at,
+                            "only a service takes networks here: define them under prefixLists, and give that name");
                 } else if (!(value instanceof Scalar scalar)) {
                     rejectCollection(value, at);
                 } else if (key.syntax() == ManifestKey.Syntax.JSON) {

@@ -130,7 +130,9 @@ public final class MinimalManifest {
         return Stream.concat(
                         Stream.of(all),
                         Stream.of(Set.of(name, name + ServiceDefinition.UDP_SUFFIX), Set.of(name))
-                                .map(names -> all.stream().filter(listener -> names.contains(listener.getName())).toList()))
+                                .map(names -> all.stream()
+                                        .filter(listener -> names.contains(listener.getName()))
+                                        .toList()))
                 .filter(listeners -> !listeners.isEmpty())
                 .toList();
     }
@@ -138,6 +140,7 @@ public final class MinimalManifest {
     private static boolean takesOtherName(ServiceTemplate service, List<Listener> own, Set<String> names) {
         return service.expand().getListenersList().stream()
                 .map(Listener::getName)
-                .anyMatch(name -> names.contains(name) && own.stream().noneMatch(one -> one.getName().equals(name)));
+                .anyMatch(name -> names.contains(name)
+                        && own.stream().noneMatch(one -> one.getName().equals(name)));
     }
 }

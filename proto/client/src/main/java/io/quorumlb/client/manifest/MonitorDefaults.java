@@ -5,7 +5,6 @@ import io.quorumlb.service.DefaultMonitor;
 
 /** The defaults of a new health monitor. Clients send them, because nodes before release 0.3 fill in none. */
 public final class MonitorDefaults {
-    
 
     private MonitorDefaults() {}
 

@@ -82,7 +82,8 @@ final class SecretReader {
     Optional<String> step(Mapping reference, String path) {
         return reporting(reference, path, () -> {
             for (YamlNode.Entry entry : reference.entries()) {
-                if (entry.key() instanceof Scalar key && List.of("send", "expect").contains(key.value())) {
+                if (entry.key() instanceof Scalar key
+                        && List.of("send", "expect").contains(key.value())) {
                     if (reference.entries().size() == 1 && entry.value() instanceof Scalar text) {
                         return key.value() + " " + text.value();
                     }
@@ -105,7 +106,8 @@ final class SecretReader {
         expanded += placeholders * secret.length();
         if (expanded > EXPANDED_MAX) {
             throw new IllegalArgumentException(
-                    "with every {} filled in, the secrets exceed %d MiB: use fewer or shorter ones".formatted(EXPANDED_MAX >> 20));
+                    "with every {} filled in, the secrets exceed %d MiB: use fewer or shorter ones"
+                            .formatted(EXPANDED_MAX >> 20));
         }
         return format.replace(PLACEHOLDER, secret);
     }

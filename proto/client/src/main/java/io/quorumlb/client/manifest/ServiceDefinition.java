@@ -43,7 +43,8 @@ public record ServiceDefinition(Listener listener, List<Protocol> protocols, Poo
      */
     public Site expand() {
         try {
-            return ServiceTemplate.of(listener, List.of(), protocols, pool, members).expand();
+            return ServiceTemplate.of(listener, List.of(), protocols, pool, members)
+                    .expand();
         } catch (InvalidServiceException e) {
             throw new ServiceException(e);
         }

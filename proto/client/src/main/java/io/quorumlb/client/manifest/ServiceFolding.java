@@ -29,7 +29,8 @@ final class ServiceFolding {
      * @param listeners sorted by port, TCP first
      */
     static Optional<ServiceTemplate> fold(Pool pool, List<Member> members, List<Listener> listeners) {
-        List<ServicePort> ports = listeners.stream().map(ServicePort::of).distinct().toList();
+        List<ServicePort> ports =
+                listeners.stream().map(ServicePort::of).distinct().toList();
         boolean untranslated = ports.size() > 1
                 && listeners.stream().allMatch(one -> one.getPortLast() != 0 || one.getMemberPort() == one.getPort());
         Listener listener = listeners.getFirst().toBuilder()
@@ -44,7 +45,8 @@ final class ServiceFolding {
         var bare = new ServiceTemplate(listener, ports, protocols, pool, List.of());
         IntPredicate implied = port -> untranslated
                 || (port == bare.defaultMemberPort() && (ports.size() == 1 || listener.getMemberPort() != 0));
-        var service = new ServiceTemplate(listener, ports, protocols, foldPool(bare), foldMembers(bare, members, implied));
+        var service =
+                new ServiceTemplate(listener, ports, protocols, foldPool(bare), foldMembers(bare, members, implied));
         Site objects = Site.newBuilder()
                 .addPools(pool)
                 .addAllMembers(members)

@@ -47,8 +47,12 @@ final class ServiceKeys {
                     "Each is [NAME=]HOST[:PORT], or an object with a member's keys. Required unless dns is set; may be []."),
             Map.entry(SEGMENT, "The segment of the members that name none. Default: as for a member."),
             Map.entry("quorumlb.v1.Listener.labels", "The labels of the listener, the pool and every member."),
-            Map.entry("quorumlb.v1.Listener.allow_list", "The name of a prefix list, or a list of networks, which defines the prefix list NAME-allow."),
-            Map.entry("quorumlb.v1.Listener.deny_list", "The name of a prefix list, or a list of networks, which defines the prefix list NAME-deny."),
+            Map.entry(
+                    "quorumlb.v1.Listener.allow_list",
+                    "The name of a prefix list, or a list of networks, which defines the prefix list NAME-allow."),
+            Map.entry(
+                    "quorumlb.v1.Listener.deny_list",
+                    "The name of a prefix list, or a list of networks, which defines the prefix list NAME-deny."),
             Map.entry("quorumlb.v1.Pool.forwarding", "The forwarding mode. Default: source-nat."),
             Map.entry(
                     "quorumlb.v1.Pool.on_failure",

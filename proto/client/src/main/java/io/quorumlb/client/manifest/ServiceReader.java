@@ -91,21 +91,25 @@ final class ServiceReader {
     private static long countObjects(YamlNode service) {
         return switch (service) {
             case Scalar _ -> 0;
-            case Sequence merged -> merged.items().stream().mapToLong(ServiceReader::countObjects).sum();
-            case Mapping mapping -> mapping.entries().stream()
-                    .mapToLong(entry -> switch (entry.key() instanceof Scalar key ? key.value() : "") {
-                        case "<<" -> countObjects(entry.value());
-                        case ServiceKeys.MEMBERS, ServiceKeys.PORTS, "vip" -> countItems(entry.value());
-                        default -> 0;
-                    })
-                    .sum();
+            case Sequence merged ->
+                merged.items().stream().mapToLong(ServiceReader::countObjects).sum();
+            case Mapping mapping ->
+                mapping.entries().stream()
+                        .mapToLong(entry -> switch (entry.key() instanceof Scalar key ? key.value() : "") {
+                            case "<<" -> countObjects(entry.value());
+                            case ServiceKeys.MEMBERS, ServiceKeys.PORTS, "vip" -> countItems(entry.value());
+                            default -> 0;
+                        })
+                        .sum();
         };
     }
 
     private static long countItems(YamlNode value) {
         return switch (value) {
-            case Scalar text -> 1 + text.value().chars().filter(letter -> letter == ',').count();
-            case Sequence list -> list.items().stream().mapToLong(ServiceReader::countItems).sum();
+            case Scalar text ->
+                1 + text.value().chars().filter(letter -> letter == ',').count();
+            case Sequence list ->
+                list.items().stream().mapToLong(ServiceReader::countItems).sum();
             case Mapping _ -> 1;
         };
     }
@@ -119,7 +123,9 @@ final class ServiceReader {
         Set<String> seen = new HashSet<>();
         List<Entry> named = new ArrayList<>();
         for (Entry entry : entries) {
-            String suffix = ServiceKeys.FILTERS.get(Objects.requireNonNull(LISTENER_SPELLINGS.get(entry.key().value())).field());
+            String suffix = ServiceKeys.FILTERS.get(
+                    Objects.requireNonNull(LISTENER_SPELLINGS.get(entry.key().value()))
+                            .field());
             boolean effective = suffix != null && seen.add(suffix);
             if (suffix != null && entry.value() instanceof Sequence networks) {
                 named.add(new Entry(entry.key(), new Scalar(service + suffix, false, networks.line()), entry.source()));
@@ -140,7 +146,8 @@ final class ServiceReader {
         Listener.Builder listener = Listener.newBuilder();
         Pool.Builder pool = Pool.newBuilder();
         Map<String, Entry> filters = new TreeMap<>();
-        Map<String, Integer> lines = new HashMap<>(messages.fields(listener, nameFilters(only(entries, LISTENER_KEYS), filters), path));
+        Map<String, Integer> lines =
+                new HashMap<>(messages.fields(listener, nameFilters(only(entries, LISTENER_KEYS), filters), path));
         lines.putAll(messages.fields(pool, only(entries, POOL_KEYS), path));
         only(entries, Set.copyOf(ServiceKeys.OWN))
                 .forEach(entry ->
@@ -164,10 +171,12 @@ final class ServiceReader {
             errors.add(mapping.line(), path, "members is missing: list the servers, set dns, or write 'members: []'");
         }
         try {
-            ServiceTemplate service = ServiceTemplate.of(listener.build(), ports,
-                            protocols,
-                            pool.build(),
-                            members.stream().map(WrittenMember::member).toList());
+            ServiceTemplate service = ServiceTemplate.of(
+                    listener.build(),
+                    ports,
+                    protocols,
+                    pool.build(),
+                    members.stream().map(WrittenMember::member).toList());
             Site expanded = service.expand();
             derived.mergeFrom(service.defaults(expanded));
             record(expanded, mapping.line(), lines, members);
@@ -175,7 +184,8 @@ final class ServiceReader {
             filters.forEach((name, entry) -> {
                 PrefixList list = PrefixList.newBuilder()
                         .setName(name)
-                        .addAllPrefixes(texts(entry.value(), path + "." + entry.key().value(), "198.51.100.0/24"))
+                        .addAllPrefixes(
+                                texts(entry.value(), path + "." + entry.key().value(), "198.51.100.0/24"))
                         .putAllLabels(listener.getLabelsMap())
                         .build();
                 objects.addOfService(list, entry.key().line(), Map.of());
@@ -220,7 +230,11 @@ final class ServiceReader {
                     path,
                     "'%1$s' belongs to the health check: write 'monitor: {%1$s: ...}'".formatted(name));
         } else if (name.matches("[0-9][0-9-]*")) {
-            errors.add(key.line(), path, "inside { }, the comma before %s ends the value: quote it, or write 'ports: [80, 443]'".formatted(name));
+            errors.add(
+                    key.line(),
+                    path,
+                    "inside { }, the comma before %s ends the value: quote it, or write 'ports: [80, 443]'"
+                            .formatted(name));
         } else if (name.equals("follow") || name.equals("pool")) {
             errors.add(
                     key.line(),
@@ -304,7 +318,11 @@ final class ServiceReader {
     }
 
     private void report(
-            InvalidServiceException error, String path, int line, Map<String, Integer> lines, List<WrittenMember> members) {
+            InvalidServiceException error,
+            String path,
+            int line,
+            Map<String, Integer> lines,
+            List<WrittenMember> members) {
         String message = String.valueOf(error.getMessage());
         switch (error.part()) {
             case NAME -> errors.add(line, path, message);

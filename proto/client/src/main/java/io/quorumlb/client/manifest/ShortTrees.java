@@ -45,7 +45,13 @@ final class ShortTrees {
         }
         tree.putAll(of(service.pool()));
         tree.putAll(listener);
-        tree.put("vip", vip(service.listener()) + service.ports().stream().skip(1).map(port -> "," + port).collect(Collectors.joining()));
+        tree.put(
+                "vip",
+                vip(service.listener())
+                        + service.ports().stream()
+                                .skip(1)
+                                .map(port -> "," + port)
+                                .collect(Collectors.joining()));
         return tree;
     }
 

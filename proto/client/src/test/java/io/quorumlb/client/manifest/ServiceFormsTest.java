@@ -24,17 +24,29 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ServiceFormsTest {
     private static final String WEB = "services:\n- name: web\n  ";
     private static final NodeAddresses NODES = new NodeAddresses(
-            List.of(NodeHost.newBuilder().setNode("n1").addAllAddresses(List.of("10.0.0.1", "192.0.2.11", "2001:db8::11")).build()),
-            List.of(Segment.newBuilder().setName("lan").setPrefix("192.0.2.0/24").setPrefix6("2001:db8::/64").setRouter("192.0.2.1").build()));
+            List.of(NodeHost.newBuilder()
+                    .setNode("n1")
+                    .addAllAddresses(List.of("10.0.0.1", "192.0.2.11", "2001:db8::11"))
+                    .build()),
+            List.of(Segment.newBuilder()
+                    .setName("lan")
+                    .setPrefix("192.0.2.0/24")
+                    .setPrefix6("2001:db8::/64")
+                    .setRouter("192.0.2.1")
+                    .build()));
 
     private static Site read(String text, String... resolved) {
         var environment = new ManifestEnvironment(
-                Path.of("f"), Map.of("BIG", "x".repeat(16_000)), _ -> Stream.of(resolved).map(InetAddress::ofLiteral).toList());
-        return ManifestReader.readRequest("f", text.replace("~", "\n  "), environment, () -> NODES).getSite();
+                Path.of("f"),
+                Map.of("BIG", "x".repeat(16_000)),
+                _ -> Stream.of(resolved).map(InetAddress::ofLiteral).toList());
+        return ManifestReader.readRequest("f", text.replace("~", "\n  "), environment, () -> NODES)
+                .getSite();
     }
 
     private static void assertRejected(String text, String message) {
-        String errors = assertThrows(ManifestException.class, () -> read(text)).errors().toString();
+        String errors =
+                assertThrows(ManifestException.class, () -> read(text)).errors().toString();
         assertTrue(errors.contains(message), errors);
     }
 
@@ -88,18 +100,24 @@ class ServiceFormsTest {
     void otherSpellingsEqualTheLongOnes() {
         String service = WEB + "vip: 192.0.2.50:80~members: []~labels: {a: b}~";
         assertEquals(
-                read(service + "balance: least-connections~monitor: {steps: [send PING, expect PONG]}~allowList: web-allow\n"
+                read(service
+                        + "balance: least-connections~monitor: {steps: [send PING, expect PONG]}~allowList: web-allow\n"
                         + "prefixLists: [{name: web-allow, prefixes: [198.51.100.0/24], labels: {a: b}}]"),
-                read(service + "balance: leastconn~monitor: {steps: [send: PING, expect: PONG]}~allowList: [198.51.100.0/24]"));
+                read(
+                        service
+                                + "balance: leastconn~monitor: {steps: [send: PING, expect: PONG]}~allowList: [198.51.100.0/24]"));
     }
 
     @Test
     void limitsApplyBeforeTheExpansion() {
         String members = "[" + "a,".repeat(1000) + "]";
-        assertRejected("x-m: &m " + members + "\nservices:\n" + "- {members: *m}\n".repeat(1000), "1000000 members and ports");
+        assertRejected(
+                "x-m: &m " + members + "\nservices:\n" + "- {members: *m}\n".repeat(1000), "1000000 members and ports");
         String labels = IntStream.range(0, 3000).mapToObj("k%d: v"::formatted).collect(Collectors.joining(","));
         assertRejected(WEB + "labels: {" + labels + "}~members: " + members, "at most 16 labels");
         assertRejected(WEB + "vip: " + "x".repeat(7_000_000), "a value has 7000000 characters");
-        assertRejected(WEB + "monitor: {headers: {Authorization: {env: BIG, format: '" + "{}".repeat(20_000) + "'}}}", "exceed 16 MiB");
+        assertRejected(
+                WEB + "monitor: {headers: {Authorization: {env: BIG, format: '" + "{}".repeat(20_000) + "'}}}",
+                "exceed 16 MiB");
     }
 }

@@ -189,7 +189,8 @@ final class NodeFaults {
                 .toList();
         boolean successor = reports.nodesAt(handover.from()).keySet().stream()
                 .filter(node -> !reports.isWitness(node) && !node.equals(stop.node()))
-                .anyMatch(node -> others.stream().noneMatch(other -> other.node().equals(node)));
+                .anyMatch(
+                        node -> others.stream().noneMatch(other -> other.node().equals(node)));
         boolean disturbed = others.stream()
                 .anyMatch(other -> !other.staysInStep() || other.node().equals(stop.node()) || !successor);
         return new Impairment(

@@ -1,12 +1,11 @@
 package io.quorumlb.node.api.cluster;
 
-import io.quorumlb.consensus.model.Member;
-import io.quorumlb.consensus.model.Model;
-import io.quorumlb.node.core.query.LinkCheck;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.Enrollment;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.consensus.wire.NodesCodec;
@@ -16,6 +15,7 @@ import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.NodeNames;
+import io.quorumlb.node.core.query.LinkCheck;
 import io.quorumlb.node.core.query.RemainingNodes;
 import io.quorumlb.node.core.report.ForwardingNodes;
 import io.quorumlb.node.core.state.NodeState;
@@ -147,19 +147,27 @@ public final class MembershipHandler {
             });
         }
         requireNoDirectMember(state, node.id());
-return new Command.RemoveNode(node.id());
+        return new Command.RemoveNode(node.id());
     }
 
     /** The other nodes would no longer mark its packets as balanced, so the member would fail. */
     private static void requireNoDirectMember(NodeState state, NodeId node) {
         Model model = state.cluster().model();
         for (Member member : model.members().values()) {
-            if (LinkCheck.preparingNode(state, model, member).filter(node::equals).isPresent()) {
+            if (LinkCheck.preparingNode(state, model, member)
+                    .filter(node::equals)
+                    .isPresent()) {
                 throw ApiErrors.rejected(new Outcome.Rejected(
                         Outcome.Cause.LIMIT,
                         "id",
                         "node %s is a member of a direct pool, and would stop serving it: run 'lbctl member delete %s/%s' first"
-                                .formatted(node, model.pools().find(member.poolId()).orElseThrow().name(), member.name())));
+                                .formatted(
+                                        node,
+                                        model.pools()
+                                                .find(member.poolId())
+                                                .orElseThrow()
+                                                .name(),
+                                        member.name())));
             }
         }
     }

@@ -43,7 +43,10 @@ public final class ConfigPlanner {
         if (origin.expectedRevision().isEmpty()) {
             catchUp(request.getSite().getRevision());
         }
-        return plan(origin, request.getDryRun(), context -> ApplyHandler.plan(ServiceCompletion.complete(request, context.state()), context));
+        return plan(
+                origin,
+                request.getDryRun(),
+                context -> ApplyHandler.plan(ServiceCompletion.complete(request, context.state()), context));
     }
 
     public WritePlan createService(CreateServiceRequest request, Origin origin) throws InterruptedException {

@@ -43,7 +43,8 @@ public final class ManifestPlanner {
         Model model = state.cluster().model();
         LabelSelector selector = ListQuery.selector(request.getLabelSelector());
         Optional<LabelSelector> pruned = Optional.of(selector).filter(_ -> request.getPrune());
-        Manifest given = ManifestCodec.fromWire(ProbeSecrets.resolveMasks(ServiceOmissions.complete(request, model), model), state);
+        Manifest given = ManifestCodec.fromWire(
+                ProbeSecrets.resolveMasks(ServiceOmissions.complete(request, model), model), state);
         ForwardingInference.Result completed = ForwardingInference.complete(
                 withSegments(given, model, pruned),
                 request.getSite().getPoolsList().stream()

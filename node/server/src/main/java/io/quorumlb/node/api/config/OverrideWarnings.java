@@ -48,13 +48,18 @@ final class OverrideWarnings {
                     && admin.orElse(AdminState.RETIRED) == AdminState.RETIRED
                     && pool.get().follow().isEmpty()
                     && after.model().presentMembersOf(old.poolId()).stream()
-                            .anyMatch(next -> next.key().address().equals(old.key().address())
-                                    && next.acceptsTraffic()
-                                    && !model.members().containsKey(next.id()))) {
+                            .anyMatch(next ->
+                                    next.key().address().equals(old.key().address())
+                                            && next.acceptsTraffic()
+                                            && !model.members().containsKey(next.id()))) {
                 renamed.add(name);
             }
             if (!old.retired()
-                    && after.model().members().find(id).filter(after::acceptsTraffic).isEmpty()
+                    && after.model()
+                            .members()
+                            .find(id)
+                            .filter(after::acceptsTraffic)
+                            .isEmpty()
                     && pool.get().follow().isEmpty()
                     && after.model()
                             .member(old.poolId(), old.name())
@@ -71,7 +76,10 @@ final class OverrideWarnings {
         }
         List<String> warnings = new ArrayList<>();
         add(warnings, "ends the drain of %s; omit admin to keep drains, as 'lbctl export --minimal' does", drains);
-        add(warnings, "ends the drain of %s by adding its host as a new member; give that one 'admin: drained'", renamed);
+        add(
+                warnings,
+                "ends the drain of %s by adding its host as a new member; give that one 'admin: drained'",
+                renamed);
         add(warnings, "replaces %s because of a new address; connections to the old address end", replaced);
         add(warnings, "ends the hold on %s by deleting the member; a new member at that address is not held", holds);
         add(warnings, "ends the ramp of %s; omit weight to let a ramp finish", ramps);

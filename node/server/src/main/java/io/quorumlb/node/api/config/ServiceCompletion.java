@@ -1,9 +1,10 @@
 package io.quorumlb.node.api.config;
 
-import io.quorumlb.net.ServiceNames;
 import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.net.HostAndPort;
+import io.quorumlb.net.ServiceNames;
 import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.NodeNames;
@@ -11,7 +12,6 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
-import io.quorumlb.consensus.model.Model;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.service.NodeAddresses;
 import io.quorumlb.service.ServiceObjects;
@@ -30,7 +30,8 @@ final class ServiceCompletion {
             // The caller did not write a name such as web.443, and may not know that another service has it.
             site.getListenersList().stream()
                     .filter(listener -> !request.getPrune() && services.contains(listener.getPool()))
-                    .filter(listener -> listener.getName().startsWith(listener.getPool() + ServiceNames.PORT_SEPARATOR + listener.getPort()))
+                    .filter(listener -> listener.getName()
+                            .startsWith(listener.getPool() + ServiceNames.PORT_SEPARATOR + listener.getPort()))
                     .forEach(listener -> requireOwnName(listener, model));
         }
         return request.toBuilder().setSite(site).build();
@@ -62,7 +63,9 @@ final class ServiceCompletion {
     private static Site withNodeAddresses(Site given, NodeState state) {
         var nodes = new NodeAddresses(
                 NodeNames.hosts(state),
-                state.cluster().model().segments().values().stream().map(segment -> ModelCodec.toWire(segment)).toList());
+                state.cluster().model().segments().values().stream()
+                        .map(segment -> ModelCodec.toWire(segment))
+                        .toList());
         Site.Builder site = given.toBuilder();
         for (int index = 0; index < given.getMembersCount(); index++) {
             Member member = given.getMembers(index);
@@ -70,7 +73,8 @@ final class ServiceCompletion {
             if (parts.length == 2 && nodes.isNode(parts[0])) {
                 RoleThreads.throwIfCancelled();
                 try {
-                    var endpoint = new HostAndPort(nodes.address(parts[0], member, given).toString(), HostAndPort.parsePort(parts[1]));
+                    var endpoint = new HostAndPort(
+                            nodes.address(parts[0], member, given).toString(), HostAndPort.parsePort(parts[1]));
                     site.setMembers(index, member.toBuilder().setAddress(endpoint.toString()));
                 } catch (IllegalArgumentException e) {
                     String path = "members[%s/%s]".formatted(member.getPool(), member.getName());

@@ -5,6 +5,7 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.command.Rejections;
 import io.quorumlb.consensus.manifest.Manifest;
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.net.HostAndPort;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.Commands;
@@ -15,7 +16,6 @@ import io.quorumlb.proto.v1.CreateServiceResponse;
 import io.quorumlb.proto.v1.DeleteServiceRequest;
 import io.quorumlb.proto.v1.DeleteServiceResponse;
 import io.quorumlb.proto.v1.Listener;
-import io.quorumlb.consensus.model.Model;
 import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.proto.v1.ObjectChange;
 import io.quorumlb.proto.v1.OnFailure;
@@ -64,7 +64,9 @@ final class ServiceHandler {
         ConfigChange change = context.simulate(new Command.Batch(
                 users.isEmpty()
                         ? DeleteCascadeHandler.pool(model, model.pool(pool).orElseThrow())
-                        : own.stream().<Command.Edit>map(listener -> new Command.DeleteListener(listener.getName())).toList()));
+                        : own.stream()
+                                .<Command.Edit>map(listener -> new Command.DeleteListener(listener.getName()))
+                                .toList()));
         List<ObjectChange> objects = change.objects();
         var response = DeleteServiceResponse.newBuilder()
                 .addAllChanges(objects)
@@ -77,10 +79,15 @@ final class ServiceHandler {
     }
 
     private static WritePlan apply(ApplyRequest.Builder request, PlanContext context, Message.Builder response) {
-        ApplyRequest completed = ServiceCompletion.complete(request.setDryRun(context.dryRun()).build(), context.state());
-        completed.getSite().getListenersList().forEach(listener -> ServiceCompletion.requireOwnName(listener, context.model()));
+        ApplyRequest completed =
+                ServiceCompletion.complete(request.setDryRun(context.dryRun()).build(), context.state());
+        completed
+                .getSite()
+                .getListenersList()
+                .forEach(listener -> ServiceCompletion.requireOwnName(listener, context.model()));
         for (int index = 0; index < completed.getSite().getMembersCount(); index++) {
-            HostAndPort endpoint = HostAndPort.parse(completed.getSite().getMembers(index).getAddress());
+            HostAndPort endpoint =
+                    HostAndPort.parse(completed.getSite().getMembers(index).getAddress());
             if (endpoint.address().isEmpty()) {
                 String field = "service.members[%d].address".formatted(index);
                 throw ApiErrors.invalidInState(
@@ -91,23 +98,29 @@ final class ServiceHandler {
         }
         WritePlan plan = ApplyHandler.plan(completed, context);
         Message applied = plan.response().orElseThrow();
-        response.getDescriptorForType().getFields().forEach(field ->
-                response.setField(field, applied.getField(applied.getDescriptorForType().findFieldByName(field.getName()))));
-        return WritePlan.of(plan.command(), response.build()).simulatedAt(plan.basis().orElseThrow());
+        response.getDescriptorForType()
+                .getFields()
+                .forEach(field -> response.setField(
+                        field, applied.getField(applied.getDescriptorForType().findFieldByName(field.getName()))));
+        return WritePlan.of(plan.command(), response.build())
+                .simulatedAt(plan.basis().orElseThrow());
     }
 
     private static ApplyRequest.Builder expand(ServiceConfig service) {
         String name = Commands.requireName("service.name", service.getName());
         requireUnset("service.listener", service.getListener(), "name", "vip", "protocol", "pool", "labels");
         requireUnset("service.pool", service.getPool(), "name", "labels", "follow");
-        if (service.getProtocolsList().contains(Protocol.UNRECOGNIZED) || service.getProtocolsValueList().contains(0)) {
+        if (service.getProtocolsList().contains(Protocol.UNRECOGNIZED)
+                || service.getProtocolsValueList().contains(0)) {
             throw ApiErrors.invalid(
-                    "service.protocols", "service.protocols has an unknown value: use PROTOCOL_TCP, PROTOCOL_UDP or PROTOCOL_ANY");
+                    "service.protocols",
+                    "service.protocols has an unknown value: use PROTOCOL_TCP, PROTOCOL_UDP or PROTOCOL_ANY");
         }
         if (service.getPool().getOnFailure() == OnFailure.UNRECOGNIZED
                 || service.getPool().getMonitor().getType() == MonitorType.UNRECOGNIZED) {
             throw ApiErrors.invalid(
-                    "service.pool", "service.pool: on_failure or monitor.type has an unknown value: use one of this version");
+                    "service.pool",
+                    "service.pool: on_failure or monitor.type has an unknown value: use one of this version");
         }
         Listener listener = service.getListener().toBuilder()
                 .setName(name)
@@ -115,8 +128,8 @@ final class ServiceHandler {
                 .putAllLabels(service.getLabelsMap())
                 .build();
         try {
-            ServiceTemplate template =
-                    ServiceTemplate.of(listener, List.of(), service.getProtocolsList(), service.getPool(), service.getMembersList());
+            ServiceTemplate template = ServiceTemplate.of(
+                    listener, List.of(), service.getProtocolsList(), service.getPool(), service.getMembersList());
             Site site = template.expand();
             return ApplyRequest.newBuilder().setSite(site).setServiceDefaults(template.defaults(site));
         } catch (InvalidServiceException e) {

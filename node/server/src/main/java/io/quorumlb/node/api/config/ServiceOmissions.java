@@ -33,7 +33,8 @@ final class ServiceOmissions {
      * one, and the drain of the member that has their address now.
      */
     static Site complete(ApplyRequest request, Model model) {
-        Set<String> pools = request.getSite().getPoolsList().stream().map(Pool::getName).collect(Collectors.toSet());
+        Set<String> pools =
+                request.getSite().getPoolsList().stream().map(Pool::getName).collect(Collectors.toSet());
         Map<String, Set<MemberKey>> drained = new HashMap<>();
         for (String service : request.getExactServicesList()) {
             if (!pools.contains(service)) {
@@ -93,7 +94,8 @@ final class ServiceOmissions {
                         instanceof ManifestPlan.Changes plan) {
             plan.changes().stream()
                     .filter(change -> change.verb() == PlannedChange.Verb.DELETE)
-                    .forEach(change -> kept.add((change.kind() == ObjectKind.MEMBER ? "member " : "listener ") + change.name()));
+                    .forEach(change ->
+                            kept.add((change.kind() == ObjectKind.MEMBER ? "member " : "listener ") + change.name()));
         }
         Set<String> unweighted = request.getSite().getMembersList().stream()
                 .filter(member -> !member.hasWeight() && compared.hasPool(member.getPool()))

@@ -133,7 +133,8 @@ final class UndoHandler {
     /** Operators may delete members; deleting any other object requires the admin role, whichever write does it. Tenants may delete their own objects. */
     static void requireRole(String write, List<ObjectChange> changes) {
         boolean isAdmin = CallContext.author()
-                .map(author -> author.caller().role().covers(Role.ADMIN) || author.caller().isConfined())
+                .map(author -> author.caller().role().covers(Role.ADMIN)
+                        || author.caller().isConfined())
                 .orElse(true);
         changes.stream()
                 .filter(change -> !isAdmin && change.getVerb() == ChangeVerb.CHANGE_VERB_DELETE)

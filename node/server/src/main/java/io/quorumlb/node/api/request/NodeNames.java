@@ -20,7 +20,9 @@ public final class NodeNames {
         return NodeHosts.addresses(state).entrySet().stream()
                 .map(host -> NodeHost.newBuilder()
                         .setNode(host.getKey().value())
-                        .addAllAddresses(host.getValue().stream().map(IpAddress::toString).toList())
+                        .addAllAddresses(host.getValue().stream()
+                                .map(IpAddress::toString)
+                                .toList())
                         .build())
                 .toList();
     }

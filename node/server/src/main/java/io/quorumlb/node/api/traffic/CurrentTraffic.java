@@ -68,7 +68,9 @@ public final class CurrentTraffic {
         for (Listener listener : selection.listeners().values()) {
             response.addServices(ServiceTraffic.newBuilder()
                     .setService(listener.name())
-                    .setTraffic(reports.toWire(sum(sums, listener.id()), selection.figures(state.cluster().poolsReachedBy(listener)))));
+                    .setTraffic(reports.toWire(
+                            sum(sums, listener.id()),
+                            selection.figures(state.cluster().poolsReachedBy(listener)))));
         }
         return response;
     }
@@ -111,10 +113,12 @@ public final class CurrentTraffic {
         var response = list.toBuilder().setTrafficSource(reports.source());
         for (ServiceStatus.Builder service : response.getServicesBuilderList()) {
             TrafficSum sum = sum(sums, service.getListener().getId());
-            service.setPacketsPerSecond(sum.toWire(Set.of(Figure.RECEIVED_PACKETS)).getReceivedPacketsPerSecond());
+            service.setPacketsPerSecond(
+                    sum.toWire(Set.of(Figure.RECEIVED_PACKETS)).getReceivedPacketsPerSecond());
             Listener listener = selection.listeners().get(service.getListener().getId());
             if (listener != null) {
-                service.setTraffic(reports.toWire(sum, selection.figures(state.cluster().poolsReachedBy(listener))));
+                service.setTraffic(
+                        reports.toWire(sum, selection.figures(state.cluster().poolsReachedBy(listener))));
             }
         }
         return response.build();

@@ -53,7 +53,8 @@ public final class TrafficScope {
         Map<Integer, TrafficSum> sums = reports.byMember(selection::contains);
         Set<Integer> pools = selection.pools();
         return member -> pools.contains(member.poolId())
-                ? Optional.of(reports.toWire(sums.getOrDefault(member.id(), new TrafficSum()), selection.figures(List.of(member.poolId()))))
+                ? Optional.of(reports.toWire(
+                        sums.getOrDefault(member.id(), new TrafficSum()), selection.figures(List.of(member.poolId()))))
                 : Optional.empty();
     }
 }

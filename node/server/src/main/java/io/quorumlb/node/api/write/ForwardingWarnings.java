@@ -1,16 +1,16 @@
 package io.quorumlb.node.api.write;
 
-import io.quorumlb.consensus.model.Member;
-import io.quorumlb.node.core.query.LinkCheck;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
+import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.query.LinkCheck;
 import io.quorumlb.node.core.state.NodeState;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -29,7 +29,7 @@ public final class ForwardingWarnings {
     private static final int LISTED_MAX = 20;
 
     private final NodeState state;
-private final Model before;
+    private final Model before;
     private final Model after;
     private final List<String> warnings = new ArrayList<>();
 
@@ -153,7 +153,10 @@ private final Model before;
                 "members need a tunnel interface with the VIPs: see 'lbctl pool member-setup %s'"
                         .formatted(pool.name());
             case DIRECT ->
-                hasOnlyNodes(pool) ? "the nodes prepare their hosts themselves" : "members need the VIPs as local addresses: see 'lbctl pool member-setup %s'".formatted(pool.name());
+                hasOnlyNodes(pool)
+                        ? "the nodes prepare their hosts themselves"
+                        : "members need the VIPs as local addresses: see 'lbctl pool member-setup %s'"
+                                .formatted(pool.name());
         };
     }
 
@@ -225,7 +228,7 @@ private final Model before;
         return LinkCheck.preparingNode(state, after, member).isPresent();
     }
 
-/** Returns the VIPs that a pool's members must hold; empty unless the pool exists and is direct. */
+    /** Returns the VIPs that a pool's members must hold; empty unless the pool exists and is direct. */
     private static SortedSet<IpAddress> directVips(Model model, int poolId) {
         SortedSet<IpAddress> vips = new TreeSet<>();
         if (model.forwardingOf(poolId).returnsDirectly()) {

@@ -130,7 +130,8 @@ class NodeReportsTest {
     @Test
     void partialPointHasAGapInPlaceOfEachZero() {
         var stray = NodeTrafficReport.newBuilder()
-                .addHistory(TrafficStats.newBuilder().setReceivedBitsPerSecond(1).setOpenConnections(0));
+                .addHistory(
+                        TrafficStats.newBuilder().setReceivedBitsPerSecond(1).setOpenConnections(0));
         assertEquals(
                 TrafficStats.newBuilder().setReceivedBitsPerSecond(1).build(),
                 HistoryHandler.merge(of(stray.build(), UNREACHABLE), Set.of(Figure.values()))

@@ -44,7 +44,9 @@ final class WritesTest {
                 ApplyRequest.getDescriptor().getFile().findServiceByName("ControlService").getMethods().stream()
                         .filter(method -> method.getInputType().findFieldByName("options") != null)
                         .map(MethodDescriptor::getName)
-                        .filter(name -> !NODE_WRITES.contains(name) && !NOT_DRAWN.contains(name) && !SERVICE_WRITES.contains(name))
+                        .filter(name -> !NODE_WRITES.contains(name)
+                                && !NOT_DRAWN.contains(name)
+                                && !SERVICE_WRITES.contains(name))
                         .collect(Collectors.toCollection(TreeSet::new));
         // Only the flat layout has owned VIPs.
         Plan plan = Planner.plan(1, Layout.FLAT, List.of(Mode.SOURCE_NAT, Mode.SINGLE_PRIMARY), Duration.ZERO);
