@@ -3,7 +3,7 @@
 import socket
 import threading
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 
@@ -54,7 +54,8 @@ def await_proxies(*nodes: Node) -> None:
 @contextmanager
 def keeping(*nodes: Node) -> Iterator[None]:
     """Fails unless busy and idle connections through these proxies survive the block."""
-    opened = [Connection(client, target, kind) for client in CLIENTS for target in TARGETS for kind in (Kind.BUSY, Kind.IDLE, Kind.WAITING) * 2]
+    kinds = (Kind.BUSY, Kind.IDLE, Kind.WAITING) * 2
+    opened = [Connection(client, target, kind) for client in CLIENTS for target in TARGETS for kind in kinds]
     kept = [each for each in opened if proxy(each.first) in nodes]
     for each in opened:
         if each not in kept:
@@ -75,7 +76,8 @@ class NodeServers(Scenario):
     def start_proxies(self) -> None:
         for node in PROXIES:
             node.shell("cat > /etc/haproxy/haproxy.cfg; : > /var/log/haproxy.log", HAPROXY)
-            until(f"HAProxy to bind the VIPs on {node.name}", lambda: node.shell("systemctl start haproxy && systemctl enable haproxy && echo started"))
+            until(f"HAProxy to bind the VIPs on {node.name}",
+                  lambda: node.shell("systemctl start haproxy && systemctl enable haproxy && echo started"))
             self.addCleanup(self.stop_proxy, node)
 
     @staticmethod
@@ -151,23 +153,29 @@ class NodeServers(Scenario):
             run.result()
         self.assertEqual(set(PROXIES), serving())
 
-    def test_proxy_returns_by_itself_after_a_reboot_and_a_power_loss(self) -> None:
+    def lose_and_boot_owner(self, lose: Callable[[], None]) -> None:
         self.start_pair()
-        for lose in N2.shut_down, N2.power_off:
-            cluster.move(N2, *VIPS)
-            with keeping(N3):
-                lose()
-                lost = time.monotonic()
-                await_proxies(N3)
-                print(f"[all new connections succeed after {time.monotonic() - lost:.1f} s] ", end="")
-                N2.power_on()
-                self.await_pair()
-            self.assertEqual(set(PROXIES), serving())
+        cluster.move(N2, *VIPS)
+        with keeping(N3):
+            lose()
+            lost = time.monotonic()
+            await_proxies(N3)
+            print(f"[all new connections succeed after {time.monotonic() - lost:.1f} s] ", end="")
+            N2.power_on()
+            self.await_pair()
+        self.assertEqual(set(PROXIES), serving())
+
+    def test_proxy_returns_by_itself_after_a_reboot(self) -> None:
+        self.lose_and_boot_owner(N2.shut_down)
+
+    def test_proxy_returns_by_itself_after_a_power_loss(self) -> None:
+        self.lose_and_boot_owner(N2.power_off)
 
     def test_standby_serves_only_while_the_active_proxy_does_not(self) -> None:
         vips = (("edge4", VIP4, N3.v4), ("edge6", f"[{VIP6}]", f"[{N3.v6}]"))
         manifest = [
-            "services:", *(f"- {{name: {name}, vip: '{vip}:80,443', members: [n2], forwarding: direct, whenEmpty: pool={name}-standby}}" for name, vip, _ in vips),
+            "services:", *(f"- {{name: {name}, vip: '{vip}:80,443', members: [n2], forwarding: direct, "
+                           f"whenEmpty: pool={name}-standby, guards: {{maxMovedPercent: 100}}}}" for name, vip, _ in vips),
             "pools:", *(f"- {{name: {name}-standby, forwarding: direct, monitor: tcp}}" for name, _, _ in vips),
             "members:", *(f"- {{name: n3, pool: {name}-standby, address: '{address}:80'}}" for name, _, address in vips)]
         lbctl("apply -f - --wait committed", "\n".join(manifest))
@@ -192,7 +200,7 @@ class NodeServers(Scenario):
         other = MEMBERS[1]
         for name, vip, address in ("dns4", VIP4, other.v4), ("dns6", VIP6, other.v6):
             lbctl(f"service create {name} {cluster.endpoint(vip, members.PORT)} n2 {address} "
-                  "--forwarding direct --protocol udp --payload who --fragments --wait committed")
+                  "--forwarding direct --protocol udp --payload who --fragments on --wait committed")
             other.shell(lbctl(f"pool member-setup {name}"))
             self.addCleanup(other.ip, f"address delete {vip} dev lo")
         self.await_serving("dns4", "dns6")

@@ -56,7 +56,7 @@ class ServiceFormsTest {
             vip: [2001:db8::50]:80, 443~members: [n1]             | web 80>80, web.443 443>443
             vip: 192.0.2.50~ports: [80, 90-99]~members: []        | web 80>80, web.90-99 90>0
             vip: 192.0.2.50:80,443~members: [n1:8080]             | web 80>0, web.443 443>0
-            vip: 192.0.2.50:1,2~protocol: tcp,udp~members: [n1]   | web 1>1, web-udp 1>1, web-2 2>2, web-2-udp 2>2
+            vip: 192.0.2.50:1,2~protocol: tcp,udp~members: [n1]   | web 1>1, web-udp 1>1, web.2 2>2, web.2-udp 2>2
             """)
     void portsExpandToListenersAndFoldAgain(String service, String expected) {
         Site site = read(WEB + service);
