@@ -175,7 +175,7 @@ class NodeServers(Scenario):
         vips = (("edge4", VIP4, N3.v4), ("edge6", f"[{VIP6}]", f"[{N3.v6}]"))
         manifest = [
             "services:", *(f"- {{name: {name}, vip: '{vip}:80,443', members: [n2], forwarding: direct, "
-                           f"whenEmpty: pool={name}-standby, guards: {{maxMovedPercent: 100}}}}" for name, vip, _ in vips),
+                           f"whenEmpty: pool={name}-standby, guards: {{maxMoved: 100%}}}}" for name, vip, _ in vips),
             "pools:", *(f"- {{name: {name}-standby, forwarding: direct, monitor: tcp}}" for name, _, _ in vips),
             "members:", *(f"- {{name: n3, pool: {name}-standby, address: '{address}:80'}}" for name, _, address in vips)]
         lbctl("apply -f - --wait committed", "\n".join(manifest))

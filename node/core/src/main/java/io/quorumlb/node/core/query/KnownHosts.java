@@ -74,7 +74,7 @@ final class KnownHosts {
     static boolean isDedicated(NodeState state, NodeId node, String segment) {
         return node.equals(state.settings().self())
                 ? Stream.ofNullable(state.settings().segments().get(segment)).anyMatch(link -> !link.shared())
-                : Stream.ofNullable(state.gossip().peers().get(node))
+                : Optional.ofNullable(state.gossip().peers().get(node)).stream()
                         .flatMap(KnownHosts::report)
                         .flatMap(report -> Stream.ofNullable(report.links().get(segment)))
                         .anyMatch(link -> !link.shared());
