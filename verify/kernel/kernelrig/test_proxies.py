@@ -70,7 +70,7 @@ class NodeServers(Scenario):
 
     def setUp(self) -> None:
         before = [node.shell(HOST_STATE) for node in NODES]
-        self.addCleanup(until, "the hosts' former state", lambda: [node.shell(HOST_STATE) for node in NODES] == before)
+        self.addCleanup(lambda: until("the hosts' former state", lambda: [node.shell(HOST_STATE) for node in NODES] == before))
         super().setUp()
 
     def start_proxies(self) -> None:

@@ -9,13 +9,13 @@ import java.util.regex.Pattern;
 public final class ServiceNames {
     public static final String PORT_SEPARATOR = ".";
 
-    private static final Pattern SUFFIX = Pattern.compile("(\\.[0-9]{1,5}(-[0-9]{1,5})?)?(-udp)?");
+    private static final String SUFFIX = "(\\.[0-9]{1,5}(-[0-9]{1,5})?)?(-udp)?";
 
     private ServiceNames() {}
 
     /** Returns true if a listener belongs to the service that has the name of its pool. */
     public static boolean isListenerOf(String listener, String pool) {
         return listener.startsWith(pool)
-                && SUFFIX.matcher(listener.substring(pool.length())).matches();
+                && (listener.equals(pool) || listener.substring(pool.length()).matches(SUFFIX));
     }
 }

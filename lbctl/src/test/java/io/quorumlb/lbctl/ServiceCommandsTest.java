@@ -94,6 +94,9 @@ class ServiceCommandsTest {
 
     @Test
     void membersMayNameNodes() {
+        cluster.run("service create edge 10.20.0.150:80,443 n1 n2 --forwarding direct --wait committed")
+                .endsWith(ExitCode.FAILURE)
+                .prints("only on a shared link");
         ok("service create edge 10.20.0.150:80,443 n1 n2 --wait committed");
         assertShows(ok("service show edge"), "n1 +10.20.0.\\d+:80", "n2 +10.20.0.\\d+:80");
         ok("service delete edge");

@@ -42,6 +42,7 @@ import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
@@ -334,6 +335,20 @@ class SharedLinkTest {
 
         log.operator(new Command.DeleteListener("edge"));
         until(() -> local().equals(LocalDelivery.NONE));
+    }
+
+    @Test
+    void probeThatOutlivesItsPoolIsNoLocalError() {
+        serve();
+        int present = log.state().model().members().values().iterator().next().id();
+
+        node.deliver(new NodeEvent.ProbeNotSent(present + 1, 1, "the switch does not return packets"));
+        run(1);
+        assertEquals(Optional.empty(), node.state().network().sendFailure());
+
+        node.deliver(new NodeEvent.ProbeNotSent(present, 1, "no file descriptor"));
+        run(1);
+        assertTrue(node.state().network().sendFailure().isPresent());
     }
 
     @Test

@@ -232,7 +232,7 @@ class ForwardingApiTest {
         refused(Code.INVALID_ARGUMENT, neighbour, () -> cluster.apply(source.build()));
         refused(
                 Code.INVALID_ARGUMENT,
-                "is node 'n1', but a member of a direct pool",
+                "is node n1, but a node in a direct pool needs feature level 4",
                 () -> cluster.api().createMember(SampleRequests.member("self", "10.20.0.251:8080")));
     }
 

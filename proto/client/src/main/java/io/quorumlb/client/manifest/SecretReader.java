@@ -102,7 +102,8 @@ final class SecretReader {
     }
 
     private String fill(String format, String secret) {
-        long placeholders = ((long) format.length() - format.replace(PLACEHOLDER, "").length()) / PLACEHOLDER.length();
+        long placeholders =
+                ((long) format.length() - format.replace(PLACEHOLDER, "").length()) / PLACEHOLDER.length();
         expanded += placeholders * secret.length();
         if (expanded > EXPANDED_MAX) {
             throw new IllegalArgumentException(

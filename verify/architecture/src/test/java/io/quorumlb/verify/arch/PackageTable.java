@@ -184,7 +184,7 @@ final class PackageTable {
         pipelineFeature("limit");
         pipelineFeature("ingress", "limit");
         pipelineFeature("claim", "ingress");
-        pipelineFeature("direct", "ingress");
+        pipelineFeature("direct", "egress", "ingress");
         pipelineFeature("slot", "limit");
         pipelineFeature("admission", "ingress", "slot");
         pipelineFeature("affinity", "slot");

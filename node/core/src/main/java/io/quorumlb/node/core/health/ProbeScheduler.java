@@ -66,7 +66,10 @@ public final class ProbeScheduler {
      * schedule.
      */
     public static void onProbeNotSent(StepContext step, int memberId, long number, String error) {
-        NetworkPolling.onSendFailure(step, error);
+        // Deleting a direct pool removes the flows that its last probes are using.
+        if (step.monitor(memberId).isPresent()) {
+            NetworkPolling.onSendFailure(step, error);
+        }
         MemberProbe probe = step.probes().get(memberId);
         if (probe != null) {
             step.putProbe(memberId, probe.withQueue(probe.queue().without(number)));
