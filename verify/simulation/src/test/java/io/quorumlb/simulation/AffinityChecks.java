@@ -57,7 +57,7 @@ final class AffinityChecks {
                 && world.now() - binding.since > COPY_NANOS
                 && ambiguousAt.getOrDefault(client, Long.MIN_VALUE) < binding.since - 2 * timeout
                 && isPresent(binding.host)
-                && !(connection.tuple.protocol() == Protocol.UDP && isListenerLearning())
+                && !(connection.tuple.protocol() == Protocol.UDP && (isListenerLearning() || isDeletedAndLearning(host)))
                 && traffic.exclusions
                         .find(binding.since, binding.host, client, true, true)
                         .isEmpty();
@@ -94,7 +94,16 @@ final class AffinityChecks {
                 .anyMatch(change -> change.learningRevision() != 0);
     }
 
-    private boolean isPresent(int host) {
+    /** Returns true while the unknown UDP flows in a deleted member's slots count as its older ones. */
+    private boolean isDeletedAndLearning(int host) {
+        ClusterState state = world.checks.canon.latest();
+        return state.handovers().pools().find(pool(state).id()).stream()
+                .filter(handover -> !handover.learning().isEmpty())
+                .flatMap(handover -> handover.deleted().values().stream())
+                .anyMatch(member -> member.key().equals(world.topology.key(host)));
+    }
+
+private boolean isPresent(int host) {
         ClusterState state = world.checks.canon.latest();
         return state.model().presentMembersOf(pool(state).id()).stream()
                 .anyMatch(member -> member.key().equals(world.topology.key(host)));
