@@ -39,10 +39,21 @@ public final class IncrementalChecks {
                             .find(ProposalTopic.GENERATION.key(pool.id()))
                             .isEmpty()
                     && !state.planning().deferred().byId().containsKey(pool.id())
+                    && !isBeingPrepared(state, pool)
                     && !soon.contains(pool.id())) {
                 PoolView view = HealthHistory.view(state, pool, new Observations(state, now), now);
                 assertEquals(new Plan.Keep(), Planner.plan(state.cluster(), pool, view), pool.name());
             }
         }
+    }
+
+    /** Such a generation waits up to 2 s for the other nodes to track its slots. */
+    private static boolean isBeingPrepared(NodeState state, Pool pool) {
+        return state.planning()
+                .pool(pool.id())
+                .preparation()
+                .filter(begun -> begun.generation() > state.cluster().generationNumber(pool.id())
+                        && !state.steppedAt().reached(begun.since().plus(Duration.ofSeconds(2))))
+                .isPresent();
     }
 }
