@@ -1,7 +1,5 @@
 package io.quorumlb.net;
 
-import java.util.regex.Pattern;
-
 /**
  * The names of a service's listeners: NAME, NAME-udp, NAME.PORT and NAME.PORT-udp. A dot precedes the port because users
  * have named their own listeners NAME-PORT, and deleting the service must keep those.

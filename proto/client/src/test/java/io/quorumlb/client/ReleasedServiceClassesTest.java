@@ -14,7 +14,11 @@ import org.junit.jupiter.api.Test;
 class ReleasedServiceClassesTest {
     private static ServiceDefinition service(String member) {
         return new ServiceDefinition(
-                Listener.newBuilder().setName("web").setVip("192.0.2.50").setPort(80).build(),
+                Listener.newBuilder()
+                        .setName("web")
+                        .setVip("192.0.2.50")
+                        .setPort(80)
+                        .build(),
                 List.of(),
                 Pool.getDefaultInstance(),
                 List.of(ServiceDefinition.member(member)));
@@ -22,7 +26,11 @@ class ReleasedServiceClassesTest {
 
     @Test
     void definitionExpandsOrNamesItsWrongPart() {
-        assertEquals("192.0.2.21:80", service("a=192.0.2.21").expand().getMembers(0).getAddress());
-        assertEquals(ServiceException.Part.MEMBER, assertThrows(ServiceException.class, service("2001:db8::21")::expand).part());
+        assertEquals(
+                "192.0.2.21:80", service("a=192.0.2.21").expand().getMembers(0).getAddress());
+        assertEquals(
+                ServiceException.Part.MEMBER,
+                assertThrows(ServiceException.class, service("2001:db8::21")::expand)
+                        .part());
     }
 }

@@ -57,7 +57,8 @@ final class AffinityChecks {
                 && world.now() - binding.since > COPY_NANOS
                 && ambiguousAt.getOrDefault(client, Long.MIN_VALUE) < binding.since - 2 * timeout
                 && isPresent(binding.host)
-                && !(connection.tuple.protocol() == Protocol.UDP && (isListenerLearning() || isDeletedAndLearning(host)))
+                && !(connection.tuple.protocol() == Protocol.UDP
+                        && (isListenerLearning() || isDeletedAndLearning(host)))
                 && traffic.exclusions
                         .find(binding.since, binding.host, client, true, true)
                         .isEmpty();
@@ -103,7 +104,7 @@ final class AffinityChecks {
                 .anyMatch(member -> member.key().equals(world.topology.key(host)));
     }
 
-private boolean isPresent(int host) {
+    private boolean isPresent(int host) {
         ClusterState state = world.checks.canon.latest();
         return state.model().presentMembersOf(pool(state).id()).stream()
                 .anyMatch(member -> member.key().equals(world.topology.key(host)));

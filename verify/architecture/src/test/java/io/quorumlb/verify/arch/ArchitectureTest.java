@@ -81,8 +81,10 @@ class ArchitectureTest {
             "io.quorumlb.node.runtime.LogQuota"));
 
     /** Classes of which other packages use only constants. The compiler inlines those, so ArchUnit sees no use. */
-    private static final List<String> CONSTANTS =
-            List.of("io.quorumlb.linux.Errno", "io.quorumlb.net.BalancedPackets", "io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout");
+    private static final List<String> CONSTANTS = List.of(
+            "io.quorumlb.linux.Errno",
+            "io.quorumlb.net.BalancedPackets",
+            "io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout");
 
     private static final Pattern VAGUE_NAMES =
             Pattern.compile(".*(Impl|(?<!Key|Trust|TrustAll)Manager|Helper|Utils?|Base)|Abstract.*");
