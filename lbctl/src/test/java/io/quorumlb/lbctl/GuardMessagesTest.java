@@ -125,7 +125,11 @@ class GuardMessagesTest {
                 - {name: a, pool: new, segment: p2, address: "10.20.0.201:4"}
                 """));
 
-        assertTrue(ran.out().contains("256 unassigned slots are assigned, no connections are affected"), ran::toString);
+        assertTrue(
+                ran.out()
+                        .replace("\n  ", " ")
+                        .contains("256 unassigned slots are assigned, no connections are affected"),
+                ran::toString);
     }
 
     @Test
