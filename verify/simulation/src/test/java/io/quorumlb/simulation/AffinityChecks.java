@@ -34,7 +34,9 @@ final class AffinityChecks {
         }
         Ipv4Address client = connection.tuple.client();
         int host = connection.socket().orElseThrow().host();
-        bindings.putIfAbsent(client, new Binding(host, world.now(), world.now()));
+        if (!mayCountAsOlder(connection, host)) {
+            bindings.putIfAbsent(client, new Binding(host, world.now(), world.now()));
+        }
     }
 
     /**
@@ -57,8 +59,7 @@ final class AffinityChecks {
                 && world.now() - binding.since > COPY_NANOS
                 && ambiguousAt.getOrDefault(client, Long.MIN_VALUE) < binding.since - 2 * timeout
                 && isPresent(binding.host)
-                && !(connection.tuple.protocol() == Protocol.UDP
-                        && (isListenerLearning() || isDeletedAndLearning(host)))
+                && !mayCountAsOlder(connection, host)
                 && traffic.exclusions
                         .find(binding.since, binding.host, client, true, true)
                         .isEmpty();
@@ -87,6 +88,11 @@ final class AffinityChecks {
         } else {
             ambiguousAt.put(client, world.now());
         }
+    }
+
+    /** Such a flow goes to its slot's previous owner, which need not be the client's member. */
+    private boolean mayCountAsOlder(ClientConnection connection, int host) {
+        return connection.tuple.protocol() == Protocol.UDP && (isListenerLearning() || isDeletedAndLearning(host));
     }
 
     /** Returns true while a listener's unknown UDP flows count as older than its handover. */
