@@ -39,11 +39,13 @@ A command that fails prints "error" and the name of the exception.
 """
 import contextlib
 import ctypes
+import fcntl
 import ipaddress
 import os
 import socket
 import struct
 import sys
+import termios
 import threading
 import time
 
@@ -200,6 +202,9 @@ def respond(port, size):
     def send():
         with contextlib.suppress(OSError), served[int(port)] as sock:
             sock.sendall(bytes(int(size)))
+            # The FIN must not join a full segment, whose copy would exceed the MTU.
+            while any(fcntl.ioctl(sock, termios.TIOCOUTQ, bytes(4))):
+                time.sleep(0.01)
 
     background(send)
 
