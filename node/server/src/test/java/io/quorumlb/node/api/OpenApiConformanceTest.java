@@ -34,8 +34,8 @@ class OpenApiConformanceTest {
             Map.entry("DeleteCascade", "'kind': 'OBJECT_KIND_POOL', 'name': 'web', 'dryRun': true"),
             Map.entry(
                     "CreateService",
-                    "'service': {'name': 'mail', 'vip': '10.99.0.77:25,587', 'pool': {'forwarding': 'FORWARDING_NAT', 'onFailure': 'ON_FAILURE_RESET'}}, 'dryRun': true"),
-            Map.entry("DeleteService", "'name': 'web', 'dryRun': true"),
+                    "'service': {'name': 'mail', 'vip': '10.99.0.77:25,587', 'pool': {'forwarding': 'FORWARDING_NAT', 'onFailure': 'ON_FAILURE_RESET'}}"),
+            Map.entry("DeleteService", "'name': 'mail'"),
             Map.entry("DiffGenerations", "'pool': 'web', 'from': '1'"),
             Map.entry("ExplainMember", BE1),
             Map.entry("GetNodeMaintenance", "'node': 'n1'"),
