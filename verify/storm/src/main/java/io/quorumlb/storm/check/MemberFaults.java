@@ -17,6 +17,14 @@ import java.util.stream.Stream;
 final class MemberFaults {
     static final Set<Kind> KINDS = EnumSet.range(Kind.KILL_MEMBER, Kind.SLOW_MEMBER_LINK);
 
+    /** The disruptions of a node that also hit a server on it. Probes do not pass the router, as replies do. */
+    private static final Map<Kind, Kind> ON_NODE = Map.of(
+            Kind.REBOOT_NODE, Kind.KILL_MEMBER,
+            Kind.PAUSE_NODE, Kind.PAUSE_MEMBER,
+            Kind.UNPLUG_NODE, Kind.UNPLUG_MEMBER,
+            Kind.REMOVE_NODE, Kind.UNPLUG_MEMBER,
+            Kind.PARTITION_CLIENT, Kind.SLOW_MEMBER_LINK);
+
     /** A released server has to start, and a reconnected host has to resolve its neighbours. */
     private static final long RESTART = 2 * SECOND;
 
@@ -33,13 +41,10 @@ final class MemberFaults {
     /**
      * One fault of one host.
      *
+     * @param kind the member fault whose effects it has, also if the host is a node
      * @param routed the host is behind a router, so the router has to follow its MAC address and not the nodes
      */
-    record Fault(Episode episode, String host, boolean routed) {
-        Kind kind() {
-            return episode.kind();
-        }
-
+    record Fault(Episode episode, Kind kind, String host, boolean routed) {
         /** Returns the time in which the host may not have served. */
         Span down() {
             if (kind() == Kind.CHANGE_MAC) {
@@ -56,10 +61,7 @@ final class MemberFaults {
                 service.pools,
                 report -> report.getHoldsList().stream()
                         .anyMatch(hold -> hold.getCode().equals("held-down-flapping")));
-        run.episodes.stream()
-                .filter(episode -> KINDS.contains(episode.kind()))
-                .forEach(episode -> episode.targets()
-                        .forEach(host -> faults.add(new Fault(episode, host, service.isRouted(host)))));
+        run.episodes.stream().map(this::untilReadmission).forEach(this::add);
         for (Span blind : run.nodes.majorityBlind()) {
             Span evidence = blind.widen(0, service.longest(blind, Bounds::detection));
             if (service.poolsDuring(blind)
@@ -69,6 +71,30 @@ final class MemberFaults {
                 falseVerdicts.add(blind);
             }
         }
+    }
+
+    private void add(Episode episode) {
+        Kind kind = ON_NODE.getOrDefault(episode.kind(), episode.kind());
+        episode.targets().stream()
+                .filter(host -> KINDS.contains(kind) && service.has(host, new Span(-Span.NEVER, Span.NEVER)))
+                .forEach(host -> faults.add(new Fault(episode, kind, host, service.isRouted(host))));
+    }
+
+    /** A removed node does not prepare its host for a server, so its removal lasts until it has been added again. */
+    private Episode untilReadmission(Episode episode) {
+        return run.nodes.of(EnumSet.of(Kind.REMOVE_NODE, Kind.ADD_NODE)).stream()
+                .filter(next ->
+                        episode.targets().contains(next.node()) && next.span().from() >= episode.healed())
+                .findFirst()
+                .filter(next -> episode.kind() == Kind.REMOVE_NODE && next.kind() == Kind.ADD_NODE)
+                .map(added -> new Episode(
+                        episode.kind(),
+                        episode.targets(),
+                        episode.detail(),
+                        episode.begin(),
+                        episode.healed(),
+                        added.span().to()))
+                .orElse(episode);
     }
 
     List<Fault> all() {

@@ -48,7 +48,7 @@ record StormOptions(Plan plan, Optional<Path> history, boolean planOnly) {
                     layout = choice(option, value(option, rest), List.of(Layout.values()), Layout::label);
                 case "--modes" ->
                     modes = Stream.of(value(option, rest).replace('-', '_').split(",", -1))
-                            .map(mode -> choice(option, mode, Layout.BGP.modes(), Mode::label))
+                            .map(mode -> choice(option, mode, List.of(Mode.values()), Mode::label))
                             .toList();
                 case "--history" -> history = Optional.of(Path.of(value(option, rest)));
                 default -> throw new IllegalArgumentException("unknown option '%s'".formatted(option));

@@ -63,6 +63,43 @@ class OutageRuleTest {
     }
 
     @Test
+    void serverOnANodeFailsWithItsHost() {
+        for (Kind kind : List.of(Kind.REBOOT_NODE, Kind.PAUSE_NODE, Kind.UNPLUG_NODE)) {
+            Supplier<Scenario> failed =
+                    () -> new Scenario(120, pool -> pool.setForwarding(Forwarding.FORWARDING_DIRECT))
+                            .ownedBy("n1")
+                            .fault(kind, 30, 60, "n2");
+
+            assertBound("member fault", 34, 36.5, () -> failed.get().withServerOn("n2"));
+            assertForbidden(failed.get().withServerOn("n3").failing(30, 34, Outcome.TIMEOUT));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            names = {"KILL_CONTROLLER", "RESTART_OVS", "WIPE_FLOWS", "MAINTENANCE", "REPLACE_NODE", "PARTITION_CONTROL"
+            })
+    void serverOnANodeNeedsNeitherItsControllerNorItsSwitch(Kind kind) {
+        assertForbidden(new Scenario(120, pool -> pool.setForwarding(Forwarding.FORWARDING_DIRECT))
+                .ownedBy("n1")
+                .withServerOn("n2")
+                .fault(kind, 30, 60, "n2")
+                .failing(30, 32, Outcome.TIMEOUT));
+    }
+
+    @Test
+    void serverOnARemovedNodeMayStallUntilThatIsAddedAgain() {
+        Supplier<Scenario> removed = () -> new Scenario()
+                .withServerOn("n2")
+                .fault(Kind.REMOVE_NODE, 30, 32, "n2")
+                .fault(Kind.ADD_NODE, 40, 42, "n2");
+
+        assertAllowed("member fault", removed.get().stalled("n2", 35, 42));
+        assertForbidden(removed.get().stalled("n2", 50, 57));
+        assertForbidden(removed.get().stalled("be1", 35, 42));
+    }
+
+    @Test
     void fragmentsStallOnlyUntilTheOtherNodesTakeOver() {
         Supplier<Scenario> killed = () -> new Scenario().fault(Kind.KILL_CONTROLLER, 30, 60, "n2");
 

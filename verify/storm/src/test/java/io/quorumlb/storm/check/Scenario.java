@@ -90,6 +90,7 @@ public final class Scenario {
             .build();
     private String owner = "";
     private String witness = "";
+    private String secondHost = "be2";
     private long revision = FIRST_REVISION;
     private long index = FIRST_INDEX;
     private long generation = 1;
@@ -153,6 +154,12 @@ public final class Scenario {
     /** Sets the number of connections per second that are served without an error. */
     public Scenario serving(int perSecond) {
         served = perSecond;
+        return this;
+    }
+
+    /** Runs the member be2 on a node. */
+    Scenario withServerOn(String node) {
+        secondHost = node;
         return this;
     }
 
@@ -529,7 +536,7 @@ public final class Scenario {
                         7,
                         "bgp",
                         0,
-                        Map.of("10.20.0.1", "be1", "10.20.0.2", "be2", "10.20.0.3", "be3")),
+                        Map.of("10.20.0.1", "be1", "10.20.0.2", secondHost, "10.20.0.3", "be3")),
                 all);
     }
 

@@ -37,7 +37,7 @@ final class StormOptionsTest {
             --seed         | --seed needs a value
             --seed x       | --seed is 'x', must be a whole number from 0
             --minutes 0    | --minutes is '0', must be a whole number from 1 to 120
-            --modes proxy | --modes is 'proxy', must be one of nat, source_nat, direct, tunnel, single_primary, affinity, least_connections
+            --modes proxy | --modes is 'proxy', must be one of nat, source_nat, direct, tunnel, single_primary, affinity, least_connections, node_servers
             --modes nat    | the flat layout does not support the mode nat
             --layout bgp   | the lab has the flat layout; recreate it: make down up LAYOUT=bgp
             5              | unknown option '5'

@@ -18,6 +18,7 @@ import io.quorumlb.storm.run.api.Reads;
 import io.quorumlb.storm.run.lab.Shell;
 import io.quorumlb.storm.run.plan.Action;
 import io.quorumlb.storm.run.plan.Layout;
+import io.quorumlb.storm.run.plan.Mode;
 import io.quorumlb.storm.run.plan.Plan;
 import io.quorumlb.storm.run.plan.Planner;
 import io.quorumlb.storm.run.plan.Round;
@@ -65,7 +66,10 @@ final class StormTest {
         Plan plan = new Plan(
                 1,
                 Layout.FLAT,
-                Planner.plan(1, Layout.FLAT, Layout.FLAT.modes(), Duration.ZERO).services(),
+                Planner.plan(1, Layout.FLAT, Layout.FLAT.modes(), Duration.ZERO).services().stream()
+                        // The nodes of a dev cluster have no containers for servers.
+                        .filter(service -> service.mode() != Mode.NODE_SERVERS)
+                        .toList(),
                 List.of(interrupted, neverReached));
         Path file = directory.resolve("history.jsonl");
         var printed = new ByteArrayOutputStream();

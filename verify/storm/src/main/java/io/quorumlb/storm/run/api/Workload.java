@@ -59,8 +59,16 @@ public final class Workload {
         }
         // One reader per node keeps asking a deposed leader while the writers wait for timeouts.
         Layout.NODES.forEach(node -> workers.start("reader-" + node, stop -> read(node, stop)));
-        operate(workers, "operator1", ServiceChanges.ofMembers(plan, dice("changes1"), List.of("be1", "be3")), 18_000);
-        operate(workers, "operator2", ServiceChanges.ofMembers(plan, dice("changes2"), List.of("be2", "be4")), 18_000);
+        operate(
+                workers,
+                "operator1",
+                ServiceChanges.ofMembers(plan, dice("changes1"), List.of("be1", "be3", "n1")),
+                18_000);
+        operate(
+                workers,
+                "operator2",
+                ServiceChanges.ofMembers(plan, dice("changes2"), List.of("be2", "be4", "n2")),
+                18_000);
         operate(workers, "operator3", ServiceChanges.ofPools(plan, dice("changes3"), slotFunction), 40_000);
     }
 

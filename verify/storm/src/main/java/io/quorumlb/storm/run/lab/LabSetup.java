@@ -6,6 +6,7 @@ import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.DeleteCascadeRequest;
 import io.quorumlb.proto.v1.DeletePrefixListRequest;
 import io.quorumlb.proto.v1.DeleteWebhookRequest;
+import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.GetClusterStatusRequest;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.LinearizableReadResponse;
@@ -27,7 +28,7 @@ import io.quorumlb.storm.run.api.Cluster;
 import io.quorumlb.storm.run.api.Convergence;
 import io.quorumlb.storm.run.api.Reads;
 import io.quorumlb.storm.run.api.Workload;
-import io.quorumlb.storm.run.plan.Mode;
+import io.quorumlb.storm.run.plan.Layout;
 import io.quorumlb.storm.run.plan.Plan;
 import io.quorumlb.storm.run.plan.Service;
 import io.quorumlb.storm.run.record.Poll;
@@ -92,9 +93,10 @@ public final class LabSetup {
      * until these serve.
      */
     public void prepare() {
-        onMembers(Mode.DIRECT, "ip address replace VIP dev lo");
+        nodeServers("start");
+        onMembers(Forwarding.FORWARDING_DIRECT, "ip address replace VIP dev lo");
         onMembers(
-                Mode.TUNNEL,
+                Forwarding.FORWARDING_TUNNEL,
                 "%s; ip link add storm up address %s type vxlan id %d dstport %d nolearning && ip address add VIP dev storm"
                         .formatted(DELETE_TUNNEL, Tunnel.MEMBER_MAC, Tunnel.DEFAULT.key(), Tunnel.VXLAN_PORT));
         commit(api, ApplyRequest.newBuilder().setSite(Workload.manifest(plan)));
@@ -129,8 +131,9 @@ public final class LabSetup {
      */
     public void restore() {
         deleteStormObjects(api);
-        onMembers(Mode.DIRECT, "ip address flush dev lo to VIP");
-        onMembers(Mode.TUNNEL, DELETE_TUNNEL);
+        onMembers(Forwarding.FORWARDING_DIRECT, "ip address flush dev lo to VIP");
+        onMembers(Forwarding.FORWARDING_TUNNEL, DELETE_TUNNEL);
+        nodeServers("stop");
         GetClusterStatusResponse now =
                 api.require(GetClusterStatusRequest.getDefaultInstance(), GetClusterStatusResponse.class);
         if (now.getSlotFunction() != slotFunction()) {
@@ -150,12 +153,21 @@ public final class LabSetup {
         Poll.require("the restored lab has not converged", CONVERGENCE, () -> convergence.problem(serving));
     }
 
-    /** Runs a command on the members of a mode's pool, with the pool's address in place of {@code VIP}. */
-    private void onMembers(Mode mode, String command) {
+    private void nodeServers(String action) {
+        plan.services().stream()
+                .flatMap(service -> service.members().stream())
+                .filter(Layout.NODES::contains)
+                .forEach(node -> shell.run(List.of("cluster-compose/node-server", action, node)));
+    }
+
+    /** Runs a command on the members of a mode's pools, with the pool's address for {@code VIP}. Nodes need none. */
+    private void onMembers(Forwarding mode, String command) {
         for (Service service : plan.services()) {
-            if (service.mode() == mode) {
+            if (service.mode().forwarding() == mode) {
                 String line = command.replace("VIP", service.vip() + (service.ipv6() ? "/128" : "/32"));
-                service.members().forEach(member -> shell.runIn(member, line));
+                service.members().stream()
+                        .filter(Layout.MEMBERS::contains)
+                        .forEach(member -> shell.runIn(member, line));
             }
         }
     }

@@ -32,7 +32,7 @@ public enum Layout {
     /** Returns the modes that work in this layout. */
     public List<Mode> modes() {
         return Stream.of(Mode.values())
-                .filter(mode -> this == BGP || mode != Mode.NAT)
+                .filter(mode -> mode != (this == BGP ? Mode.NODE_SERVERS : Mode.NAT))
                 .toList();
     }
 
@@ -46,6 +46,9 @@ public enum Layout {
 
     /** Returns the members that a mode can reach. In the flat layout be4 is behind the router. */
     public List<String> members(Mode mode) {
+        if (mode == Mode.NODE_SERVERS) {
+            return List.of("n1", "n2", "be3");
+        }
         return this != BGP && mode == Mode.DIRECT ? MEMBERS.subList(0, 3) : MEMBERS;
     }
 
@@ -56,6 +59,9 @@ public enum Layout {
 
     /** Returns a member's IPv4 address. */
     public String address(String member) {
+        if (NODES.contains(member)) {
+            return "172.30.0." + (11 + NODES.indexOf(member));
+        }
         List<String> addresses = this == BGP
                 ? List.of("10.20.0.2", "10.30.0.2", "10.20.0.3", "10.30.0.3")
                 : List.of("172.30.0.31", "172.30.0.32", "172.30.0.33", "10.30.0.3");
@@ -64,6 +70,9 @@ public enum Layout {
 
     /** Returns a member's IPv6 address. */
     public String address6(String member) {
+        if (NODES.contains(member)) {
+            return "fd00:1::" + (11 + NODES.indexOf(member));
+        }
         List<String> addresses = this == BGP
                 ? List.of("fd00:20::2", "fd00:30::2", "fd00:20::3", "fd00:30::3")
                 : List.of("fd00:1::31", "fd00:1::32", "fd00:1::33", "fd00:30::3");
@@ -88,10 +97,10 @@ public enum Layout {
     /** Returns the host name for each address that a member may have. */
     public SortedMap<String, String> hosts() {
         SortedMap<String, String> hosts = new TreeMap<>();
-        for (String member : MEMBERS) {
+        modes().stream().flatMap(mode -> members(mode).stream()).forEach(member -> {
             hosts.put(address(member), member);
             hosts.put(address6(member), member);
-        }
+        });
         hosts.put(unusedAddress(), "unused");
         return hosts;
     }

@@ -1,5 +1,6 @@
 package io.quorumlb.storm.run.plan;
 
+import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
@@ -50,7 +51,7 @@ public record Service(Layout layout, Mode mode, boolean ipv6, OnFailure onFailur
 
     /** Returns both listeners. Direct and tunnel pools cannot translate ports. */
     public List<Listener> listeners() {
-        boolean direct = mode == Mode.DIRECT || mode == Mode.TUNNEL;
+        boolean direct = mode.forwarding() == Forwarding.FORWARDING_DIRECT || mode == Mode.TUNNEL;
         int udpPort = mode == Mode.NAT ? 5354 : 5355;
         Listener common = Listener.newBuilder().setVip(vip()).setPool(pool()).build();
         return List.of(
