@@ -14,7 +14,7 @@ MAVEN_TESTS = verify/tools/maven-tests $@
 ALL_SUITES := test test-system test-long test-kernel test-kubernetes test-databases test-certificates test-package test-client
 MAKEFLAGS += --no-print-directory
 BENCH := verify/benchmarks
-.PHONY: help build dev package image dist test-package test-kernel test-kubernetes test-databases test-certificates install-client test-client up down status check format docs site test test-system test-all test-long fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-core bench-reconcile bench-api bench-overload bench-node bench-balance bench-vip bench-kubernetes chaos churn soak storms
+.PHONY: help build dev package image dist test-package test-kernel test-kubernetes test-databases test-certificates install-client test-client up down status check format docs site test test-system test-all test-long fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-core bench-reconcile bench-api bench-overload bench-node bench-compare bench-balance bench-vip bench-kubernetes chaos churn soak storms
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -150,6 +150,9 @@ bench-overload: ## check the running lab under API overload, with a quarter of a
 
 bench-node: ## measure idle CPU beside etcd, memory and controller restarts in the running lab (seven minutes)
 	@$(BENCH)/bench-node
+
+bench-compare: ## run the controller benchmarks of the previous release and of this checkout in turns, recreating the lab (as root, an hour)
+	@$(BENCH)/bench-compare
 
 bench-balance: ## measure least connections and a connection limit in the flat lab, beside HAProxy (as root)
 	@$(BENCH)/bench-balance

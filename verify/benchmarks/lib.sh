@@ -2,12 +2,14 @@
 # Sourced by the benchmark scripts.
 BENCHMARKS=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 REPOSITORY=${BENCHMARKS%/verify/benchmarks}
+# bench-compare selects the checkout whose classes run.
+RUN_JAVA=${QUORUMLB_MEASURED:-$REPOSITORY}/verify/tools/run-java
 
 LBNODE=$REPOSITORY/node/src/main/launcher/lbnode
 
 # Runs a program that is not measured itself, such as a load generator.
 # run_java [JVM-OPTION...] CLASS [ARGUMENT...]
-run_java() { "$REPOSITORY/verify/tools/run-java" verify/benchmarks "$@"; }
+run_java() { "$RUN_JAVA" verify/benchmarks "$@"; }
 
 # Prints the JVM flags of a launcher, one per line: those that precede the user's own.
 launcher_flags() {
@@ -21,7 +23,7 @@ run_like() {
   local flags
   flags=$(launcher_flags "$1") || return
   # shellcheck disable=SC2086 # the variable holds several arguments
-  "$REPOSITORY/verify/tools/run-java" "$2" $flags "${@:3}"
+  "$RUN_JAVA" "$2" $flags "${@:3}"
 }
 
 # Runs a benchmark of a node's code with the JVM flags of lbnode, including LBNODE_JAVA_OPTS.
