@@ -19,6 +19,13 @@ def run(package: Path, arguments: Sequence[str], passed: Path) -> int:
             with passed.open("a") as file:
                 print(test.id(), file=file)
 
+        def stopTest(self, test: unittest.TestCase) -> None:
+            """Explains a failure at once, because the summary can be an hour away."""
+            super().stopTest(test)
+            for failed, traceback in self.failures + self.errors:
+                if failed is test:
+                    print(traceback, flush=True)
+
     runner = unittest.TextTestRunner(verbosity=2, resultclass=Result)
     argv = ["rig test", "discover", "-s", str(package), "-t", str(package.parent), *arguments]
     result = unittest.main(module=None, argv=argv, testLoader=Loader(), testRunner=runner, exit=False).result
