@@ -22,6 +22,7 @@ import io.quorumlb.proto.v1.PoolGuards;
 import io.quorumlb.proto.v1.ProbeAddress;
 import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.Segment;
+import io.quorumlb.proto.v1.ServiceConfig;
 import java.util.List;
 import java.util.Map;
 
@@ -154,6 +155,28 @@ final class RequestObjects {
             member.setSegment(SEGMENTS.getFirst()).setAddress("10.50.1.%d:8080".formatted(100 + host));
         }
         return member.build();
+    }
+
+    /** Returns a service with the name of a pool, so that the other RPCs change its objects too. */
+    ServiceConfig service(String name) {
+        var service = ServiceConfig.newBuilder()
+                .setName(name)
+                .setVip(world.topology.vip(10) + ":" + dice.pick(List.of("8081", "8082", "8081,8083")))
+                .addProtocols(Protocol.PROTOCOL_TCP)
+                .setPool(pool(name).toBuilder()
+                        .clearName()
+                        .clearLabels()
+                        .clearFollow()
+                        .clearPort()
+                        .clearAlgorithm())
+                .putAllLabels(labels());
+        if (dice.percent(30)) {
+            service.addProtocols(Protocol.PROTOCOL_UDP);
+        }
+        for (int count = 1 + dice.below(3); count > 0; count--) {
+            service.addMembers(member(name).toBuilder().clearPool().clearLabels());
+        }
+        return service.build();
     }
 
     LoadBalancer loadBalancer(String name) {

@@ -18,6 +18,7 @@ import io.quorumlb.proto.v1.CreateMemberRequest;
 import io.quorumlb.proto.v1.CreatePoolRequest;
 import io.quorumlb.proto.v1.CreatePrefixListRequest;
 import io.quorumlb.proto.v1.CreateSegmentRequest;
+import io.quorumlb.proto.v1.CreateServiceRequest;
 import io.quorumlb.proto.v1.CreateWebhookRequest;
 import io.quorumlb.proto.v1.DeleteCascadeRequest;
 import io.quorumlb.proto.v1.DeleteListenerRequest;
@@ -26,6 +27,7 @@ import io.quorumlb.proto.v1.DeleteMemberRequest;
 import io.quorumlb.proto.v1.DeletePoolRequest;
 import io.quorumlb.proto.v1.DeletePrefixListRequest;
 import io.quorumlb.proto.v1.DeleteSegmentRequest;
+import io.quorumlb.proto.v1.DeleteServiceRequest;
 import io.quorumlb.proto.v1.DeleteWebhookRequest;
 import io.quorumlb.proto.v1.DrainAction;
 import io.quorumlb.proto.v1.DrainMemberRequest;
@@ -76,6 +78,7 @@ import io.quorumlb.proto.v1.TransferLeadershipRequest;
 import io.quorumlb.proto.v1.UndoRequest;
 import io.quorumlb.proto.v1.UpdateMemberRequest;
 import io.quorumlb.proto.v1.UpdatePoolRequest;
+import io.quorumlb.proto.v1.UpdateServiceRequest;
 import io.quorumlb.proto.v1.UpdateWebhookRequest;
 import io.quorumlb.proto.v1.UpgradePoolRequest;
 import io.quorumlb.proto.v1.VotingRole;
@@ -100,6 +103,7 @@ final class WriteRequests {
             "CreateListener",
             "CreateListener",
             "DeleteListener",
+            "UpdateService",
             "Apply",
             "Undo");
 
@@ -341,6 +345,10 @@ final class WriteRequests {
                                 .setKind(ObjectKind.OBJECT_KIND_LOAD_BALANCER)
                                 .setName(loadBalancer);
                 };
+            case "CreateService" ->
+                CreateServiceRequest.newBuilder().setService(objects.service(dice.pick(RequestObjects.POOLS)));
+            case "UpdateService" -> UpdateServiceRequest.newBuilder().setService(objects.service(ownPool));
+            case "DeleteService" -> DeleteServiceRequest.newBuilder().setName(dice.percent(70) ? ownPool : listener);
             case "Apply" -> apply();
             case "Undo" ->
                 UndoRequest.newBuilder().setRevision(Math.max(setUpRevision + 1, state().revision() - dice.below(4)));

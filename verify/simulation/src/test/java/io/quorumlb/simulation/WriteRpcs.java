@@ -13,16 +13,12 @@ final class WriteRpcs {
     private static final Set<String> PRIVILEGED_READS =
             Set.of("TracePacket", "ListClientConnections", "Backup", "DryRun");
 
-    /** These commit the commands of Apply and DeleteCascade. */
-    private static final Set<String> SERVICE_WRITES = Set.of("CreateService", "UpdateService", "DeleteService");
-
-    /** Every RPC that a viewer may not call, except the privileged reads and the service writes. */
+    /** Every RPC that a viewer may not call, except the privileged reads. */
     static final List<Descriptors.MethodDescriptor> ALL =
             ApplyRequest.getDescriptor().getFile().findServiceByName("ControlService").getMethods().stream()
                     .filter(method -> method.getOptions().getExtension(AccessProto.requiredRole)
                             != io.quorumlb.proto.v1.Role.ROLE_VIEWER)
                     .filter(method -> !PRIVILEGED_READS.contains(method.getName()))
-                    .filter(method -> !SERVICE_WRITES.contains(method.getName()))
                     .toList();
 
     private WriteRpcs() {}

@@ -170,6 +170,22 @@ class TenantTest {
     }
 
     @Test
+    void operatorAddsAPortToAServiceButCannotRemoveOne() throws IOException {
+        Channel operator = site.as("operator").getChannel();
+        String onePort = "service {name: 'imap' vip: '198.51.100.78:143'}";
+        write(operator, "CreateService", onePort);
+        write(operator, "UpdateService", "service {name: 'imap' vip: '198.51.100.78:143,993'}");
+
+        write(operator, "UpdateService", onePort + " dry_run: true");
+        failed(Code.PERMISSION_DENIED, () -> write(operator, "UpdateService", onePort));
+        assertTrue(site.node.configured().listener("imap.993").isPresent());
+
+        write(admin, "UpdateService", onePort);
+        assertTrue(site.node.configured().listener("imap.993").isEmpty());
+        write(admin, "DeleteService", "name: 'imap'");
+    }
+
+    @Test
     void tenantManagesItsService() {
         write(tenant, "CreateService", "service {name: 'mail' vip: '198.51.100.77:25,587' OWN}");
         write(tenant, "UpdateService", "service {name: 'mail' vip: '198.51.100.77:25' OWN}");
