@@ -91,7 +91,8 @@ class Deploys(Scenario):
         target, _ = self.service("app", PORT, MEMBERS, members.PORT, affinityTimeoutMillis=600_000)
         name = traffic.request(NEAR, target).member
         time.sleep(PROTECTED_AFTER_SECONDS)
-        run = self.start(f"app4/{name}", [name])
+        # The server's other pools may still count the UDP flows of earlier scenarios.
+        run = self.start(f"app4/{name} --selected-only", [name])
         self.await_drained("app4", name)
         self.assertEqual(name, traffic.request(NEAR, target).member)
         until("the command", lambda: self.started(name))
