@@ -51,6 +51,8 @@ class SinglePrimary(Scenario):
         self.enterContext(servers.redis(self.old))
         self.enterContext(servers.redis(self.new, primary=self.old))
         self.targets = self.service("redis", REDIS, hosts, REDIS, monitor=MONITOR, singlePrimary=True)
+        # A service counts as serving while the nodes still install its latest generation.
+        until("the primary in every switch", lambda: N1.call("GetClusterStatus").get("converged"))
 
     def assert_fenced(self, fault: AbstractContextManager[None], afterwards: str = "true") -> None:
         """Promotes the second server during a fault of the VIP's owner, under a client that keeps sending to that node."""
