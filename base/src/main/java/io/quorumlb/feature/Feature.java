@@ -101,6 +101,9 @@ public enum Feature {
     RUN_OUTAGE_GUARD(4),
     /** Every node's watchdog demotes the routes of a dead controller after 5 s instead of 10 s. */
     SHORT_ROUTE_LEASE(4),
+
+    /** A listener that begins to remember its UDP flows learns the existing ones in a handover. */
+    AFFINITY_HANDOVER(4),
     /** A listener may limit the connection rate of each client. */
     CLIENT_RATE_LIMIT(4);
 

@@ -1,5 +1,7 @@
 package io.quorumlb.consensus.plan;
 
+import io.quorumlb.consensus.model.Affinity;
+import io.quorumlb.feature.Feature;
 import static io.quorumlb.consensus.plan.PoolFixture.DOWN;
 import static io.quorumlb.consensus.plan.PoolFixture.UP;
 import static io.quorumlb.consensus.plan.PoolFixture.WEB;
@@ -216,6 +218,29 @@ class ListenerHandoversTest {
         see(UP);
         assertTrue(change().previous().failOpen());
         assertEquals(Set.of(WWW), web.state.handovers().listeners().keySet());
+    }
+
+    @Test
+    void listenerLearnsItsUdpFlowsWhenItBeginsToRememberThemAndNeverAgain() {
+        web.apply(new Command.SetFeatureLevel(Feature.AFFINITY_HANDOVER.level()));
+        cluster.listen("dns", "web", Protocol.UDP, 53);
+        cluster.setListener("dns", "web", listener -> listener.withAffinity(Affinity.REMEMBERED));
+        assertEquals(ORIGINAL, web.state.handovers().listeners().find(2).orElseThrow().previous());
+        assertEquals(Optional.empty(), web.state.heldMapping(2));
+        web.apply(new Command.EndLearning(web.state.handovers().oldestLearning().orElseThrow()));
+        cluster.end(WEB);
+        assertEquals(Set.of(), poolsInHandover());
+
+        cluster.setListener("dns", "green", listener -> listener);
+        assertEquals(Set.of(WEB, green), poolsInHandover());
+        assertEquals(OptionalLong.empty(), web.state.handovers().oldestLearning());
+    }
+
+    @Test
+    void releasedLevelsRememberUdpFlowsWithoutAHandover() {
+        cluster.listen("dns", "web", Protocol.UDP, 53);
+        cluster.setListener("dns", "web", listener -> listener.withAffinity(Affinity.REMEMBERED));
+        assertEquals(Set.of(), poolsInHandover());
     }
 
     @Test

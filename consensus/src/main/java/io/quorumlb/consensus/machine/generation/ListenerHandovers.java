@@ -1,5 +1,7 @@
 package io.quorumlb.consensus.machine.generation;
 
+import io.quorumlb.consensus.model.Affinity;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.pool.Handovers;
@@ -62,7 +64,7 @@ final class ListenerHandovers {
         // Source NAT tracks every connection, so it only needs the flows of the former pool.
         boolean changed = mode == Forwarding.SOURCE_NAT
                 ? from.pool() != to.pool()
-                : !from.equals(to) || (rejects(after, listener) && !rejects(before, old));
+                : !from.equals(to) || (rejects(after, listener) && !rejects(before, old)) || (remembers(after, listener) && !remembers(after, old));
         SlotMappingChange change = handovers.listeners().get(id);
         boolean prepared = change != null && change.pools().contains(to.pool());
         if (change == null) {
@@ -72,7 +74,7 @@ final class ListenerHandovers {
                     || followsSlots(before, after, listener, from, to)) {
                 return handovers;
             }
-            boolean learns = accepts(listener, Protocol.UDP) && mode != Forwarding.SOURCE_NAT;
+            boolean learns = accepts(listener, Protocol.UDP) && mode != Forwarding.SOURCE_NAT && !remembers(after, old);
             change = new SlotMappingChange(
                     from, new TreeSet<>(List.of(from.pool())), learns ? handovers.revision() + 1 : 0, Optional.empty());
         }
@@ -159,6 +161,11 @@ final class ListenerHandovers {
     /** A listener that rejects its clients bypasses the slots, so its connections need the previous mapping. */
     private static boolean rejects(ClusterState state, Listener listener) {
         return listener.whenEmpty() instanceof EmptyPolicy.Reject && state.empty(listener.poolId());
+    }
+
+    /** Such a listener takes every UDP flow without an entry for a new one, so its older flows need entries first. */
+    private static boolean remembers(ClusterState state, Listener listener) {
+        return listener.affinity() == Affinity.REMEMBERED && state.supports(Feature.AFFINITY_HANDOVER);
     }
 
     private static boolean accepts(Listener listener, Protocol protocol) {

@@ -124,7 +124,7 @@ public final class ListenerFlows {
     public static Optional<Action> flags(SwitchIntent intent, ServedListener listener) {
         long shared = SharedPortTrackingFlows.alwaysTracked(intent, listener) ? INTERCEPT | SHARED_PORT : 0;
         if (intent.usesPreviousMapping(listener)) {
-            boolean learning = listener.handover().orElseThrow().learning() && !listener.remembered();
+            boolean learning = listener.handover().orElseThrow().learning();
             return Optional.of(FLAGS.on(INTERCEPT | PREVIOUS_MAPPING | shared | (learning ? LISTENER_LEARNING : 0))
                     .set());
         }

@@ -45,7 +45,7 @@ record SlotChoice(OptionalInt slot, int owner, int previous, boolean learning) {
                     current.slot,
                     current.owner,
                     before.previous == SlotTable.NO_OWNER ? before.owner : before.previous,
-                    handover.learning() && !listener.remembered());
+                    handover.learning());
         }
 
         return new SlotChoice(

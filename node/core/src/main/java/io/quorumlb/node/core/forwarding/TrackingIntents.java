@@ -1,5 +1,7 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.consensus.model.Affinity;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Pool;
@@ -93,7 +95,7 @@ final class TrackingIntents {
                         change.previous().hash(),
                         change.previous().function(),
                         change.pools(),
-                        change.learningRevision() > 0,
+                        change.learningRevision() > 0 && (listener.affinity() != Affinity.REMEMBERED || cluster.supports(Feature.AFFINITY_HANDOVER)),
                         change.held().map(SlotMappingChange.Held::function)));
     }
 }
