@@ -104,6 +104,11 @@ final class ClientConnection {
         return translator.orElseThrow();
     }
 
+    /** Returns true if the latest packet has ended at a node that has seen a SYN. */
+    boolean isAtNodeOfSyn() {
+        return synNodes.contains(translator().id);
+    }
+
     /** Returns true if all SYNs have ended at the same node. */
     boolean hasOneHandshake() {
         return synNodes.size() == 1;

@@ -41,6 +41,7 @@ final class ConnectionScript {
     private long establishedAt = NOT_YET;
     private long deliveredAt;
     private boolean exceededIdleTimeout;
+    private boolean handshakeMoved;
     private boolean outlivedItsSlot;
     private int drops;
     private boolean finishing;
@@ -108,6 +109,7 @@ final class ConnectionScript {
             broken("its handshake does not complete");
             return;
         }
+        handshakeMoved = habit != Habit.DATAGRAMS && !connection.hasSourceNat() && connection.isTracked() && !connection.isAtNodeOfSyn();
         establishedAt = world.now() + COPY_TIME.toNanos();
         traffic.affinity.onEstablished(connection);
         after(dice.millis(1, 50), () -> exchange(habit == Habit.HALF_CLOSED ? FIN | ACK : ACK));
@@ -274,6 +276,7 @@ final class ConnectionScript {
                 .find(openedAt, socket.host(), socket.peer(), habit == Habit.DATAGRAMS, connection.isTracked())
                 .or(() -> Optional.of(Exclusions.Reason.IDLE_TIMEOUT).filter(_ -> exceededIdleTimeout))
                 .or(() -> Optional.of(Exclusions.Reason.NODE_CUT_OFF).filter(_ -> connection.passedCutOffNode()))
+.or(() -> Optional.of(Exclusions.Reason.UNPROTECTED).filter(_ -> handshakeMoved))
                 .or(() -> sourceNat
                         .filter(SourceNatConnection::hasLostItsListener)
                         .map(_ -> Exclusions.Reason.CUT_BY_OPERATOR))

@@ -59,7 +59,7 @@ final class Exclusions {
         /** A switch lost or missed entries that the connection may need, and another node had a fault too. */
         SECOND_FAILURE,
         MODE_CHANGED,
-        /** A source NAT connection needed a copy that a fault had kept the controllers from making. */
+        /** It needed a copy that a fault, or a change of its node during the handshake, had prevented. */
         UNPROTECTED
     }
 
