@@ -277,6 +277,7 @@ final class ConnectionScript {
                 .or(() -> Optional.of(Exclusions.Reason.IDLE_TIMEOUT).filter(_ -> exceededIdleTimeout))
                 .or(() -> Optional.of(Exclusions.Reason.NODE_CUT_OFF).filter(_ -> connection.passedCutOffNode()))
 .or(() -> Optional.of(Exclusions.Reason.UNPROTECTED).filter(_ -> handshakeMoved))
+.or(() -> Optional.of(Exclusions.Reason.POOL_REFILLED).filter(_ -> habit == Habit.DATAGRAMS && !connection.hasSourceNat() && traffic.exclusions.wasRefilledSince(socket.host(), openedAt)))
                 .or(() -> sourceNat
                         .filter(SourceNatConnection::hasLostItsListener)
                         .map(_ -> Exclusions.Reason.CUT_BY_OPERATOR))

@@ -1,5 +1,8 @@
 package io.quorumlb.simulation;
 
+import io.quorumlb.maglev.TableMember;
+import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.consensus.plan.PoolStart;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
@@ -59,6 +62,8 @@ final class Exclusions {
         /** A switch lost or missed entries that the connection may need, and another node had a fault too. */
         SECOND_FAILURE,
         MODE_CHANGED,
+        /** Its pool was recovering from an outage, and spread its UDP flows over the members that returned. */
+        POOL_REFILLED,
         /** It needed a copy that a fault, or a change of its node during the handshake, had prevented. */
         UNPROTECTED
     }
@@ -103,6 +108,11 @@ final class Exclusions {
         /** The pool has a single primary, and it is not this host. */
         record NotPrimary(int host) implements Condition {}
 
+        record Empty(int pool) implements Condition {}
+
+        /** Another member has joined the host in a pool that was empty shortly before. */
+        record Joined(int host) implements Condition {}
+
         record DeletedAfterDrain(int host) implements Condition {}
 
         record SourceRemoved(IpAddress address) implements Condition {}
@@ -132,6 +142,7 @@ final class Exclusions {
 
     private final Map<Integer, MacAddress> macs = new HashMap<>();
 
+    private final Map<Integer, List<TableMember>> eligibleByPool = new HashMap<>();
     private ClusterState committed;
     private long committedIndex;
 
@@ -387,8 +398,24 @@ final class Exclusions {
                 note(new Condition.Ineligible(host), eligible.isEmpty() || eligible.contains(false));
                 note(new Condition.NotPrimary(host), isSinglePrimary(state) && !eligible.contains(true));
             }
-            committedIndex = index;
+            state.model().pools().values().forEach(pool -> sampleRefill(state, pool));
+committedIndex = index;
         }
+    }
+
+    private void sampleRefill(ClusterState state, Pool pool) {
+        List<TableMember> eligible = state.generation(pool.id()).map(PoolGeneration::eligible).orElse(List.of());
+        List<TableMember> before = eligibleByPool.put(pool.id(), eligible);
+        var empty = new Condition.Empty(pool.id());
+        note(empty, eligible.isEmpty());
+        if (before != null && eligible.size() > before.size() && within(empty, PoolStart.length(pool).plus(PERIOD))) {
+            before.forEach(member -> note(new Condition.Joined(SimTopology.host(member.key().ipv4().orElseThrow())), true));
+        }
+    }
+
+    /** Returns true if a pool has taken slots from a host since about a time, to recover from an outage. */
+    boolean wasRefilledSince(int host, long nanos) {
+        return since(new Condition.Joined(host), nanos - INSTALLATION.toNanos());
     }
 
     private static boolean isSinglePrimary(ClusterState state) {
