@@ -1,5 +1,6 @@
 package io.quorumlb.simulation;
 
+import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.net.Ipv4Address;
@@ -14,7 +15,7 @@ final class AffinityChecks {
     private static final long COPY_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** A client's member since its first established connection, and the time of its last packet. */
-    private record Binding(int host, long since, long lastPacketAt) {}
+    private record Binding(int host, Optional<Integer> memberId, long since, long lastPacketAt) {}
 
     private final World world;
     private final ConnectionTraffic traffic;
@@ -35,7 +36,7 @@ final class AffinityChecks {
         Ipv4Address client = connection.tuple.client();
         int host = connection.socket().orElseThrow().host();
         if (!mayCountAsOlder(connection, host)) {
-            bindings.putIfAbsent(client, new Binding(host, world.now(), world.now()));
+            bindings.putIfAbsent(client, new Binding(host, presentMember(host), world.now(), world.now()));
         }
     }
 
@@ -58,7 +59,7 @@ final class AffinityChecks {
         boolean covered = first
                 && world.now() - binding.since > COPY_NANOS
                 && ambiguousAt.getOrDefault(client, Long.MIN_VALUE) < binding.since - 2 * timeout
-                && isPresent(binding.host)
+                && binding.memberId.isPresent() && binding.memberId.equals(presentMember(binding.host))
                 && !mayCountAsOlder(connection, host)
                 && traffic.exclusions
                         .find(binding.since, binding.host, client, true, true)
@@ -84,7 +85,7 @@ final class AffinityChecks {
             }
         }
         if (host == binding.host) {
-            bindings.put(client, new Binding(host, binding.since, world.now()));
+            bindings.put(client, new Binding(host, binding.memberId, binding.since, world.now()));
         } else {
             ambiguousAt.put(client, world.now());
         }
@@ -110,10 +111,13 @@ final class AffinityChecks {
                 .anyMatch(member -> member.key().equals(world.topology.key(host)));
     }
 
-    private boolean isPresent(int host) {
+    /** A host that is deleted and added again can be another member, which has no clients. */
+    private Optional<Integer> presentMember(int host) {
         ClusterState state = world.checks.canon.latest();
         return state.model().presentMembersOf(pool(state).id()).stream()
-                .anyMatch(member -> member.key().equals(world.topology.key(host)));
+                .filter(member -> member.key().equals(world.topology.key(host)))
+                .map(Member::id)
+                .findFirst();
     }
 
     /** Returns the pool's affinity timeout; empty if it has none, or while it is empty. */
