@@ -1,8 +1,10 @@
 """The forwarding modes in which members see the client's address."""
 
-from kernelrig import cluster, traffic
+import time
+
+from kernelrig import cluster, servers, traffic
 from kernelrig.cluster import lbctl
-from kernelrig.network import CLIENTS, MEMBERS, NEAR, REMOTE_MEMBERS, SENDER, Host
+from kernelrig.network import CLIENTS, LAN, MEMBERS, NEAR, REMOTE_MEMBERS, SENDER, Host
 from kernelrig.nodes import N2, N3
 from kernelrig.scenario import REQUESTS, Scenario
 from kernelrig.system import until
@@ -50,6 +52,33 @@ class Forwarding(Scenario):
 
     def test_vxlan_tunnel(self) -> None:
         self.check_tunnel(54, "vxlan", 1450)
+
+    def test_node_without_its_gateway_checks_a_server_directly_and_through_a_tunnel(self) -> None:
+        server = self.host("server1", LAN, 31)
+        self.enterContext(servers.nginx(server))
+        vip, _ = LAN.both(71)
+        lbctl("apply -f - --wait committed", f"""
+            pools:
+            - {{name: direct, forwarding: direct, slots: 256, monitor: tcp}}
+            - {{name: tunnel, forwarding: tunnel, slots: 256, monitor: tcp}}
+            members:
+            - {{name: server, pool: direct, address: '{server.v4}:{servers.HTTP}'}}
+            - {{name: server, pool: tunnel, address: '{server.v4}:{servers.HTTP}'}}
+            listeners:
+            - {{name: both, vip: {vip}, port: {servers.HTTP}, pool: direct, whenEmpty: pool=tunnel}}
+            """)
+        server.shell(lbctl("pool member-setup tunnel"))
+
+        def health() -> list[str]:
+            views = [view for pool in ("direct", "tunnel") for view in N2.call("ExplainMember", {"pool": pool, "member": "server"})["observers"]]
+            return [view.get("heard", "") for view in views if view["observer"] == N2.name]
+
+        until("both checks to pass", lambda: health() == ["HEALTH_UP"] * 2)
+        lbctl("node maintenance on n2")
+        self.addCleanup(lbctl, "node maintenance off n2")
+        self.assertNotEqual(N2, cluster.gateway_owner(N2))
+        time.sleep(5)
+        self.assertEqual(["HEALTH_UP"] * 2, health())
 
     def check_overflow(self, vip: str, kind: str, link: str) -> None:
         """A Linux tunnel takes the place of the other cluster."""

@@ -17,6 +17,13 @@ class TunnelsTest {
         RunSummary.require(TUNNELS.seeds(3, 1));
     }
 
+    /** Its server is in a direct pool and a tunnel pool, while a node's gateway address is on another node. */
+    @Test
+    @Tag("long")
+    void relayedRepliesReachTheProbesOfBothPools() {
+        RunSummary.require(TUNNELS.seeds(3, 2_000_581, 2_000_629));
+    }
+
     @Test
     @Tag("long")
     void invariantsHoldInMoreWorlds() {

@@ -1,5 +1,10 @@
 package io.quorumlb.ovs.pipeline.tunnel;
 
+import io.quorumlb.ovs.pipeline.intent.SegmentPort;
+import io.quorumlb.ovs.pipeline.intent.VipProbes;
+import io.quorumlb.net.MacAddress;
+import java.util.stream.Collectors;
+import java.util.Set;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
@@ -55,6 +60,30 @@ public final class TunnelProbeFlows {
                 .forEach((probe, standIn) ->
                         required(intent.zones(), tunnels, probe, standIn).forEach(flows::add));
         tunnels.probes().stream().map(Tunnels.Probe::vip).distinct().forEach(vip -> dropReturned(intent, vip, flows));
+        intent.probes().ifPresent(direct -> restoreRelayed(intent, tunnels, direct, flows));
+    }
+
+    /**
+     * If a server is also in a direct pool on the VIP, the failover owner of this node's gateway address relays all its
+     * replies as that pool's. Only this node can tell them apart, so it reverts that translation.
+     */
+    private static void restoreRelayed(SwitchIntent intent, Tunnels tunnels, VipProbes direct, FlowList flows) {
+        Set<IpAddress> vips = tunnels.probes().stream().map(Tunnels.Probe::vip).collect(Collectors.toSet());
+        direct.standIns().forEach((path, standIn) -> {
+            SegmentPort segment = intent.segments().get(path.segment());
+            if (segment == null || !vips.contains(path.vip())) {
+                return;
+            }
+            Match relayed = Headers.from(Headers.to(IngressFlows.toNode(segment.port(), standIn.family()), path.source()), standIn);
+            for (MacAddress peer : segment.peers()) {
+                flows.add(flow(
+                        ingress(relayed.with(Field.ETH_SRC, peer.value())),
+                        new ActionList(
+                                Headers.setSource(path.vip()),
+                                new Action.SetField(Field.ETH_SRC, path.member().value()),
+                                new Action.Resubmit(PipelineTable.INGRESS.id()))));
+            }
+        });
     }
 
     /** A member that lacks the VIP may route a probe back to the nodes, and would pass with another member's reply. */
