@@ -111,7 +111,10 @@ final class ConnectionScript {
         }
         handshakeMoved = habit != Habit.DATAGRAMS && !connection.hasSourceNat() && connection.isTracked() && !connection.isAtNodeOfSyn();
         establishedAt = world.now() + COPY_TIME.toNanos();
-        traffic.affinity.onEstablished(connection);
+        // A reused port can still have an entry, whose member the client's affinity no longer names.
+        if (firstUseOfPort) {
+            traffic.affinity.onEstablished(connection);
+        }
         after(dice.millis(1, 50), () -> exchange(habit == Habit.HALF_CLOSED ? FIN | ACK : ACK));
     }
 
