@@ -78,4 +78,10 @@ class SimulationTest {
                 "%d nodes, seeds %d to %d".formatted(nodes, from, from + count - 1),
                 () -> RunSummary.require(ANY.from(from, count, nodes)));
     }
+
+    /** The VIP has moved to a node that then restarts, and whose switch loses five changes in a row. */
+    @Test
+    void serviceIsDownWhileItsRestartedOwnerCannotInstallTheVip() {
+        RunSummary.require(new Workload(Profile.POWER_LOSS, ClientKind.NONE).seeds(3, 2_000_887));
+    }
 }

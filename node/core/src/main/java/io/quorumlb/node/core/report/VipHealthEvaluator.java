@@ -146,9 +146,10 @@ public final class VipHealthEvaluator {
             // A leaving node withdraws at once, but its switch keeps forwarding.
             return vips.answers(vip, owner) && ClusterViews.isLeaving(state, owner.node());
         }
-        // A starting controller has not changed the switch yet.
-        boolean starting = vips.verifiedRevision() == 0 && report.datapath().flowModsSent() == 0;
-        return starting || owner.previousOwner().isPresent();
+        // A starting controller has not changed the switch yet. It gets no planned move, so an earlier one is no cover.
+        return vips.verifiedRevision() == 0
+                ? report.datapath().flowModsSent() == 0
+                : owner.previousOwner().isPresent();
     }
 
     private String whyUnassigned(IpAddress vip) {
