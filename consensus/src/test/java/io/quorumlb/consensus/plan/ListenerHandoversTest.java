@@ -1,7 +1,5 @@
 package io.quorumlb.consensus.plan;
 
-import io.quorumlb.consensus.model.Affinity;
-import io.quorumlb.feature.Feature;
 import static io.quorumlb.consensus.plan.PoolFixture.DOWN;
 import static io.quorumlb.consensus.plan.PoolFixture.UP;
 import static io.quorumlb.consensus.plan.PoolFixture.WEB;
@@ -18,6 +16,7 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.generation.HandoverGroup;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.Affinity;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
@@ -25,6 +24,7 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.pool.SlotMapping;
 import io.quorumlb.consensus.pool.SlotMappingChange;
 import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.MemberKey;
@@ -225,7 +225,9 @@ class ListenerHandoversTest {
         web.apply(new Command.SetFeatureLevel(Feature.AFFINITY_HANDOVER.level()));
         cluster.listen("dns", "web", Protocol.UDP, 53);
         cluster.setListener("dns", "web", listener -> listener.withAffinity(Affinity.REMEMBERED));
-        assertEquals(ORIGINAL, web.state.handovers().listeners().find(2).orElseThrow().previous());
+        assertEquals(
+                ORIGINAL,
+                web.state.handovers().listeners().find(2).orElseThrow().previous());
         assertEquals(Optional.empty(), web.state.heldMapping(2));
         web.apply(new Command.EndLearning(web.state.handovers().oldestLearning().orElseThrow()));
         cluster.end(WEB);

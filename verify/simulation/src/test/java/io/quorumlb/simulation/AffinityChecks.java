@@ -1,7 +1,7 @@
 package io.quorumlb.simulation;
 
-import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
@@ -59,7 +59,8 @@ final class AffinityChecks {
         boolean covered = first
                 && world.now() - binding.since > COPY_NANOS
                 && ambiguousAt.getOrDefault(client, Long.MIN_VALUE) < binding.since - 2 * timeout
-                && binding.memberId.isPresent() && binding.memberId.equals(presentMember(binding.host))
+                && binding.memberId.isPresent()
+                && binding.memberId.equals(presentMember(binding.host))
                 && !mayCountAsOlder(connection, host)
                 && traffic.exclusions
                         .find(binding.since, binding.host, client, true, true)

@@ -109,7 +109,10 @@ final class ConnectionScript {
             broken("its handshake does not complete");
             return;
         }
-        handshakeMoved = habit != Habit.DATAGRAMS && !connection.hasSourceNat() && connection.isTracked() && !connection.isAtNodeOfSyn();
+        handshakeMoved = habit != Habit.DATAGRAMS
+                && !connection.hasSourceNat()
+                && connection.isTracked()
+                && !connection.isAtNodeOfSyn();
         establishedAt = world.now() + COPY_TIME.toNanos();
         // A reused port can still have an entry, whose member the client's affinity no longer names.
         if (firstUseOfPort) {
@@ -279,8 +282,11 @@ final class ConnectionScript {
                 .find(openedAt, socket.host(), socket.peer(), habit == Habit.DATAGRAMS, connection.isTracked())
                 .or(() -> Optional.of(Exclusions.Reason.IDLE_TIMEOUT).filter(_ -> exceededIdleTimeout))
                 .or(() -> Optional.of(Exclusions.Reason.NODE_CUT_OFF).filter(_ -> connection.passedCutOffNode()))
-.or(() -> Optional.of(Exclusions.Reason.UNPROTECTED).filter(_ -> handshakeMoved))
-.or(() -> Optional.of(Exclusions.Reason.POOL_REFILLED).filter(_ -> habit == Habit.DATAGRAMS && !connection.hasSourceNat() && traffic.exclusions.wasRefilledSince(socket.host(), openedAt)))
+                .or(() -> Optional.of(Exclusions.Reason.UNPROTECTED).filter(_ -> handshakeMoved))
+                .or(() -> Optional.of(Exclusions.Reason.POOL_REFILLED)
+                        .filter(_ -> habit == Habit.DATAGRAMS
+                                && !connection.hasSourceNat()
+                                && traffic.exclusions.wasRefilledSince(socket.host(), openedAt)))
                 .or(() -> sourceNat
                         .filter(SourceNatConnection::hasLostItsListener)
                         .map(_ -> Exclusions.Reason.CUT_BY_OPERATOR))

@@ -1,15 +1,15 @@
 package io.quorumlb.simulation;
 
-import io.quorumlb.maglev.TableMember;
-import io.quorumlb.consensus.pool.PoolGeneration;
-import io.quorumlb.consensus.plan.PoolStart;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.plan.PoolStart;
 import io.quorumlb.consensus.pool.Health;
+import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import java.time.Duration;
@@ -399,17 +399,21 @@ final class Exclusions {
                 note(new Condition.NotPrimary(host), isSinglePrimary(state) && !eligible.contains(true));
             }
             state.model().pools().values().forEach(pool -> sampleRefill(state, pool));
-committedIndex = index;
+            committedIndex = index;
         }
     }
 
     private void sampleRefill(ClusterState state, Pool pool) {
-        List<TableMember> eligible = state.generation(pool.id()).map(PoolGeneration::eligible).orElse(List.of());
+        List<TableMember> eligible =
+                state.generation(pool.id()).map(PoolGeneration::eligible).orElse(List.of());
         List<TableMember> before = eligibleByPool.put(pool.id(), eligible);
         var empty = new Condition.Empty(pool.id());
         note(empty, eligible.isEmpty());
-        if (before != null && eligible.size() > before.size() && within(empty, PoolStart.length(pool).plus(PERIOD))) {
-            before.forEach(member -> note(new Condition.Joined(SimTopology.host(member.key().ipv4().orElseThrow())), true));
+        if (before != null
+                && eligible.size() > before.size()
+                && within(empty, PoolStart.length(pool).plus(PERIOD))) {
+            before.forEach(member -> note(
+                    new Condition.Joined(SimTopology.host(member.key().ipv4().orElseThrow())), true));
         }
     }
 

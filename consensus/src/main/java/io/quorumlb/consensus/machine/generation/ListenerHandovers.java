@@ -1,13 +1,13 @@
 package io.quorumlb.consensus.machine.generation;
 
-import io.quorumlb.consensus.model.Affinity;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.Affinity;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.consensus.pool.SlotMapping;
 import io.quorumlb.consensus.pool.SlotMappingChange;
 import io.quorumlb.consensus.pool.SlotMappingChange.Held;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.EmptyPolicy;
@@ -64,7 +64,9 @@ final class ListenerHandovers {
         // Source NAT tracks every connection, so it only needs the flows of the former pool.
         boolean changed = mode == Forwarding.SOURCE_NAT
                 ? from.pool() != to.pool()
-                : !from.equals(to) || (rejects(after, listener) && !rejects(before, old)) || (remembers(after, listener) && !remembers(after, old));
+                : !from.equals(to)
+                        || (rejects(after, listener) && !rejects(before, old))
+                        || (remembers(after, listener) && !remembers(after, old));
         SlotMappingChange change = handovers.listeners().get(id);
         boolean prepared = change != null && change.pools().contains(to.pool());
         if (change == null) {

@@ -1,13 +1,9 @@
 package io.quorumlb.ovs.pipeline.tunnel;
 
-import io.quorumlb.ovs.pipeline.intent.SegmentPort;
-import io.quorumlb.ovs.pipeline.intent.VipProbes;
-import io.quorumlb.net.MacAddress;
-import java.util.stream.Collectors;
-import java.util.Set;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.flow.Action;
@@ -21,8 +17,10 @@ import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.direct.VipProbeFlows;
 import io.quorumlb.ovs.pipeline.ingress.IngressFlows;
 import io.quorumlb.ovs.pipeline.ingress.ResponderFlows;
+import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.Tunnels;
+import io.quorumlb.ovs.pipeline.intent.VipProbes;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
@@ -36,6 +34,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -74,7 +74,8 @@ public final class TunnelProbeFlows {
             if (segment == null || !vips.contains(path.vip())) {
                 return;
             }
-            Match relayed = Headers.from(Headers.to(IngressFlows.toNode(segment.port(), standIn.family()), path.source()), standIn);
+            Match relayed = Headers.from(
+                    Headers.to(IngressFlows.toNode(segment.port(), standIn.family()), path.source()), standIn);
             for (MacAddress peer : segment.peers()) {
                 flows.add(flow(
                         ingress(relayed.with(Field.ETH_SRC, peer.value())),
