@@ -151,7 +151,7 @@ bench-overload: ## check the running lab under API overload, with a quarter of a
 bench-node: ## measure idle CPU beside etcd, memory and controller restarts in the running lab (seven minutes)
 	@$(BENCH)/bench-node
 
-bench-compare: ## run the controller benchmarks of the previous release and of this checkout in turns, recreating the lab (as root, an hour)
+bench-compare: ## run the controller benchmarks of the previous release and of this checkout in turns, recreating the lab (as root)
 	@$(BENCH)/bench-compare
 
 bench-balance: ## measure least connections and a connection limit in the flat lab, beside HAProxy (as root)
