@@ -10,6 +10,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -61,7 +62,10 @@ final class MemberFaults {
                 service.pools,
                 report -> report.getHoldsList().stream()
                         .anyMatch(hold -> hold.getCode().equals("held-down-flapping")));
-        run.episodes.stream().map(this::untilReadmission).forEach(this::add);
+        run.episodes.stream()
+                .flatMap(episode ->
+                        episode.kind() == Kind.REMOVE_NODE ? untilReadmission(episode).stream() : Stream.of(episode))
+                .forEach(this::add);
         for (Span blind : run.nodes.majorityBlind()) {
             Span evidence = blind.widen(0, service.longest(blind, Bounds::detection));
             if (service.poolsDuring(blind)
@@ -80,21 +84,23 @@ final class MemberFaults {
                 .forEach(host -> faults.add(new Fault(episode, kind, host, service.isRouted(host))));
     }
 
-    /** A removed node does not prepare its host for a server, so its removal lasts until it has been added again. */
-    private Episode untilReadmission(Episode episode) {
+    /**
+     * A removed node does not prepare its host for a server until it has been added again. Returns nothing for a rejected
+     * removal, which no admission follows.
+     */
+    private Optional<Episode> untilReadmission(Episode episode) {
         return run.nodes.of(EnumSet.of(Kind.REMOVE_NODE, Kind.ADD_NODE)).stream()
                 .filter(next ->
                         episode.targets().contains(next.node()) && next.span().from() >= episode.healed())
                 .findFirst()
-                .filter(next -> episode.kind() == Kind.REMOVE_NODE && next.kind() == Kind.ADD_NODE)
+                .filter(next -> next.kind() == Kind.ADD_NODE)
                 .map(added -> new Episode(
                         episode.kind(),
                         episode.targets(),
                         episode.detail(),
                         episode.begin(),
                         episode.healed(),
-                        added.span().to()))
-                .orElse(episode);
+                        added.span().to()));
     }
 
     List<Fault> all() {

@@ -100,6 +100,14 @@ class OutageRuleTest {
     }
 
     @Test
+    void rejectedRemovalIsNoFaultOfTheServer() {
+        assertForbidden(new Scenario()
+                .withServerOn("n2")
+                .fault(Kind.REMOVE_NODE, 30, 45, "n2")
+                .stalled("n2", 35, 42));
+    }
+
+    @Test
     void fragmentsStallOnlyUntilTheOtherNodesTakeOver() {
         Supplier<Scenario> killed = () -> new Scenario().fault(Kind.KILL_CONTROLLER, 30, 60, "n2");
 
