@@ -1,6 +1,7 @@
 package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.Affinity;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
@@ -9,9 +10,11 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.plan.PoolStart;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.Protocol;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -411,10 +414,18 @@ final class Exclusions {
         note(empty, eligible.isEmpty());
         if (before != null
                 && eligible.size() > before.size()
+                && !remembersFlows(state, pool)
                 && within(empty, PoolStart.length(pool).plus(PERIOD))) {
             before.forEach(member -> note(
                     new Condition.Joined(SimTopology.host(member.key().ipv4().orElseThrow())), true));
         }
+    }
+
+    private static boolean remembersFlows(ClusterState state, Pool pool) {
+        return state.supports(Feature.AFFINITY_HANDOVER)
+                && state.listenersReaching(pool.id()).stream()
+                        .filter(listener -> listener.traffic().transport().orElse(Protocol.UDP) == Protocol.UDP)
+                        .allMatch(listener -> listener.affinity() == Affinity.REMEMBERED);
     }
 
     /** Returns true if a pool has taken slots from a host since about a time, to recover from an outage. */
