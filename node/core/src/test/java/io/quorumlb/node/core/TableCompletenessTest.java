@@ -133,6 +133,56 @@ class TableCompletenessTest {
     }
 
     @Test
+    void lastForwarderWaitsForTheTableOfANodeInMaintenance() {
+        restartSwitchOfLastForwarder();
+        sim.run(Duration.ofSeconds(8));
+        assertEquals(FILLING, status(N3));
+        assertTrue(dropsUnknown(N3));
+
+        finishTransfer(N3);
+        sim.run(Duration.ofMillis(300));
+
+        assertForwardsAlone(COMPLETE);
+    }
+
+    @Test
+    void lastForwarderWaitsOnlyTenSeconds() {
+        restartSwitchOfLastForwarder();
+
+        sim.run(Duration.ofMillis(10_500));
+
+        assertForwardsAlone(INCOMPLETE);
+    }
+
+    @Test
+    void lastForwarderWaitsForNoSecondTransfer() {
+        restartSwitchOfLastForwarder();
+
+        n3().deliver(new NodeEvent.TableTransferFailed(pulls(N3).getLast().number(), "connection refused"));
+        sim.run(Duration.ofMillis(300));
+
+        assertForwardsAlone(INCOMPLETE);
+    }
+
+    private void restartSwitchOfLastForwarder() {
+        for (NodeId node : List.of(N1, N2)) {
+            sim.log.operator(new Command.SetMaintenance(node, Command.Service.OUT, "", "", new TreeSet<>(), 0));
+        }
+        sim.run(Duration.ofSeconds(5));
+        n3().muted.add(NodeEffect.PullTable.class);
+        restartSwitch(n3());
+        sim.until(() -> !pulls(N3).isEmpty(), LIMIT);
+    }
+
+    private void assertForwardsAlone(TableStatus expected) {
+        assertEquals(expected, status(N3));
+        assertFalse(dropsUnknown(N3));
+        assertTrue(exports(N3));
+        assertEquals(N3, cluster.owner(OF_N3).node());
+        assertEquals(Set.of(N3), Set.copyOf(sim.log.state().movedGateways().values()));
+    }
+
+    @Test
     void shortTransferMovesNoVipAndNoGateway() {
         n3().muted.add(NodeEffect.PullTable.class);
         restartSwitch(n3());

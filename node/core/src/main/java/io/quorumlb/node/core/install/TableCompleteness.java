@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 
 /**
  * Keeps the switch's connection table complete: {@link TableGaps} notices missed copies, {@link TableTransfers} fetches
- * the entries, and this class decides whether the node stays out of traffic meanwhile. It does so only while a peer
- * with a better table forwards, and never while no connection is tracked.
+ * the entries, and this class decides whether the node stays out of traffic meanwhile. It does so while a peer
+ * with a better table forwards or is about to supply it, and never while no connection is tracked.
  */
 public final class TableCompleteness {
     private TableCompleteness() {}
@@ -57,7 +57,8 @@ public final class TableCompleteness {
         if (gap.kind() != Kind.CERTAIN) {
             return gap.kind() == Kind.POSSIBLE ? TableStatus.UNCONFIRMED : TableStatus.INCOMPLETE;
         }
-        if (new TablePeers(step).canTakeTraffic()) {
+        var peers = new TablePeers(step);
+        if (peers.canTakeTraffic() || TableTransfers.isWorthAnOutage(step, gap, peers)) {
             return TableStatus.FILLING;
         }
         if (!gap.ongoing() && step.datapath().verified().isPresent()) {

@@ -38,7 +38,26 @@ public final class TableTransfers {
     /** After this many failed transfers the node forwards with the entries that it has. */
     private static final int FAILURES_MAX = 5;
 
+    /** The longest transfer that a node waits for while no other node forwards. TCP retransmits for much longer. */
+    private static final Duration OUTAGE_MAX = Duration.ofSeconds(10);
+
     private TableTransfers() {}
+
+    /**
+     * Returns true if the first transfer can still close the gap soon, for example from a node in maintenance. A short
+     * wait only delays the connections that forwarding without their entries would reset.
+     */
+    static boolean isWorthAnOutage(StepContext step, TableGap gap, TablePeers peers) {
+        boolean first = gap.failureCount() == 0 && gap.merged().isEmpty();
+        boolean overdue = gap.source().isPresent()
+                && step.now.plus(TIMEOUT.minus(OUTAGE_MAX)).reached(gap.nextAt());
+        return first
+                && !overdue
+                && !gap.ongoing()
+                && step.log().caughtUp()
+                && !peers.areAheadOfStalledLog()
+                && peers.sources().stream().anyMatch(peers::isComplete);
+    }
 
     public static void onTransferred(StepContext step, NodeEvent.TableTransferred result) {
         pending(step, result.number()).ifPresent(gap -> {

@@ -10,7 +10,7 @@ public enum TableStatus {
     UNCONFIRMED,
     /** The node lacks entries, and forwards because no other node can take its traffic or the transfer keeps failing. */
     INCOMPLETE,
-    /** The node lacks entries, and leaves its traffic to the others until a peer has supplied them. */
+    /** The node lacks entries, and stays out of traffic until a peer has supplied them. */
     FILLING;
 
     /** Returns true if the table lacks entries or may lack some. */
