@@ -72,6 +72,8 @@
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <junit.jupiter.execution.parallel.mode.classes.default>same_thread</junit.jupiter.execution.parallel.mode.classes.default>
+            <!-- Also among the long tests, for the virtual machines of KernelDatapathTest. -->
+            <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -1,6 +1,7 @@
 package io.quorumlb.ovs.kernel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.quorumlb.testing.Prerequisites;
 import io.quorumlb.testing.Repository;
@@ -8,14 +9,25 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 
 /** Runs commands and tests in a virtual machine with a Debian kernel; see {@code verify/tools/vm}. */
 public final class EmulatedMachine {
     private static final Path ROOT = Repository.ROOT;
+
+    private static final int CPUS = Integer.parseInt(System.getenv().getOrDefault("QUORUMLB_MACHINE_CPUS", "1"));
+
+    /** Each emulated CPU keeps a core busy. */
+    private static final Semaphore FREE_MACHINES =
+            new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / CPUS), true);
+
+    /** The parts of the suite that have passed, which a resumed run skips; see {@code verify/tools/suite}. */
+    private static final Path PASSED = Path.of(System.getProperty("quorumlb.passed", "/dev/null"));
 
     private EmulatedMachine() {}
 
@@ -31,7 +43,7 @@ public final class EmulatedMachine {
         String java = System.getProperty("java.home");
         var command = new ArrayList<>(List.of(
                 "--cpus",
-                System.getenv().getOrDefault("QUORUMLB_MACHINE_CPUS", "1"),
+                Integer.toString(CPUS),
                 "--show",
                 java,
                 "--show",
@@ -55,6 +67,19 @@ public final class EmulatedMachine {
     }
 
     static void run(String name, String release, List<String> arguments) throws IOException, InterruptedException {
+        String part = "machine %s on %s, %d CPUs".formatted(name, release, CPUS);
+        assumeFalse(Files.readAllLines(PASSED).contains(part), "passed before the suite was resumed");
+        FREE_MACHINES.acquire();
+        try {
+            boot(name, release, arguments);
+        } finally {
+            FREE_MACHINES.release();
+        }
+        Files.writeString(PASSED, part + "\n", StandardOpenOption.APPEND);
+    }
+
+    private static void boot(String name, String release, List<String> arguments)
+            throws IOException, InterruptedException {
         var command = new ArrayList<>(List.of(ROOT.resolve("verify/tools/vm").toString(), "--release", release));
         command.addAll(arguments);
         Path log = Path.of("target", name + "-" + release + ".log");

@@ -33,12 +33,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -46,8 +48,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Sends real packets through the Open vSwitch kernel module, on the kernels of two Debian releases. */
 @Tag("slow")
 @Tag("long")
-// Runs first among the long tests: the lab tests later add CPU load, and the VM has a limit of half an hour.
-@Order(1)
+@Execution(ExecutionMode.CONCURRENT)
+// A test may wait for the machines of three others. Each machine ends itself after half an hour.
+@Timeout(value = 3, unit = TimeUnit.HOURS)
 class KernelDatapathTest {
     private static final Path ROOT = Repository.ROOT;
 
@@ -99,7 +102,6 @@ class KernelDatapathTest {
 
     @ParameterizedTest
     @MethodSource("machines")
-    @Timeout(1800)
     void kernelDatapathBehavesLikeTheUserspaceDatapath(String release, Group group)
             throws IOException, InterruptedException {
         EmulatedMachine.runTests("kernel-" + group.name().toLowerCase(Locale.ROOT), release, group.tests, libraries);
@@ -107,7 +109,6 @@ class KernelDatapathTest {
 
     /** Open vSwitch 3.1.0 counts the processors too early then, and has nobody take packets from the kernel. */
     @Test
-    @Timeout(1800)
     void switchStartedAtBootForwards() throws IOException, InterruptedException {
         EmulatedMachine.run(
                 "early-start",
