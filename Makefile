@@ -79,11 +79,12 @@ test: target/versions ## run the quick tests of all modules, without root; MODUL
 test-system: ## run the linters, Error Prone, and the tests that are slow or need a real switch or the lab (as root on Debian)
 	@$(call suite,MODULE TESTS) bash -c 'make compile && $(MAVEN_TESTS) -Psystem-tests,cluster -Dspotless.check.skip'
 
-test-all: ## run test, test-system, test-long, test-kernel, test-kubernetes, test-databases, test-certificates, test-package and test-client (about six hours on two cores)
+test-all: ## run test, test-system, test-long, test-kernel, test-kubernetes, test-databases, test-certificates, test-package and test-client (about ten hours on two cores)
 	@$(call suite) bash -c 'make --keep-going -j1 $(ALL_SUITES); status=$$?; echo; tail -n $(words $(ALL_SUITES)) verify/.suites/results; exit $$status'
 
+# One module at a time: beside other tests, a storm is inconclusive and a virtual machine reaches its time limit.
 test-long: ## run the tests tagged "long" (as root); TESTS="TraceIT FaultsIT" selects classes
-	@$(call suite,MODULE TESTS) bash -c 'make compile && $(MAVEN_TESTS) -T2 -Pcluster,long -Dspotless.check.skip'
+	@$(call suite,MODULE TESTS) bash -c 'make compile && $(MAVEN_TESTS) -T1 -Pcluster,long -Dspotless.check.skip'
 
 test-package: ## install, upgrade and purge the packages on Debian 12 and 13 and imitations of RHEL and Ubuntu, under traffic (as root, an hour)
 	@$(call suite) bash -c 'make package && verify/tools/steps "$$@"' - \
