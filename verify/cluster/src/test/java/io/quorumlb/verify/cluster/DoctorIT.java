@@ -151,6 +151,10 @@ final class DoctorIT {
 
     @Test
     void alteredFlowIsReported(Lab lab) {
+        // A repair that is part of the node's own change is only logged, as flows-not-held.
+        lab.awaitConverged(Lab.ALL);
+        lab.awaitGatewaysReturned();
+        lab.stableDump(NODE);
         lab.container(NODE)
                 .shell("ovs-ofctl -O OpenFlow15 --strict mod-flows br-lb"
                         + " table=11,priority=100,reg0=1,reg1=99,actions=drop");

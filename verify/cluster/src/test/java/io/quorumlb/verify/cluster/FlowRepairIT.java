@@ -7,6 +7,7 @@ import io.quorumlb.proto.v1.NodeReport;
 import io.quorumlb.proto.v1.SwitchReport;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -75,10 +76,12 @@ final class FlowRepairIT {
     void repeatedInterferenceIsReported(Lab lab) {
         String altered = SLOT_MATCH + ",actions=drop";
         // Uses another node than the other tests, because repairs stay throttled there for a minute.
-        lab.container(FOUGHT_OVER)
-                .shell("(for i in {1..40}; do ovs-ofctl -O OpenFlow15 --strict mod-flows br-lb '%s'; sleep 0.2; done) "
-                                .formatted(altered)
-                        + "> /dev/null 2>&1 &");
+        var interference = CompletableFuture.runAsync(
+                () -> lab.container(FOUGHT_OVER)
+                        .shell(
+                                "for i in {1..40}; do ovs-ofctl -O OpenFlow15 --strict mod-flows br-lb '%s'; sleep 0.2; done"
+                                        .formatted(altered)),
+                Thread::startVirtualThread);
         var since = PollTimer.start();
         Duration named = since.until("the fight is reported", () -> {
             NodeReport report = lab.api(FOUGHT_OVER).report();
@@ -88,12 +91,12 @@ final class FlowRepairIT {
             return ok ? Optional.empty() : Optional.of(report.getDatapath().toString());
         });
         SwitchReport during = lab.api(FOUGHT_OVER).report().getDatapath();
+        interference.join();
         Duration over = since.until(
-                "its end",
-                () -> lab.installed(FOUGHT_OVER, Lab.ALL)
-                        .or(() -> since.elapsed().compareTo(Duration.ofSeconds(12)) < 0
-                                ? Optional.of("it may still go on")
-                                : Optional.empty()));
+                "the last repair",
+                () -> Optional.of(lab.dump(FOUGHT_OVER).tables())
+                        .filter(tables -> !tables.equals(Lab.ALL))
+                        .map(PoolDigests::toString));
         lab.awaitConverged(Lab.ALL);
         long repairs = lab.api(FOUGHT_OVER).report().getDatapath().getRepairedAltered();
         Measurements.print(

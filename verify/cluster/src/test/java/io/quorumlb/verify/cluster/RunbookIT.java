@@ -54,8 +54,8 @@ final class RunbookIT {
             Pattern.compile("lbctl node (add|replace|remove|maintenance) .*"),
             // HashCompatibilityIT: all connections break
             Pattern.compile("lbctl cluster slot-function .*"),
-            // needs the files of lbnode init; packaging/test-flat runs it
-            Pattern.compile("lbctl ca renew /etc/quorumlb/ca/.*"),
+            // need the CA of lbnode init, or are part of a loop; verify/certificates and the tests of lbctl cover them
+            Pattern.compile("lbctl ca (renew|issue \"\\$).*"),
             // needs a direct pool; the tests of lbctl cover it
             Pattern.compile("lbctl pool member-setup \\S+ --vip .*"),
             // need the CA of a later page, and a webhook; the tests of lbctl cover them

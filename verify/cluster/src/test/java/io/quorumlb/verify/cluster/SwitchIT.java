@@ -60,7 +60,7 @@ final class SwitchIT {
                 "--rate",
                 "200",
                 "--seconds",
-                Long.toString(LEADERLESS.plusSeconds(8).toSeconds()));
+                Long.toString(LEADERLESS.plusSeconds(20).toSeconds()));
         others.forEach(other -> signal(lab, other, "STOP"));
         var since = PollTimer.start();
         try {
@@ -74,7 +74,19 @@ final class SwitchIT {
                 String now = pid(container);
                 return now.equals(old) || now.isEmpty() ? Optional.of("pid " + now) : Optional.empty();
             });
-            since.always("it forwards", LEADERLESS, Optional::empty);
+            // A leader would fail over the gateways of a controller that starts slowly.
+            since.until(
+                    "it has read its switch",
+                    () -> Optional.of(lab.api(node).report().getDatapath())
+                            .filter(datapath -> !datapath.getConnected())
+                            .map(SwitchReport::toString));
+            PollTimer.start()
+                    .always(
+                            "it changes no flow",
+                            LEADERLESS,
+                            () -> Optional.of(lab.api(node).report().getDatapath())
+                                    .filter(datapath -> datapath.getFlowModsSent() > 0)
+                                    .map(SwitchReport::toString));
         } finally {
             others.forEach(other -> signal(lab, other, "CONT"));
         }
@@ -93,6 +105,8 @@ final class SwitchIT {
     @Test
     void allNodesServeWithoutControllersAndARestartedOneIsPreferred(Lab lab) {
         String node = Lab.others(lab.leader()).getFirst();
+        // During a handover, a handshake is reset if its packets move to another node.
+        lab.endHandovers();
         var traffic = lab.startTraffic("--rate", "200", "--seconds", "30");
         Lab.NODES.forEach(each -> signal(lab, each, "STOP"));
         Duration back;
