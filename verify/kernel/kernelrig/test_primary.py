@@ -1,5 +1,7 @@
 """A single-primary pool never sends writes to two Redis primaries, whatever flows a switch still applies."""
 
+import socket
+import struct
 import time
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager, suppress
@@ -18,6 +20,11 @@ MONITOR = {"type": "MONITOR_TYPE_TCP", "steps": [r"send INFO replication\r\nQUIT
 
 def writes(server: Host) -> int:
     return int(servers.redis_command(NEAR, (server.v4, REDIS), "INCRBY writes 0")[1:])
+
+
+def retransmissions(connection: socket.socket) -> int:
+    """Returns tcpi_total_retrans."""
+    return int(struct.unpack("100xI", connection.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 104))[0])
 
 
 @contextmanager
@@ -128,11 +135,12 @@ class Conversion(Scenario):
         self.enterContext(servers.redis(server))
         target, _ = self.service("redis", REDIS, [server], REDIS, monitor=MONITOR)
         until("a cluster without the gate", lambda: all("lease" not in node.shell("ip link") for node in NODES), interval=1)
-        # The guest's clock does not depend on the host's load. This allows two retransmissions.
         connection = self.enterContext(traffic.connect(NEAR, target, TCP, 1))
         for field, value in ("singlePrimary", True), ("leaseMillis", 10_000), ("leaseMillis", 2_000), ("singlePrimary", False):
             N1.call("UpdatePool", {"pool": {"name": "redis4", field: value}, "updateMask": field})
-            for _ in range(60):
+            for _ in range(300):
                 connection.sendall(b"PING\r\n")
                 self.assertEqual(b"+PONG\r\n", connection.recv(4096))
-                time.sleep(0.05)
+                time.sleep(0.02)
+            self.assertTrue(N1.call("GetClusterStatus").get("converged"), f"{field} = {value} is not installed yet")
+            self.assertEqual(0, retransmissions(connection), f"after {field} = {value}")

@@ -251,6 +251,51 @@ class SinglePrimaryClusterTest {
         sim.until(() -> service().state() == ServiceHealth.State.SERVING, LIMIT);
     }
 
+    private boolean isGated(NodeId node) {
+        return sim.node(node)
+                .state()
+                .datapath()
+                .serving()
+                .find(APP)
+                .orElseThrow()
+                .singlePrimary();
+    }
+
+    private boolean isUnleased() {
+        return sim.log
+                .state()
+                .generation(APP)
+                .flatMap(PoolGeneration::primacy)
+                .orElseThrow()
+                .unleased();
+    }
+
+    @Test
+    void nodeInstallsAConversionOnlyAfterItsGrant() {
+        NodeDriver node = sim.node(N3);
+        SwitchPort gate = Objects.requireNonNull(node.ovs.ports.remove(LeaseUpdate.SWITCH_PORT));
+        sim.run(Duration.ofSeconds(3));
+        convert();
+        assertEquals(List.of(true, false), List.of(isGated(N2), isGated(N3)));
+        assertTrue(isUnleased());
+        assertEquals(ServiceHealth.State.SERVING, service().state());
+
+        node.ovs.ports.put(gate.name(), gate);
+        sim.until(() -> isGated(N3), Duration.ofMillis(500));
+        assertTrue(lease(N3).isGranted(sim.log.state().generation(APP).orElseThrow()));
+        sim.until(() -> !isUnleased(), LIMIT);
+    }
+
+    @Test
+    void nodeThatGetsNoGrantInstallsTheConversionWhenItsLeaseLapses() {
+        sim.node(N3).ovs.ports.remove(LeaseUpdate.SWITCH_PORT);
+        sim.run(Duration.ofSeconds(3));
+        convert();
+
+        sim.until(() -> isGated(N3), LIMIT);
+        assertEquals(Set.of(APP), lease(N3).lapsed());
+    }
+
     @Test
     void eachPoolKeepsItsLeaseForItsOwnLength() {
         convert();

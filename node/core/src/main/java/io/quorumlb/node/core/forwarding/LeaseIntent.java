@@ -9,6 +9,7 @@ import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.LeaseUpdate;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.install.state.LeaseState;
 import io.quorumlb.node.core.install.state.LeaseTerms;
 import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.network.state.Attachment;
@@ -40,6 +41,33 @@ public final class LeaseIntent {
         return datapath.snapshot()
                 .filter(snapshot -> snapshot.ports().containsKey(LeaseUpdate.SWITCH_PORT))
                 .isPresent();
+    }
+
+    /**
+     * Returns the converted pools that keep their earlier flows, because the gate would still drop their primary's packets.
+     * The wait ends with the grant, or when the lease counts as lapsed. No leader relies on the lease of an unleased pool.
+     */
+    public static SortedSet<Integer> awaitingGrant(ClusterState cluster, SwitchState datapath) {
+        SortedSet<Integer> pools =
+                new TreeSet<>(Pool.SINGLE_PRIMARY.ids(cluster.model().pools()));
+        pools.removeIf(id -> !awaitsGrant(cluster, datapath, id));
+        return pools;
+    }
+
+    private static boolean awaitsGrant(ClusterState cluster, SwitchState datapath, int poolId) {
+        LeaseState lease = datapath.lease();
+        // A witness has no flow dump.
+        return datapath.snapshot().isPresent()
+                && datapath.serving()
+                        .find(poolId)
+                        .filter(pool -> !pool.singlePrimary())
+                        .isPresent()
+                && !lease.lapsed().contains(poolId)
+                && cluster.generation(poolId)
+                        .filter(generation -> generation.primary().isPresent() && !lease.isGranted(generation))
+                        .flatMap(PoolGeneration::primacy)
+                        .filter(primacy -> primacy.unleased())
+                        .isPresent();
     }
 
     /** Returns the terms of the applied state. A pool that is being converted keeps the traffic of its only member. */

@@ -73,6 +73,7 @@ public final class SwitchIntents {
                 new TreeMap<>(step.datapath().quarantine().unbuilt());
         SortedSet<Integer> outdated = new TreeSet<>(step.datapath().parts().outdatedPools());
         outdated.removeAll(scope);
+        SortedSet<Integer> awaitingGrant = LeaseIntent.awaitingGrant(step.log().cluster(), step.datapath());
         for (int poolId : scope) {
             Optional<PoolGeneration> generation = step.log().cluster().generation(poolId);
             Pool pool = step.log().cluster().model().pools().get(poolId);
@@ -90,7 +91,7 @@ public final class SwitchIntents {
                             .withDeleted(step.log().cluster());
                     Optional<ServedPool> before = Optional.ofNullable(serving.get(poolId));
                     ServedPool now = served(step, table, before, installedMacs);
-                    if (!table.asExpected() || !withoutMac(now, table).isEmpty()) {
+                    if (!table.asExpected() || !withoutMac(now, table).isEmpty() || awaitingGrant.contains(poolId)) {
                         outdated.add(poolId);
                     } else if (!before.equals(Optional.of(now))) {
                         serving = serving.with(poolId, now);

@@ -46,7 +46,7 @@ public final class FlowReconciler {
      */
     private static final Duration CHANGE_RETRY = Duration.ofSeconds(1);
 
-    /** A switch that has just restarted may not have created its ports yet. */
+    /** Finds the ports that a restarted switch, or the host for the lease gate, is about to create. */
     private static final Duration RECOVERY_AUDIT_PERIOD = Duration.ofMillis(100);
 
     private static final int SHOWN_MAX = 3;
@@ -305,7 +305,8 @@ public final class FlowReconciler {
                 step.network().view(),
                 step.datapath().dump().version(),
                 step.datapath().table().filling(),
-                step.datapath().table().deadReceivers());
+                step.datapath().table().deadReceivers(),
+                LeaseIntent.awaitingGrant(step.log().cluster(), step.datapath()));
     }
 
     /** Updates the served pools and returns the desired state; empty while a port or interface is missing. */
@@ -383,7 +384,10 @@ public final class FlowReconciler {
     }
 
     private static boolean auditDue(StepContext step) {
-        Duration period = step.datapath().outage().isRecent(step.now)
+        boolean awaitsGate = !LeaseIntent.hasPort(step.datapath())
+                && !LeaseIntent.awaitingGrant(step.log().cluster(), step.datapath())
+                        .isEmpty();
+        Duration period = awaitsGate || step.datapath().outage().isRecent(step.now)
                 ? RECOVERY_AUDIT_PERIOD
                 : auditPeriod(step.datapath().dump().took());
         return step.now.reached(step.datapath().dump().at().plus(period));

@@ -101,7 +101,10 @@ public final class PoolReportBuilder {
         ServedPool serving = datapath.serving().get(pool.id());
         boolean held =
                 serving == null || serving.generation() != generation.get().number();
-        return built.isPresent() && held ? InstallState.WAITING_NEIGHBOUR : InstallState.INSTALLING;
+        boolean lacksGrant =
+                generation.get().primacy().filter(primacy -> primacy.unleased()).isPresent()
+                        && !datapath.lease().isGranted(generation.get());
+        return built.isPresent() && held && !lacksGrant ? InstallState.WAITING_NEIGHBOUR : InstallState.INSTALLING;
     }
 
     /**

@@ -80,9 +80,13 @@ public record LeaseState(
     public boolean enforces(PoolGeneration generation) {
         return generation
                 .primacy()
-                .map(primacy -> granted.generations().getOrDefault(generation.poolId(), 0L) == generation.number()
-                        && !(primacy.unleased() && isSettling()))
+                .map(primacy -> isGranted(generation) && !(primacy.unleased() && isSettling()))
                 .orElse(true);
+    }
+
+    /** Returns true if the gate has the grants of a generation. */
+    public boolean isGranted(PoolGeneration generation) {
+        return granted.generations().getOrDefault(generation.poolId(), 0L) == generation.number();
     }
 
     /** Returns true if flows that were read back may not be in effect yet. */

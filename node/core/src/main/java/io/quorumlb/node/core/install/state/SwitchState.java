@@ -69,6 +69,7 @@ public record SwitchState(
      * @param dump the version of the flow dump
      * @param filling true while the connection table is being filled
      * @param deadReceivers the nodes that get no copies of connections
+     * @param awaitingGrant the converted pools that wait for the lease gate
      */
     public record ReconcileInputs(
             ClusterState cluster,
@@ -76,16 +77,18 @@ public record SwitchState(
             Optional<NetworkView> network,
             long dump,
             boolean filling,
-            SortedSet<NodeId> deadReceivers) {
+            SortedSet<NodeId> deadReceivers,
+            SortedSet<Integer> awaitingGrant) {
         /** Returns true if the desired state is the same as with the earlier inputs. */
         public boolean differsOnlyInDump(ReconcileInputs earlier) {
-            return earlier.equals(
-                    new ReconcileInputs(cluster, neighbours, network, earlier.dump, filling, deadReceivers));
+            return earlier.equals(new ReconcileInputs(
+                    cluster, neighbours, network, earlier.dump, filling, deadReceivers, awaitingGrant));
         }
 
         /** Returns the pools that may be served differently than with the earlier inputs; empty if any pool may be. */
         public Optional<SortedSet<Integer>> changedPools(ReconcileInputs earlier) {
             if (neighbours != earlier.neighbours
+                    || !awaitingGrant.equals(earlier.awaitingGrant)
                     || !cluster.model()
                             .segments()
                             .equals(earlier.cluster.model().segments())) {
