@@ -76,6 +76,15 @@ class Copies(Scenario):
             cluster.move(N3, *VIPS)
             N2.power_off()
 
+    def test_last_forwarder_reboots_and_gets_its_connections_from_nodes_in_maintenance(self) -> None:
+        for node in N1, N3:
+            cluster.lbctl(f"node maintenance on {node.name}")
+            self.addCleanup(cluster.lbctl, f"node maintenance off {node.name}")
+        with self.keeping_connections():
+            N2.power_off()
+            N2.power_on()
+            self.await_served()
+
     def test_short_connections_cause_no_copies_and_no_upcalls(self) -> None:
         # While another node holds the source address of n2, that node fetches each connection whose replies it relays.
         until("n2 to hold its source addresses", lambda: cluster.gateway_owner(N2) == N2)
