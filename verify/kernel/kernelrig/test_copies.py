@@ -78,7 +78,7 @@ class Copies(Scenario):
 
     def test_last_forwarder_reboots_and_gets_its_connections_from_nodes_in_maintenance(self) -> None:
         for node in N1, N3:
-            cluster.lbctl(f"node maintenance on {node.name}")
+            cluster.lbctl(f"node maintenance on {node.name} --force")
             self.addCleanup(cluster.lbctl, f"node maintenance off {node.name}")
         with self.keeping_connections():
             N2.power_off()
