@@ -86,7 +86,7 @@ test-all: ## run test, test-system, test-long, test-kernel, test-kubernetes, tes
 test-long: ## run the tests tagged "long" (as root); TESTS="TraceIT FaultsIT" selects classes
 	@$(call suite,MODULE TESTS) bash -c 'make compile && $(MAVEN_TESTS) -T1 -Pcluster,long -Dspotless.check.skip'
 
-test-package: ## install, upgrade and purge the packages on Debian 12 and 13 and imitations of RHEL and Ubuntu, under traffic (as root, an hour)
+test-package: ## install, upgrade and purge the packages on Debian 12 and 13 and imitations of RHEL and Ubuntu, under traffic (as root, an hour and a half)
 	@$(call suite) bash -c 'make package && verify/tools/steps "$$@"' - \
 	  'packaging/test-rpms' \
 	  'packaging/test-flat bookworm' \
