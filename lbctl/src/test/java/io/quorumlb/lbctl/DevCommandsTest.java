@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
 
 /** Runs {@code lbctl dev} and other commands against a real {@code lbnode dev} cluster. */
 @Tag("slow")
@@ -87,6 +88,24 @@ class DevCommandsTest {
                 to clear the fault: lbctl --endpoints 127.0.0.1:23113,127.0.0.1:23123 dev heal
                 """, gone.out());
         run("dev heal n1").endsWith(ExitCode.SUCCESS).writes("node n1 healed\n");
+    }
+
+    @Test
+    @Timeout(120)
+    void healWaitsForANodeThatCannotCatchUp() {
+        run("dev fail node n3").endsWith(ExitCode.SUCCESS);
+        run("dev fail link n3").endsWith(ExitCode.SUCCESS);
+        // If n3 was the leader, writes fail until the next election.
+        CommandResult missed;
+        do {
+            missed = run("pool create missed-by-n3");
+        } while (missed.status() == ExitCode.UNKNOWN.status() && !Thread.interrupted());
+        run("pool show missed-by-n3").endsWith(ExitCode.SUCCESS);
+
+        CommandResult healed = run("dev heal node n3");
+
+        run("dev heal").endsWith(ExitCode.SUCCESS);
+        healed.endsWith(ExitCode.SUCCESS).writes("node n3 healed\n");
     }
 
     @Test

@@ -8,10 +8,17 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.DevServiceGrpc;
 import io.quorumlb.proto.v1.DevServiceGrpc.DevServiceBlockingStub;
+import java.time.Duration;
 import java.util.function.Function;
 
 /** Calls the DevService, which only a development cluster provides. */
 final class DevCalls {
+    /**
+     * The extra time for a request that stops or starts a node, which takes seconds. Each endpoint gets only a share of
+     * the timeout, and a retry on the next one would find the fault healed, or fail the next leader.
+     */
+    static final Duration NODE_RESTART = Duration.ofSeconds(40);
+
     private DevCalls() {}
 
     /**

@@ -51,6 +51,7 @@ public final class DevFail implements SessionCommand {
     /** Injects a fault and prints its effect. */
     static ExitCode fail(Session session, Fault fault) {
         var request = FailRequest.newBuilder().setFault(fault).build();
+        session.allowLongerRequests(DevCalls.NODE_RESTART);
         return session.write(DevCalls.of(node -> node.fail(request)), (response, page) -> {
             page.line(FaultText.describe(response.getFault()));
             page.line("to clear the fault: lbctl%s dev heal"

@@ -30,6 +30,7 @@ public final class DevHeal implements SessionCommand {
             request.setKind(fault.getKind()).setName(fault.getName());
         }
         HealRequest built = request.build();
+        session.allowLongerRequests(DevCalls.NODE_RESTART);
         return session.write(DevCalls.of(node -> node.heal(built)), (response, page) -> {
             response.getHealedList()
                     .forEach(fault ->
