@@ -104,6 +104,8 @@ public enum Feature {
 
     /** A listener that begins to remember its UDP flows learns the existing ones in a handover. */
     AFFINITY_HANDOVER(4),
+    /** Every forwarder probes a deleted member at its pool's VIPs. */
+    DELETED_VIP_PROBES(4),
     /** A listener may limit the connection rate of each client. */
     CLIENT_RATE_LIMIT(4);
 

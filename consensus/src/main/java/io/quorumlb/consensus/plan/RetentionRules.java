@@ -109,8 +109,8 @@ public final class RetentionRules {
                 String name = current.member(id)
                         .map(member -> member.key().toString())
                         .orElse("with ID " + id);
-                // A deleted member is probed at its own address, where a server for VIPs need not listen.
-                boolean stopped = !pool.probesVips() && failsCheck(id);
+                // Older nodes probe a deleted member at its own address, where a server for VIPs need not listen.
+                boolean stopped = failsCheck(id) && (!pool.probesVips() || state.supports(Feature.DELETED_VIP_PROBES));
                 Optional<String> reason = releaseReason(id, stopped);
                 if (reason.isPresent()) {
                     release(id, "deleted member " + name, reason.get());

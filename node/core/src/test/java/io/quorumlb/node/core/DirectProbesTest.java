@@ -9,6 +9,7 @@ import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.monitor.ProbeAddress;
 import io.quorumlb.consensus.pool.Health;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
@@ -33,6 +34,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests how a node probes the members of a direct pool. */
 @Tag("slow")
@@ -162,6 +165,38 @@ class DirectProbesTest {
         converge();
         assertEquals(List.of(), probes());
         cluster.until(() -> !n1.logged("the switch has no port lb-probe").isEmpty(), Duration.ofMinutes(1));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DIRECT", "TUNNEL"})
+    void aDeletedMemberLosesItsUdpFlowsWhenItFailsAtTheVip(Forwarding mode) {
+        cluster.log.operator(new Command.SetFeatureLevel(Feature.DELETED_VIP_PROBES.level()));
+        cluster.log.operator(new Command.SetConnectionTag(42));
+        cluster.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(mode)));
+        String tunnel = cluster.log
+                .state()
+                .model()
+                .pool("web")
+                .orElseThrow()
+                .tunnel()
+                .type()
+                .port();
+        cluster.nodes().forEach(node -> node.ovs.ports.put(tunnel, new SwitchPort(98, tunnel, new MacAddress(98))));
+        listen("first", ClusterFixture.VIP);
+        cluster.log.operator(new Command.CreateListener(
+                "web", TestObjects.listener(0, "dns", ClusterFixture.VIP, Protocol.UDP, 8080, 0)));
+        converge();
+        cluster.run(Duration.ofSeconds(30));
+
+        cluster.log.operator(new Command.DeleteMember("web", "be1"));
+        cluster.run(Duration.ofSeconds(1));
+
+        assertEquals(Set.of(List.of(ClusterFixture.VIP)), nextProbedVips());
+        assertFalse(n1.probesOf(ClusterFixture.BE1).isEmpty());
+        assertEquals(List.of(), n1.logged("released"));
+
+        cluster.answers(ClusterFixture.BE1, false);
+        cluster.until(() -> !n1.logged("UDP flows of deleted member").isEmpty(), SOON);
     }
 
     @Test

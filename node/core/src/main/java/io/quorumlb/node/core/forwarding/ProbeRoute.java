@@ -79,15 +79,9 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
         return cluster.model()
                 .pools()
                 .find(member.poolId())
-                // The switch has no paths to the VIPs of a deleted member, unless it is outgoing.
-                .filter(_ -> !member.retired()
-                        || cluster.model()
-                                .members()
-                                .find(member.id())
-                                .filter(cluster::acceptsTraffic)
-                                .isPresent())
                 .filter(_ -> !step.settings().isWitness())
                 .map(pool -> VipProbePaths.vips(cluster, pool))
+                .filter(vips -> VipProbePaths.fitsFamily(cluster.model().forwardingOf(member.poolId()), member, vips))
                 .orElseGet(TreeSet::new);
     }
 
@@ -114,6 +108,10 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
         List<ProbeTarget.Vip> found = new ArrayList<>();
         for (IpAddress vip : vips) {
             Optional<IpAddress> source = VipProbePaths.source(step, segment, port.get(), vip.family());
+            if (source.isEmpty() && member.retired()) {
+                // A deleted member does not oblige its segment to keep a gateway address.
+                return Optional.of(List.of());
+            }
             if (source.isEmpty()) {
                 return blocked(
                         step,

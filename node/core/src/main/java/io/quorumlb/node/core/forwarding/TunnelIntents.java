@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.forwarding;
 
-import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Member;
@@ -134,7 +133,7 @@ public final class TunnelIntents {
                         .ifPresent(segment -> member.mac()
                                 .ifPresent(mac -> addEndpoint(pool, member.id(), member.address(), segment, mac))));
         SortedSet<IpAddress> vips = VipProbePaths.vips(step.log().cluster(), pool);
-        for (Member member : OutgoingMembers.andPresent(step.log().cluster(), pool.id())) {
+        for (Member member : VipProbePaths.members(step, pool, vips)) {
             model.segments().find(member.segmentId()).ifPresent(segment -> {
                 VipProbePaths.mac(step, segment, member)
                         .ifPresent(mac ->

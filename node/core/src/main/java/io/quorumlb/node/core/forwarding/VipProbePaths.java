@@ -17,6 +17,7 @@ import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import io.quorumlb.ovs.pipeline.intent.VipProbes;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -38,6 +39,25 @@ final class VipProbePaths {
         return vips;
     }
 
+    /** Returns the members that need a path to the given VIPs of their pool, in the order of their IDs. */
+    static Collection<Member> members(StepContext step, Pool pool, SortedSet<IpAddress> vips) {
+        SortedMap<Integer, Member> members = new TreeMap<>();
+        step.datapath().built().find(pool.id()).stream()
+                .flatMap(table -> DeletedMemberProbes.members(step, table).stream())
+                .filter(member -> fitsFamily(pool.forwarding(), member, vips))
+                .forEach(member -> members.put(member.id(), member));
+        OutgoingMembers.andPresent(step.log().cluster(), pool.id()).forEach(member -> members.put(member.id(), member));
+        return members.values();
+    }
+
+    /** Returns false for a member that was deleted before its pool changed to another address family. */
+    static boolean fitsFamily(Forwarding mode, Member member, SortedSet<IpAddress> vips) {
+        IpFamily family = member.key().address().family();
+        return mode == Forwarding.TUNNEL
+                ? family == IpFamily.IPV4
+                : vips.stream().allMatch(vip -> vip.family() == family);
+    }
+
     /**
      * Returns all desired paths; empty if there are none, or the switch has no probe port. They do not depend on a
      * generation, because a pool gets its first one only after its members have been probed.
@@ -51,9 +71,7 @@ final class VipProbePaths {
                 continue;
             }
             SortedSet<IpAddress> vips = vips(step.log().cluster(), pool);
-            for (Member member : vips.isEmpty()
-                    ? List.<Member>of()
-                    : OutgoingMembers.andPresent(step.log().cluster(), pool.id())) {
+            for (Member member : vips.isEmpty() ? List.<Member>of() : members(step, pool, vips)) {
                 model.segments()
                         .find(member.segmentId())
                         .ifPresent(segment -> Optional.ofNullable(segments.get(segment.name()))

@@ -8,6 +8,7 @@ import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Suspicion;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.forwarding.DeletedMemberProbes;
 import io.quorumlb.node.core.forwarding.ProbeRoute;
 import io.quorumlb.node.core.forwarding.ProbeSource;
 import io.quorumlb.node.core.health.state.MemberProbe;

@@ -1,29 +1,34 @@
-package io.quorumlb.node.core.health;
+package io.quorumlb.node.core.forwarding;
 
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.maglev.TableMember;
-import io.quorumlb.node.core.forwarding.SwitchIntents;
 import io.quorumlb.node.core.install.state.BuiltTable;
 import io.quorumlb.node.core.state.StepContext;
+import java.util.List;
 import java.util.Optional;
 
 /** Selects the deleted members that are still probed: those that are outgoing or keep connections in a handover. */
-final class DeletedMemberProbes {
+public final class DeletedMemberProbes {
     private DeletedMemberProbes() {}
 
     /** Returns them by ID, as retired members. The configuration may no longer have them. */
-    static IdMap<Member> members(StepContext step) {
+    public static IdMap<Member> members(StepContext step) {
         IdMap<Member> members = IdMap.empty();
-
         for (BuiltTable table : BuiltTable.WITH_DELETED.values(step.datapath().built())) {
-            for (TableMember deleted : table.deleted().values()) {
-                Optional<Member> member = member(step, table.generation().poolId(), deleted);
-                members = member.isPresent() ? members.with(deleted.id(), member.get()) : members;
+            for (Member member : members(step, table)) {
+                members = members.with(member.id(), member);
             }
         }
         return members;
+    }
+
+    /** Returns those of one pool. */
+    static List<Member> members(StepContext step, BuiltTable table) {
+        return table.deleted().values().stream()
+                .flatMap(deleted -> member(step, table.generation().poolId(), deleted).stream())
+                .toList();
     }
 
     private static Optional<Member> member(StepContext step, int poolId, TableMember deleted) {
