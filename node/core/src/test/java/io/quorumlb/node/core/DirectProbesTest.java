@@ -10,6 +10,7 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.monitor.ProbeAddress;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.feature.Feature;
+import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how a node probes the members of a direct pool. */
 @Tag("slow")
@@ -167,11 +168,10 @@ class DirectProbesTest {
         cluster.until(() -> !n1.logged("the switch has no port lb-probe").isEmpty(), Duration.ofMinutes(1));
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"DIRECT", "TUNNEL"})
-    void aDeletedMemberLosesItsUdpFlowsWhenItFailsAtTheVip(Forwarding mode) {
-        cluster.log.operator(new Command.SetFeatureLevel(Feature.DELETED_VIP_PROBES.level()));
+    private void serveTcpAndUdp(Forwarding mode, int featureLevel) {
+        cluster.log.operator(new Command.SetFeatureLevel(featureLevel));
         cluster.log.operator(new Command.SetConnectionTag(42));
+        cluster.log.operator(new Command.SetSlotFunction(SlotFunction.DP_HASH));
         cluster.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(mode)));
         String tunnel = cluster.log
                 .state()
@@ -187,9 +187,18 @@ class DirectProbesTest {
                 "web", TestObjects.listener(0, "dns", ClusterFixture.VIP, Protocol.UDP, 8080, 0)));
         converge();
         cluster.run(Duration.ofSeconds(30));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DIRECT, false", "TUNNEL, false", "DIRECT, true", "TUNNEL, true"})
+    void aDeletedMemberLosesItsUdpFlowsWhenItFailsAtTheVip(Forwarding mode, boolean restart) {
+        serveTcpAndUdp(mode, Feature.DELETED_VIP_PROBES.level());
 
         cluster.log.operator(new Command.DeleteMember("web", "be1"));
         cluster.run(Duration.ofSeconds(1));
+        if (restart) {
+            cluster.restartControllers(ClusterFixture.N2, ClusterFixture.N3);
+        }
 
         assertEquals(Set.of(List.of(ClusterFixture.VIP)), nextProbedVips());
         assertFalse(n1.probesOf(ClusterFixture.BE1).isEmpty());
@@ -197,6 +206,24 @@ class DirectProbesTest {
 
         cluster.answers(ClusterFixture.BE1, false);
         cluster.until(() -> !n1.logged("UDP flows of deleted member").isEmpty(), SOON);
+    }
+
+    @Test
+    void aDeletedMemberKeepsItsUdpFlowsWhileOlderNodesMayVote() {
+        int level = Feature.DELETED_VIP_PROBES.level() - 1;
+        cluster.featureLevels.put(ClusterFixture.N3, level);
+        cluster.restartControllers(ClusterFixture.N3);
+        serveTcpAndUdp(Forwarding.DIRECT, level);
+        cluster.log.operator(new Command.DeleteMember("web", "be1"));
+        cluster.run(Duration.ofSeconds(1));
+
+        cluster.answers(ClusterFixture.BE1, false);
+        cluster.run(SOON);
+
+        assertEquals(
+                Optional.of(Health.DOWN),
+                n1.state().probes().find(ClusterFixture.BE1).flatMap(MemberProbe::health));
+        assertEquals(List.of(), n1.logged("released"));
     }
 
     @Test

@@ -9,7 +9,10 @@ import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Command.DeleteMember.Departure;
 import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.Guard;
+import io.quorumlb.consensus.model.GuardOverride;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
@@ -22,6 +25,7 @@ import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.network.SharedLinkCheck;
 import io.quorumlb.node.core.network.state.Attachment;
@@ -45,6 +49,7 @@ import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.flow.SwitchPort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +62,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a node with one shared link decides its tc filters, and what it reports with and without BIRD. */
 class SharedLinkTest {
@@ -430,6 +437,40 @@ class SharedLinkTest {
         assertEquals(
                 List.of("pool-not-forwarded"),
                 findings().stream().map(FindingCode::code).toList());
+    }
+
+    /** A failure at its own address would take an outgoing member out of traffic. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void nodeWithoutAGatewayProbesADeletedMemberOnlyIfItNoLongerServes(boolean outgoing) {
+        ovs.ports.put(ProbeNetwork.INTERFACE, new SwitchPort(99, ProbeNetwork.INTERFACE, new MacAddress(99)));
+        serve();
+        log.operator(new Command.SetFeatureLevel(Feature.DELETED_VIP_PROBES.level()));
+        log.operator(new Command.SetConnectionTag(42));
+        log.operator(new Command.DeleteListener("vip-192-0-2-50"));
+        log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.DIRECT)));
+        log.operator(new Command.CreateListener("web", TestObjects.listener(0, "www", VIP, Protocol.TCP, 8080, 0)));
+        run(30);
+        long generation = log.state().generation(1).orElseThrow().number();
+        log.operator(new Command.OverrideGuards(
+                "web", new GuardOverride(new TreeSet<>(List.of(Guard.DISRUPTION)), generation)));
+
+        log.operator(new Command.Batch(List.of(
+                outgoing
+                        ? new Command.DeleteMember("web", "m1", Departure.WHEN_REPLACED)
+                        : new Command.DeleteMember("web", "m1"),
+                new Command.CreateMember(
+                        "web", "lan", new Member(0, 0, 0, "m2", new MemberKey(SECOND, 8080), 1, AdminState.ENABLED)))));
+        log.operator(new Command.SetSegmentGateways(new Segment(
+                0,
+                "lan",
+                IpPrefix.parse("192.0.2.0/24"),
+                new TreeMap<NodeId, IpAddress>(Map.of(ClusterFixture.N2, GATEWAY)))));
+        run(3);
+        node.forget();
+        run(3);
+
+        assertEquals(outgoing, node.probesOf(1).isEmpty());
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.forwarding;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Segment;
@@ -108,7 +109,7 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
         List<ProbeTarget.Vip> found = new ArrayList<>();
         for (IpAddress vip : vips) {
             Optional<IpAddress> source = VipProbePaths.source(step, segment, port.get(), vip.family());
-            if (source.isEmpty() && member.retired()) {
+            if (source.isEmpty() && onlyKeepsConnections(step.log().cluster(), member)) {
                 // A deleted member does not oblige its segment to keep a gateway address.
                 return Optional.of(List.of());
             }
@@ -129,6 +130,15 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
             installed.ifPresent(standIn -> found.add(new ProbeTarget.Vip(vip, standIn)));
         }
         return found.size() == vips.size() ? Optional.of(found) : Optional.empty();
+    }
+
+    private static boolean onlyKeepsConnections(ClusterState cluster, Member member) {
+        return member.retired()
+                && cluster.model()
+                        .members()
+                        .find(member.id())
+                        .filter(stored -> OutgoingMembers.contains(cluster, stored))
+                        .isEmpty();
     }
 
     private static Optional<IpAddress> inTunnel(StepContext step, SwitchSnapshot snapshot, Tunnels.Probe probe) {
