@@ -110,6 +110,8 @@ async function writes() {
   const latencies = [];
   const asked = [];
   const errors = [];
+  // The write that would revert a rejected one changes nothing, and has no revision or event of its own.
+  const revisions = new Set();
   let last = { revision: 0 };
   const start = performance.now();
   for (let i = 0; i < count; i++) {
@@ -125,6 +127,7 @@ async function writes() {
       cluster.write('SetMemberWeight', request).then(
         ({ revision }) => {
           latencies.push(performance.now() - due);
+          revisions.add(Number(revision));
           last = Number(revision) > Number(last.revision) ? { pool: request.pool, revision } : last;
         },
         (refusal) => errors.push(refusal),
@@ -138,7 +141,7 @@ async function writes() {
     await cluster.verified(last.pool, last.revision);
   }
   const lag = performance.now() - start - took * 1_000;
-  const missed = await missedEvents(watchers, latencies.length);
+  const missed = await missedEvents(watchers, revisions.size);
   const broken = watchers.reduce((sum, watcher) => sum + watcher.breaks(), 0);
   watchers.forEach((watcher) => watcher.end());
   const what = `${count} writes, ${settings.rate}/s, ${settings.watchers} watchers`;
