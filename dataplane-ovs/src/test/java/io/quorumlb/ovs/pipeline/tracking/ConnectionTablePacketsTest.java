@@ -12,6 +12,7 @@ import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.ovs.connection.PoolTracking;
@@ -23,6 +24,7 @@ import io.quorumlb.ovs.pipeline.TestIntents;
 import io.quorumlb.ovs.pipeline.counter.FlowCounterKey;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.testbed.DirectFixture;
 import io.quorumlb.ovs.testbed.FlatFixture;
@@ -190,6 +192,35 @@ public class ConnectionTablePacketsTest {
         serve(pool.with(List.of(pool.members().getLast())));
         assertEquals(RESET, network.client().echo(older.getLast(), 1));
         assertEquals(RESET, network.client().echo(recorded.getLast(), 1));
+    }
+
+    /** Without entries, the switch cannot tell member 1's connections from those that member 2 accepted meanwhile. */
+    @Test
+    void silentSuccessorDelaysTheResetOfALostMembersConnections() throws DatapathException {
+        serve(idle(onFirst()));
+        List<Greeting> connections = connect(1, FIRST);
+        Greeting busy = connections.getFirst();
+        ServedMember second = onFirst().members().getLast();
+        var unplugged = new ServedMember(
+                second.id(),
+                second.address(),
+                second.port(),
+                second.segment(),
+                Optional.of(MacAddress.parse("02:00:00:00:de:ad")));
+
+        // Member 1 has lost its slots to member 2, and gets them back when that fails.
+        serve(handingOver(epoch, onSecond(), onFirst())
+                .with(List.of(onFirst().members().getFirst(), unplugged)));
+        assertEquals(FlatHost.TIMEOUT, network.client().result("echo", busy.id(), 1, 1));
+
+        ServedPool released = handingOver(epoch, onFirst(), onSecond(), onFirst());
+        serve(TrackingFixture.losing(released, List.of(MEMBER_2), List.of()));
+        assertEquals(FlatHost.OK, network.client().hear(busy));
+        assertAlive(1, connections);
+
+        serve(released);
+        assertEquals(RESET, network.client().echo(busy, 1));
+        assertAlive(1, connections.subList(1, CONNECTIONS));
     }
 
     @Test
