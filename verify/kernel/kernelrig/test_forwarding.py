@@ -1,6 +1,7 @@
 """The forwarding modes in which members see the client's address."""
 
 import time
+from string import Template
 
 from kernelrig import cluster, servers, traffic
 from kernelrig.cluster import lbctl
@@ -8,11 +9,18 @@ from kernelrig.network import CLIENTS, LAN, MEMBERS, NEAR, REMOTE_MEMBERS, SENDE
 from kernelrig.nodes import N2, N3
 from kernelrig.scenario import REQUESTS, Scenario
 from kernelrig.system import until
-from kernelrig.traffic import UDP, Target
+from kernelrig.traffic import UDP, Response, Target
 
 # Longer than the MTU.
 FRAGMENTED_BYTES = 3000
 TRANSFER_BYTES = 1_000_000
+# All members share one server process, so a member refuses connections by passing them to an unused port.
+CLOSED_PORT = Template("""
+table inet closed {
+  chain input { type filter hook input priority 0; ip daddr $vip tcp dport $port tcp dport set 9; }
+  chain output { type filter hook output priority 0; tcp sport 9 tcp sport set $port; }
+}
+""")
 
 
 class Forwarding(Scenario):
@@ -52,6 +60,35 @@ class Forwarding(Scenario):
 
     def test_vxlan_tunnel(self) -> None:
         self.check_tunnel(54, "vxlan", 1450)
+
+    def check_deleted_member(self, vip_number: int, members: tuple[Host, ...], mode: str) -> None:
+        """Its UDP flows stay until its check fails at the VIP. Its own address keeps accepting connections."""
+        deleted, remaining = members
+        target, _ = self.member_vip_service(vip_number, members, f"forwarding: {mode}")
+        self.assert_served([target], members, [NEAR])
+        flows = [self.enterContext(traffic.connect(NEAR, target, UDP)) for _ in range(REQUESTS)]
+
+        def responders() -> list[str]:
+            for flow in flows:
+                flow.send(b"who\n")
+            return [Response.parse(flow.recv(200)).member for flow in flows]
+
+        first = responders()
+        self.assertIn(deleted.name, first)
+        lbctl(f"member delete p0/{deleted.name}")
+        for _ in range(8):
+            self.assertEqual(first, responders())
+            time.sleep(1)
+
+        deleted.shell("nft -f -", CLOSED_PORT.substitute(vip=target[0], port=target[1]))
+        self.addCleanup(deleted.shell, "nft delete table inet closed")
+        until("the flows to leave the deleted member", lambda: set(responders()) == {remaining.name}, interval=1)
+
+    def test_deleted_direct_member(self) -> None:
+        self.check_deleted_member(81, MEMBERS, "direct")
+
+    def test_deleted_tunnel_member(self) -> None:
+        self.check_deleted_member(82, REMOTE_MEMBERS, "tunnel")
 
     def test_node_without_its_gateway_checks_a_server_directly_and_through_a_tunnel(self) -> None:
         server = self.host("server1", LAN, 31)
