@@ -197,7 +197,8 @@ async function operate() {
   // The status may exit with 1, because the member has only just returned.
   for (const [worst, ...command] of [
     [1, 'status'],
-    [0, 'member', 'drain', `${PREFIX}0/m1`],
+    // The other member can have two thirds of the slots, which the disruption guard would keep.
+    [0, 'member', 'drain', `${PREFIX}0/m0`],
   ]) {
     await docker('exec', 'quorumlb-n1', 'lbctl', ...command).catch((error) => {
       if (error.code > worst) {
