@@ -36,16 +36,29 @@ public final class RevisionChanges {
 
     private final Configuration before;
     private final Configuration after;
+    private final Detail detail;
     private final List<ObjectChange> result = new ArrayList<>();
 
-    private RevisionChanges(Configuration before, Configuration after) {
+    /** How much a change tells about its object. */
+    public enum Detail {
+        NAME,
+        FIELDS
+    }
+
+    private RevisionChanges(Configuration before, Configuration after, Detail detail) {
         this.before = before;
         this.after = after;
+        this.detail = detail;
+    }
+
+    /** Returns the changes with their fields, grouped by object kind. */
+    public static List<ObjectChange> between(Configuration before, Configuration after) {
+        return between(before, after, Detail.FIELDS);
     }
 
     /** Returns the changes, grouped by object kind. */
-    public static List<ObjectChange> between(Configuration before, Configuration after) {
-        var changes = new RevisionChanges(before, after);
+    public static List<ObjectChange> between(Configuration before, Configuration after, Detail detail) {
+        var changes = new RevisionChanges(before, after, detail);
         Model old = before.model();
         Model now = after.model();
         changes.add(ObjectKind.SEGMENT, old.segments(), now.segments(), (segment, _) -> ModelCodec.toWire(segment));
@@ -131,32 +144,46 @@ public final class RevisionChanges {
             Optional<T> current,
             BiFunction<T, Model, Message> message,
             List<FieldChange> extraFields) {
-        Optional<Message> old = previous.map(object -> message.apply(object, before.model()));
-        Optional<Message> now = current.map(object -> message.apply(object, after.model()));
-        Optional<Message> any = old.or(() -> now);
+        Optional<T> any = current.or(() -> previous);
         if (any.isEmpty()) {
             return;
         }
-        Message none = any.get().getDefaultInstanceForType();
-        List<FieldChange> fields = new ArrayList<>(FieldChanges.between(old.orElse(none), now.orElse(none)));
-        fields.removeIf(field -> IGNORED_FIELDS.contains(field.getField())
-                || (kind == ObjectKind.MEMBER && field.getField().equals("pool")));
-        fields.addAll(extraFields);
-        ChangeVerb verb = old.isEmpty()
+        ChangeVerb verb = previous.isEmpty()
                 ? ChangeVerb.CHANGE_VERB_CREATE
-                : now.isEmpty() ? ChangeVerb.CHANGE_VERB_DELETE : ChangeVerb.CHANGE_VERB_SET;
-        if (verb == ChangeVerb.CHANGE_VERB_SET && fields.isEmpty()) {
+                : current.isEmpty() ? ChangeVerb.CHANGE_VERB_DELETE : ChangeVerb.CHANGE_VERB_SET;
+        boolean isSet = verb == ChangeVerb.CHANGE_VERB_SET;
+
+        List<FieldChange> fields = new ArrayList<>();
+        if (isSet || detail == Detail.FIELDS) {
+            fields.addAll(fields(
+                    kind,
+                    previous.map(object -> message.apply(object, before.model())),
+                    current.map(object -> message.apply(object, after.model()))));
+            fields.addAll(extraFields);
+        }
+        if (isSet && fields.isEmpty()) {
             return;
         }
+
         var change = ObjectChange.newBuilder()
                 .setKind(WireEnums.OBJECT_KIND.toWire(kind))
-                .setName(current.or(() -> previous).map(name).orElse(""))
-                .setVerb(verb)
-                .addAllFields(fields);
-        if (verb == ChangeVerb.CHANGE_VERB_SET) {
-            change.addAllDetails(fields.stream().map(FieldChanges::text).toList());
+                .setName(name.apply(any.get()))
+                .setVerb(verb);
+        if (detail == Detail.FIELDS) {
+            change.addAllFields(fields);
+            if (isSet) {
+                change.addAllDetails(fields.stream().map(FieldChanges::text).toList());
+            }
         }
         result.add(change.build());
+    }
+
+    private static List<FieldChange> fields(ObjectKind kind, Optional<Message> old, Optional<Message> now) {
+        Message none = old.or(() -> now).orElseThrow().getDefaultInstanceForType();
+        return FieldChanges.between(old.orElse(none), now.orElse(none)).stream()
+                .filter(field -> !IGNORED_FIELDS.contains(field.getField()))
+                .filter(field -> kind != ObjectKind.MEMBER || !field.getField().equals("pool"))
+                .toList();
     }
 
     private static List<FieldChange> timers(MemberTimers before, MemberTimers after) {

@@ -7,16 +7,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.Status.Code;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.StoredResponse;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.webhook.TestWebhooks;
 import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.node.access.AccessSettings;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.state.ChangeJournal;
+import io.quorumlb.proto.v1.ApplyRequest;
+import io.quorumlb.proto.v1.ApplyResponse;
+import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.WriteOptions;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,6 +36,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every write RPC returns its first result when it is retried under its request ID. */
 @Tag("slow")
@@ -205,6 +213,34 @@ class WriteRetryTest {
                 .filter(method -> method.getInputType().findFieldByName("options") != null)
                 .map(method -> method.getName())
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aResponseThatIsTooLargeToStoreHasFieldsUnlessItIsBrief(boolean brief)
+            throws IOException, InterruptedException {
+        raiseLevel();
+        var request = ApplyRequest.newBuilder().setBrief(brief);
+        request.getOptionsBuilder().setRequestId("large");
+        request.getSiteBuilder()
+                .addMembers(StandaloneCluster.SITE.getMembers(0).toBuilder().putLabels("rack", "a"));
+        for (int number = 0; number < 1000; number++) {
+            request.getSiteBuilder()
+                    .addPrefixListsBuilder()
+                    .setName("list%059d".formatted(number))
+                    .addPrefixes("192.0.2.0/24");
+        }
+
+        // The node finds the revision's changes by its audit record, which needs a caller.
+        try (var node = new SecuredNode(new AccessSettings.Open(), site.node, (_, _) -> {})) {
+            var api = ControlServiceGrpc.newBlockingStub(node.channel(InsecureChannelCredentials.create()));
+            ApplyResponse first = api.apply(request.build());
+            ApplyResponse retry = api.apply(request.build());
+
+            assertTrue(first.getSerializedSize() > StoredResponse.BYTES_MAX);
+            assertEquals(Set.copyOf(first.getChangesList()), Set.copyOf(retry.getChangesList()));
+            assertEquals(brief, retry.getChanges(0).getFieldsList().isEmpty());
+        }
     }
 
     @Test

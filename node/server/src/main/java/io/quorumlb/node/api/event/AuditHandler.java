@@ -11,6 +11,7 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.peer.PeerRejectedCalls;
 import io.quorumlb.node.peer.PeerRequest;
+import io.quorumlb.node.wire.RevisionChanges.Detail;
 import io.quorumlb.proto.v1.AuditRecord;
 import io.quorumlb.proto.v1.ListAuditRecordsRequest;
 import io.quorumlb.proto.v1.ListAuditRecordsResponse;
@@ -97,8 +98,8 @@ public final class AuditHandler {
             if (entry.isCommitted() && createdNoRevision(cluster, entry.record())) {
                 record.setConfigurationUnchanged(true);
             } else if (entry.isCommitted()) {
-                List<AuditChange> fields =
-                        AuditChanges.fields(AuditChanges.ofRevision(configurations, record.getRevision()));
+                List<AuditChange> fields = AuditChanges.fields(
+                        AuditChanges.ofRevision(configurations, record.getRevision(), Detail.FIELDS));
                 int listed = Math.clamp(CHANGES_MAX - record.getChangesCount(), 0, fields.size());
                 record.addAllChanges(AuditCodec.toWire(fields.subList(0, listed)))
                         .setChangesOmitted(fields.size() - listed);

@@ -123,10 +123,11 @@ public final class AuditChanges {
     }
 
     /** Returns the changes that a revision made; none if the configurations before and after it are not both given. */
-    public static List<ObjectChange> ofRevision(SortedMap<Long, Configuration> configurations, long revision) {
+    public static List<ObjectChange> ofRevision(
+            SortedMap<Long, Configuration> configurations, long revision, RevisionChanges.Detail detail) {
         Configuration before = configurations.get(revision - 1);
         Configuration after = configurations.get(revision);
-        return before == null || after == null ? List.of() : RevisionChanges.between(before, after);
+        return before == null || after == null ? List.of() : RevisionChanges.between(before, after, detail);
     }
 
     /** Returns the changed fields of objects. */

@@ -22,6 +22,7 @@ import io.quorumlb.node.api.error.StateRejection;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.node.wire.RevisionChanges.Detail;
 import io.quorumlb.proto.v1.ObjectChange;
 import io.quorumlb.proto.v1.WriteOptions;
 import java.util.List;
@@ -94,7 +95,7 @@ public final class WriteExecutor {
             ClusterState planned = watch.current().cluster();
             Optional<Outcome.Done> applied = applied(origin);
             if (applied.isPresent()) {
-                return response(method, origin, applied.get(), Optional.empty());
+                return response(method, request, origin, applied.get(), Optional.empty());
             }
             WritePlan plan;
             try {
@@ -121,13 +122,13 @@ public final class WriteExecutor {
                 boolean stale = !confirmed && dependsOnState(rejection) && !isMalformed(rejection);
                 Outcome.Done first = committedDespite(rejection, origin)
                         .orElseThrow(() -> stale ? ApiErrors.unconfirmed(rejection) : rejection);
-                return response(method, origin, first, Optional.empty());
+                return response(method, request, origin, first, Optional.empty());
             }
             Command.Requested entry = entry(plan, origin);
             switch (plan.simulated() ? writes.propose(entry) : checkAndPropose(entry)) {
                 case Outcome.Done done -> {
                     addressCheck.onCommitted();
-                    return response(method, origin, done, Optional.of(plan));
+                    return response(method, request, origin, done, Optional.of(plan));
                 }
                 case Outcome.Rejected rejection ->
                     writes.awaitNewerRevision(
@@ -310,24 +311,26 @@ public final class WriteExecutor {
     }
 
     /** Builds the response from the stored response, or else this attempt's plan, or else the revision history. */
-    private <A> A response(WriteMethod<?, A> method, Origin origin, Outcome.Done done, Optional<WritePlan> plan) {
+    private <Q extends Message, A> A response(
+            WriteMethod<Q, A> method, Q request, Origin origin, Outcome.Done done, Optional<WritePlan> plan) {
         ClusterState cluster = watch.current().cluster();
         Message body = cluster.requests()
                 .lookup(origin.request())
                 .flatMap(RequestCache.CachedResult::response)
                 .map(method::parse)
                 .or(() -> plan.flatMap(WritePlan::response))
-                .orElseGet(() -> method.withChanges(() -> changes(cluster, origin.request(), done.revision())));
+                .orElseGet(() -> method.withChanges(
+                        () -> changes(cluster, origin.request(), done.revision(), method.detail(request))));
         return method.response(body, done);
     }
 
-    private static List<ObjectChange> changes(ClusterState cluster, RequestId request, long revision) {
+    private static List<ObjectChange> changes(ClusterState cluster, RequestId request, long revision, Detail detail) {
         return cluster.revisions()
                 .revision(revision)
                 .flatMap(created -> cluster.requests().audit().record(created.write()))
                 .filter(record -> record.request().equals(request))
                 .map(_ -> AuditChanges.ofRevision(
-                        cluster.revisions().configurations(cluster.configuration(), revision - 1), revision))
+                        cluster.revisions().configurations(cluster.configuration(), revision - 1), revision, detail))
                 .orElse(List.of());
     }
 }

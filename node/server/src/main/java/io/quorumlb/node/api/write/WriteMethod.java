@@ -10,6 +10,7 @@ import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.StoredResponse;
 import io.quorumlb.consensus.wire.OriginCodec;
+import io.quorumlb.node.wire.RevisionChanges.Detail;
 import io.quorumlb.proto.v1.ObjectChange;
 import io.quorumlb.proto.v1.WriteOptions;
 import java.util.List;
@@ -52,6 +53,11 @@ public final class WriteMethod<Q extends Message, A> {
 
     public boolean isDryRun(Q request) {
         return field(request, "dry_run").filter(request::hasField).isPresent();
+    }
+
+    /** Returns how much the request wants to know about the changed objects. */
+    Detail detail(Q request) {
+        return field(request, "brief").filter(request::hasField).isPresent() ? Detail.NAME : Detail.FIELDS;
     }
 
     /** Returns the digest that identifies a request and its method, independent of caller and attempt. */
