@@ -39,7 +39,7 @@ public final class RevisionChanges {
     private final Detail detail;
     private final List<ObjectChange> result = new ArrayList<>();
 
-    /** How much a change tells about its object. */
+    /** Selects whether a change includes the old and new field values. */
     public enum Detail {
         NAME,
         FIELDS

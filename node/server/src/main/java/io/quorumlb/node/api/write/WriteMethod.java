@@ -55,7 +55,7 @@ public final class WriteMethod<Q extends Message, A> {
         return field(request, "dry_run").filter(request::hasField).isPresent();
     }
 
-    /** Returns how much the request wants to know about the changed objects. */
+    /** Returns the level of detail that the {@code brief} field of the request selects. */
     Detail detail(Q request) {
         return field(request, "brief").filter(request::hasField).isPresent() ? Detail.NAME : Detail.FIELDS;
     }
