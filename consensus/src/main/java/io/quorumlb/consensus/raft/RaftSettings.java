@@ -98,6 +98,11 @@ public record RaftSettings(
         return UUID.nameUUIDFromBytes(("quorumlb " + name).getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Returns the directory in which Ratis keeps the group's log and snapshots. */
+    public Path groupDirectory() {
+        return directory.resolve(groupId().toString());
+    }
+
     /** Returns the host on which this node listens. */
     String host() {
         return host(ownAddress());

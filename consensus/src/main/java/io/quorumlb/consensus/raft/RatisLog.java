@@ -150,7 +150,7 @@ public final class RatisLog implements ReplicatedLog {
         connections = new StalledConnections(threads);
         idleSnapshots = new IdleSnapshots(stateMachine, submissions, tuning.idleAfter());
         barrier = new ReadBarrier(this::applyReadIndex, threads);
-        Path log = settings.directory().resolve(settings.groupId().toString()).resolve("current");
+        Path log = settings.groupDirectory().resolve("current");
         disk = new DiskMonitor(settings.directory(), log, events);
     }
 

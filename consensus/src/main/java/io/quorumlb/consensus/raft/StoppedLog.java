@@ -74,7 +74,7 @@ public final class StoppedLog {
      * @throws IOException if the node is running or the log is unreadable; the message is for operators
      */
     public static Optional<Contents> read(RaftSettings settings) throws IOException {
-        Path group = settings.directory().resolve(settings.groupId().toString());
+        Path group = settings.groupDirectory();
         if (!Files.isDirectory(group.resolve("current"))) {
             return Optional.empty();
         }

@@ -20,6 +20,7 @@ import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.peer.PeerStatistics;
 import io.quorumlb.node.peer.SourceNatTable;
 import io.quorumlb.node.state.ChangeJournal;
+import io.quorumlb.node.state.ReportedRevision;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.node.tls.CertificateInstaller;
 import io.quorumlb.node.traffic.TrafficReporter;
@@ -83,6 +84,7 @@ final class ApiEndpoint {
                         new InterceptingLog(),
                         noLinks,
                         new ChangeJournal(),
+                        ReportedRevision.inMemory(),
                         TrafficReporter.NONE,
                         _ -> NodeTrace.getDefaultInstance(),
                         List::of,

@@ -80,7 +80,8 @@ final class DevController implements AutoCloseable {
                 settings,
                 System::nanoTime,
                 _ -> {},
-                node.hasTraffic() ? LocalTraffic.Origin.SIMULATION : LocalTraffic.Origin.NETWORK);
+                node.hasTraffic() ? LocalTraffic.Origin.SIMULATION : LocalTraffic.Origin.NETWORK,
+                node.reported());
     }
 
     /**

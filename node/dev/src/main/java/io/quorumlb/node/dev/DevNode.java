@@ -6,6 +6,7 @@ import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.state.ReportedRevision;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.simulated.ovs.Packet;
 import java.io.IOException;
@@ -35,6 +36,7 @@ final class DevNode {
     private final DevAnnouncer announcer = new DevAnnouncer();
     private final DevNetwork network;
     private final FreezeGate freezeGate = new FreezeGate();
+    private final ReportedRevision reported = ReportedRevision.inMemory();
     private final BindableService service;
     private volatile Optional<DevController> process = Optional.empty();
     private long incarnation;
@@ -210,6 +212,10 @@ final class DevNode {
 
     FreezeGate freezeGate() {
         return freezeGate;
+    }
+
+    ReportedRevision reported() {
+        return reported;
     }
 
     BindableService service() {

@@ -29,7 +29,7 @@ record ConfigurationRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner confi
                 ControlServiceGrpc.getDiffRevisionsMethod(),
                 request -> RevisionsHandler.of(watch.current().cluster(), request));
         rpcs.planOrDryRun(ControlServiceGrpc.getUndoMethod(), configPlanner::undo);
-        rpcs.compute(ControlServiceGrpc.getBackupMethod(), this::backup);
+        rpcs.computeEvenWithoutLeader(ControlServiceGrpc.getBackupMethod(), this::backup);
     }
 
     /** Serves the last applied state even without a leader, which is when a backup may be needed most. */

@@ -5,6 +5,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.node.access.JoinOffers;
+import io.quorumlb.node.api.call.BeforeResponse;
 import io.quorumlb.node.api.call.DivergenceFence;
 import io.quorumlb.node.api.call.ReadConsistency;
 import io.quorumlb.node.api.call.RoleThreads;
@@ -23,6 +24,7 @@ import io.quorumlb.node.peer.LeaderRoutes;
 import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.peer.SourceNatTable;
 import io.quorumlb.node.state.ChangeJournal;
+import io.quorumlb.node.state.ReportedRevision;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.node.tls.CertificateInstaller;
 import io.quorumlb.node.traffic.TrafficReporter;
@@ -43,6 +45,7 @@ public final class ControlEndpoint implements BindableService {
     private final StateWatch watch;
     private final JoinOffers offers;
     private final RpcRegistry rpcs;
+    private final BeforeResponse revisionRecorder;
 
     /**
      * Creates the endpoint. Its handlers block, so the server must run each call on its own thread.
@@ -51,6 +54,7 @@ public final class ControlEndpoint implements BindableService {
      * @param log the local Raft log, to which commands are proposed first
      * @param links connections to the other nodes
      * @param journal the committed changes
+     * @param reported the highest revision in this node's responses, also before a restart
      * @param localTraffic reports this node's traffic
      * @param tracer traces a packet on this node; throws IllegalArgumentException for an invalid packet
      * @param rejections supplies the client requests that this node has rejected
@@ -65,6 +69,7 @@ public final class ControlEndpoint implements BindableService {
             ReplicatedLog log,
             PeerLinks links,
             ChangeJournal journal,
+            ReportedRevision reported,
             TrafficReporter localTraffic,
             Function<TracedPacket, NodeTrace> tracer,
             Supplier<List<AuditRecord>> rejections,
@@ -74,7 +79,7 @@ public final class ControlEndpoint implements BindableService {
             SourceNatTable sourceNat,
             CertificateInstaller certificates) {
         var routes = new LeaderRoutes(log, links, () -> watch.current().leadership(), nanoTime);
-        var reads = new ReadConsistency(watch, log, journal::index, nanoTime);
+        var reads = new ReadConsistency(watch, log, journal::index, reported, nanoTime);
         var writes = new WriteExecutor(
                 watch,
                 reads,
@@ -82,6 +87,7 @@ public final class ControlEndpoint implements BindableService {
                 new AddressGate(watch, new AddressProber(watch, links, probe), nanoTime));
         var computeThreads = new RoleThreads("tables-");
         this.watch = watch;
+        this.revisionRecorder = new BeforeResponse(() -> reported.raise(journal.revision()));
         this.offers = new JoinOffers(nanoTime);
         this.rpcs = new RpcRegistry(watch, reads, writes, computeThreads, nanoTime);
         var planner = new ConfigPlanner(watch, rpcs::now);
@@ -111,6 +117,6 @@ public final class ControlEndpoint implements BindableService {
     /** Returns the service. Its handlers block, so the server must run each call on its own thread. */
     @Override
     public ServerServiceDefinition bindService() {
-        return ServerInterceptors.intercept(rpcs.bind(), new DivergenceFence(watch));
+        return ServerInterceptors.intercept(rpcs.bind(), revisionRecorder, new DivergenceFence(watch));
     }
 }

@@ -163,6 +163,16 @@ final class RpcRegistry {
         fromApplied(method, request -> computeThreads.compute(() -> work.apply(request)));
     }
 
+    /** Registers an expensive read that a node without a leader serves however stale; the response must say so. */
+    <Q, A> void computeEvenWithoutLeader(MethodDescriptor<Q, A> method, Function<Q, A> work) {
+        calls.unary(method, request -> {
+            if (!watch.current().log().isLeaderless()) {
+                reads.awaitCurrent();
+            }
+            return computeThreads.compute(() -> work.apply(request));
+        });
+    }
+
     private StatusRuntimeException withNameHints(StatusRuntimeException error) {
         return ErrorHints.addTo(error, watch.current().cluster().model());
     }

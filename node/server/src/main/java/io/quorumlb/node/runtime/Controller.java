@@ -37,6 +37,7 @@ import io.quorumlb.node.shell.Inbox;
 import io.quorumlb.node.shell.NodeLoop;
 import io.quorumlb.node.shell.PacketTracing;
 import io.quorumlb.node.state.ChangeJournal;
+import io.quorumlb.node.state.ReportedRevision;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.node.telemetry.NodeCounters;
 import io.quorumlb.node.telemetry.NodeEnvironment;
@@ -73,6 +74,7 @@ public final class Controller {
     private final LongSupplier nanoTime;
     private final Inbox inbox = new Inbox();
     private final ChangeJournal journal = new ChangeJournal();
+    private final ReportedRevision reported;
     private final StateWatch watch;
     private final PeerStatistics peerStatistics;
     private final LocalTraffic traffic;
@@ -101,7 +103,9 @@ public final class Controller {
             NodeSettings settings,
             LongSupplier nanoTime,
             Consumer<RejectedPeer> onRejectedPeer,
-            LocalTraffic.Origin origin) {
+            LocalTraffic.Origin origin,
+            ReportedRevision reported) {
+        this.reported = reported;
         this.settings = settings;
         this.nanoTime = nanoTime;
         this.watch = new StateWatch(NodeState.initial(settings, now()));
@@ -189,6 +193,7 @@ public final class Controller {
                         log,
                         links,
                         journal,
+                        reported,
                         traffic,
                         trace,
                         access::rejectedCalls,

@@ -9,6 +9,7 @@ import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.peer.FormerNodes;
+import io.quorumlb.node.state.ReportedRevision;
 import io.quorumlb.node.traffic.LocalTraffic;
 import java.io.IOException;
 import java.time.Duration;
@@ -41,7 +42,11 @@ final class NodeContext {
         this.settings = settings;
         this.raft = raft;
         this.controller = new Controller(
-                settings, BootTime::nanos, peer -> rejectedPeerSink.get().accept(peer), LocalTraffic.Origin.NETWORK);
+                settings,
+                BootTime::nanos,
+                peer -> rejectedPeerSink.get().accept(peer),
+                LocalTraffic.Origin.NETWORK,
+                ReportedRevision.load(raft.groupDirectory()));
     }
 
     /** Passes rejected peers to the consumer from now on, except nodes that have just left the cluster. */

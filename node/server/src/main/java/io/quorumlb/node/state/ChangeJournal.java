@@ -66,7 +66,7 @@ public final class ChangeJournal {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition appended = lock.newCondition();
     private final Deque<Entry> entries = new ArrayDeque<>();
-    private ClusterState last = ClusterState.empty();
+    private volatile ClusterState last = ClusterState.empty();
     private long index;
     private long since;
     private int changes;
@@ -127,6 +127,11 @@ public final class ChangeJournal {
             changes -= oldest.changes().size();
             since = oldest.index();
         }
+    }
+
+    /** Returns the revision after the last recorded entry; never blocks. */
+    public long revision() {
+        return last.revision();
     }
 
     /** Returns the index of the last recorded entry. */

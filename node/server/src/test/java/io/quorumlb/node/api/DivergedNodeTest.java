@@ -25,6 +25,7 @@ import io.quorumlb.node.peer.PeerStatistics;
 import io.quorumlb.node.peer.ScriptedLog;
 import io.quorumlb.node.peer.SourceNatTable;
 import io.quorumlb.node.state.ChangeJournal;
+import io.quorumlb.node.state.ReportedRevision;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.node.tls.CertificateInstaller;
 import io.quorumlb.node.traffic.TrafficReporter;
@@ -89,6 +90,7 @@ class DivergedNodeTest {
                     log,
                     links,
                     new ChangeJournal(),
+                    ReportedRevision.inMemory(),
                     TrafficReporter.NONE,
                     _ -> NodeTrace.getDefaultInstance(),
                     List::of,

@@ -7,6 +7,7 @@ import io.quorumlb.node.api.write.LinkProbe;
 import io.quorumlb.node.connection.TestChannels;
 import io.quorumlb.node.peer.SourceNatTable;
 import io.quorumlb.node.state.ChangeJournal;
+import io.quorumlb.node.state.ReportedRevision;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.node.tls.CertificateInstaller;
 import io.quorumlb.node.traffic.TrafficReporter;
@@ -24,12 +25,17 @@ final class LaggingNode implements AutoCloseable {
     private final Server server;
 
     LaggingNode(StandaloneNode leader, ChangeJournal journal) throws IOException {
+        this(leader, journal, ReportedRevision.inMemory());
+    }
+
+    LaggingNode(StandaloneNode leader, ChangeJournal journal, ReportedRevision reported) throws IOException {
         watch = new StateWatch(leader.watch.current());
         var control = new ControlEndpoint(
                 watch,
                 leader.log,
                 leader.links,
                 journal,
+                reported,
                 TrafficReporter.NONE,
                 _ -> NodeTrace.getDefaultInstance(),
                 List::of,

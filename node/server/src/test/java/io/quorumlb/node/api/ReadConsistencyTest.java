@@ -7,16 +7,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status.Code;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.core.NodeCore;
+import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.state.ChangeJournal;
+import io.quorumlb.node.state.ReportedRevision;
 import io.quorumlb.proto.v1.AccessProto;
+import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.LinearizableReadRequest;
 import io.quorumlb.proto.v1.LinearizableReadResponse;
 import io.quorumlb.proto.v1.Role;
+import io.quorumlb.proto.v1.WatchRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -79,6 +84,58 @@ class ReadConsistencyTest {
             slow.watch.publish(current);
             call(slow.channel, "ListPools", "");
         }
+    }
+
+    @Test
+    void restartedNodeServesNoListWithoutAWriteThatItAcknowledged() throws Exception {
+        ClusterState before = site.node.watch.current().cluster();
+        var reported = ReportedRevision.inMemory();
+        try (var cutOff = new LaggingNode(site.node, new ChangeJournal(), reported)) {
+            call(cutOff.channel, "CreatePool", "pool { name: 'new' }");
+        }
+        assertRestartWaitsForTheNextRevision(before, reported);
+    }
+
+    @Test
+    void restartedNodeServesNoListWithoutAChangeThatItsWatchReported() throws Exception {
+        ClusterState before = site.node.watch.current().cluster();
+        var reported = ReportedRevision.inMemory();
+        try (var node = new LaggingNode(site.node, site.node.journal, reported)) {
+            var responses = ControlServiceGrpc.newBlockingStub(node.channel).watch(WatchRequest.getDefaultInstance());
+            long revision = responses.next().getRevision();
+            call(site.node.channel, "CreatePool", "pool { name: 'new' }");
+            while (revision <= before.revision()) {
+                revision = responses.next().getRevision();
+            }
+        }
+        assertRestartWaitsForTheNextRevision(before, reported);
+    }
+
+    private void assertRestartWaitsForTheNextRevision(ClusterState before, ReportedRevision reported) throws Exception {
+        assertTrue(
+                site.node.watch.await(state -> state.cluster().revision() > before.revision(), Duration.ofSeconds(60)));
+        try (var restarted = new LaggingNode(site.node, new ChangeJournal(), reported)) {
+            restarted.watch.publish(startedWithoutALeader(before));
+            refused(Code.UNAVAILABLE, "has applied only revision", () -> call(restarted.channel, "Export", ""));
+            // An operator needs these to recover from a lost quorum.
+            call(restarted.channel, "GetClusterStatus", "");
+            call(restarted.channel, "Backup", "");
+
+            restarted.watch.publish(
+                    startedWithoutALeader(site.node.watch.current().cluster()));
+            call(restarted.channel, "ListPools", "name: 'new'");
+        }
+    }
+
+    private NodeState startedWithoutALeader(ClusterState replayed) {
+        NodeState current = site.node.watch.current();
+        return NodeCore.step(
+                        NodeState.initial(current.settings(), current.steppedAt()),
+                        List.of(new NodeEvent.LogAdvanced(current.appliedIndex(), replayed)),
+                        current.steppedAt(),
+                        Duration.ZERO,
+                        Duration.ZERO)
+                .state();
     }
 
     @Test

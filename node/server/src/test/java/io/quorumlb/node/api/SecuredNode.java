@@ -29,6 +29,7 @@ import io.quorumlb.node.peer.FakeSourceNatTable;
 import io.quorumlb.node.peer.PeerEndpoint;
 import io.quorumlb.node.peer.PeerStatistics;
 import io.quorumlb.node.peer.SourceNatTable;
+import io.quorumlb.node.state.ReportedRevision;
 import io.quorumlb.node.tls.CertificateInstaller;
 import io.quorumlb.node.tls.RenewalStore;
 import io.quorumlb.node.traffic.TrafficReporter;
@@ -80,6 +81,7 @@ public final class SecuredNode implements AutoCloseable {
                 inner.log,
                 inner.links,
                 inner.journal,
+                ReportedRevision.inMemory(),
                 inner.reporter,
                 _ -> NodeTrace.getDefaultInstance(),
                 access::rejectedCalls,

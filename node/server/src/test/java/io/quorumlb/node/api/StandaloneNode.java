@@ -41,6 +41,7 @@ import io.quorumlb.node.shell.Inbox;
 import io.quorumlb.node.shell.NodeLoop;
 import io.quorumlb.node.shell.PacketTracing;
 import io.quorumlb.node.state.ChangeJournal;
+import io.quorumlb.node.state.ReportedRevision;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.node.tls.CertificateInstaller;
 import io.quorumlb.node.traffic.TrafficReporter;
@@ -149,6 +150,7 @@ final class StandaloneNode implements AutoCloseable {
                 log,
                 links,
                 journal,
+                ReportedRevision.inMemory(),
                 reporter,
                 this::traced,
                 List::of,

@@ -20,6 +20,7 @@ import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.write.LinkProbe;
 import io.quorumlb.node.peer.ScriptedLog;
 import io.quorumlb.node.peer.SourceNatTable;
+import io.quorumlb.node.state.ReportedRevision;
 import io.quorumlb.node.tls.CertificateInstaller;
 import io.quorumlb.node.traffic.TrafficReporter;
 import io.quorumlb.proto.v1.DeletePoolRequest;
@@ -238,6 +239,7 @@ class WriteForwardingTest {
                                     node.log,
                                     node.links,
                                     node.journal,
+                                    ReportedRevision.inMemory(),
                                     TrafficReporter.NONE,
                                     _ -> NodeTrace.getDefaultInstance(),
                                     List::of,

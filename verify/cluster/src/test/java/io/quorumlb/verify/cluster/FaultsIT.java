@@ -1,8 +1,11 @@
 package io.quorumlb.verify.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.StatusRuntimeException;
 import io.quorumlb.ovs.testbed.LabScript;
 import io.quorumlb.proto.v1.NodeReport;
 import io.quorumlb.proto.v1.PoolGuards;
@@ -134,6 +137,38 @@ final class FaultsIT {
                 side,
                 way,
                 "12"));
+    }
+
+    @Test
+    void restartedNodeWithoutTheLogServesListsUnlessTheyLackItsWrite(Lab lab) {
+        NodeApi node = lab.api(Lab.others(lab.leader()).getFirst());
+        var ended = CompletableFuture.runAsync(() -> LabScript.run("chaos/partition", node.node(), "log", "90"));
+        try {
+            PollTimer.start()
+                    .until("the partition is seen", () -> so(node.leader().isEmpty(), "it knows a leader"));
+            restartController(lab, node);
+            assertFalse(node.members().isEmpty());
+
+            long revision = node.setWeight("be1", 7);
+            restartController(lab, node);
+            String error =
+                    assertThrows(StatusRuntimeException.class, node::members).toString();
+            assertTrue(error.contains("acknowledged revision " + revision), error);
+        } finally {
+            ended.join();
+            lab.restoreMembers();
+        }
+        lab.awaitConverged(Lab.ALL);
+        assertFalse(node.members().isEmpty());
+    }
+
+    private static void restartController(Lab lab, NodeApi node) {
+        lab.container(node.node())
+                .shell("pid=$(cat /run/quorumlb/controller.pid); kill -KILL $pid; tail --pid=$pid -f /dev/null");
+        PollTimer.start()
+                .until(
+                        "the controller has read its log",
+                        () -> so(node.status().getPoolsCount() > 0, "it has no pools"));
     }
 
     @ParameterizedTest

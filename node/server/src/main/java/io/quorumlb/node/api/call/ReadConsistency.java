@@ -7,6 +7,7 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.state.ReportedRevision;
 import io.quorumlb.node.state.StateWatch;
 import java.time.Duration;
 import java.util.HashMap;
@@ -41,6 +42,8 @@ public final class ReadConsistency {
     private final ReplicatedLog log;
     private final LongSupplier logIndex;
     private final LongSupplier nanoTime;
+    private final ReportedRevision reported;
+    private final long reportedBeforeStart;
 
     /** The highest revision that a write was acknowledged with. */
     private long revision;
@@ -56,15 +59,23 @@ public final class ReadConsistency {
      *
      * @param logIndex returns the last entry that this node's Raft log has applied
      */
-    public ReadConsistency(StateWatch watch, ReplicatedLog log, LongSupplier logIndex, LongSupplier nanoTime) {
+    public ReadConsistency(
+            StateWatch watch,
+            ReplicatedLog log,
+            LongSupplier logIndex,
+            ReportedRevision reported,
+            LongSupplier nanoTime) {
         this.watch = watch;
         this.log = log;
         this.logIndex = logIndex;
         this.nanoTime = nanoTime;
+        this.reported = reported;
+        this.reportedBeforeStart = reported.get();
     }
 
     /** Waits up to a second until a committed write is visible, and holds later reads back until it is. */
     public void acknowledge(RequestId request, long committed) throws InterruptedException {
+        reported.raise(committed);
         // A node that is cut off from the Raft log does not catch up: one write waits for it, not every one.
         boolean visible = watch.await(
                 state -> contains(state.cluster(), request, committed),
@@ -94,7 +105,7 @@ public final class ReadConsistency {
         if (!watch.await(current, APPLY_MAX)
                 && (watch.current().leadership() instanceof Leadership.Searching || !watch.await(current, SLOW_MAX))) {
             ClusterState cluster = watch.current().cluster();
-            long written = revision();
+            long written = Math.max(revision(), reportedBeforeStart);
             throw cluster.revision() < written
                     ? ApiErrors.notCaughtUp(cluster.revision(), written)
                     : ApiErrors.notCaughtUp();
@@ -141,9 +152,13 @@ public final class ReadConsistency {
                         .orElse(BARRIER_MAX.toNanos());
     }
 
-    /** A node that has started, joined or resumed may be far behind. Without a leader it serves what it has. */
-    private static boolean isCatchingUp(NodeState state) {
-        return !state.log().caughtUp() && !(state.leadership() instanceof Leadership.Searching);
+    /**
+     * A node that has started, joined or resumed may be far behind. Without a leader it serves what it has, unless it
+     * reported more before its restart.
+     */
+    private boolean isCatchingUp(NodeState state) {
+        return !state.log().caughtUp()
+                && (!state.log().isLeaderless() || state.cluster().revision() < reportedBeforeStart);
     }
 
     private synchronized long revision() {
