@@ -11,6 +11,7 @@ import io.quorumlb.net.Forwarding;
 import io.quorumlb.node.core.report.ReportBuilder;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.PoolReport;
+import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
@@ -49,6 +50,9 @@ final class SwitchChecks {
 
     /** By node, its applied index from each time on. */
     private final SortedMap<NodeId, NavigableMap<Long, Long>> applied = new TreeMap<>();
+
+    /** By node and pool, the generation that the node last sent to its switch. */
+    private final SortedMap<NodeId, SortedMap<Integer, Long>> requested = new TreeMap<>();
 
     private int sampled;
 
@@ -131,12 +135,27 @@ final class SwitchChecks {
                                             .orElse("none")));
         }
         long oldest = canon.at(oldestIndex(node)).generationNumber(pool);
-        if (number < oldest) {
+        Long previous = requested.computeIfAbsent(node.id, _ -> new TreeMap<>()).put(pool, number);
+        boolean restoresKeptTable = previous != null && previous == number && lacksMemberMac(node, pool);
+        if (number < oldest && !restoresKeptTable) {
             throw new InvariantViolation(
                     Invariant.ONLY_COMMITTED_IS_INSTALLED,
                     "%s installs generation %d of pool %d, but has had generation %d for %d ms"
                             .formatted(node.id, number, pool, oldest, OUTDATED_MAX.toMillis()));
         }
+    }
+
+    /** A node keeps a pool's previous table while it cannot address an eligible member. */
+    private static boolean lacksMemberMac(SimNode node, int pool) {
+        NodeState state = node.state();
+        return state.cluster().generation(pool).stream()
+                .flatMap(generation -> generation.eligible().stream())
+                .map(member -> member.key().address())
+                .anyMatch(address -> state.cluster().model().segmentOf(address)
+                        .filter(segment -> Optional.ofNullable(state.settings().segments().get(segment.name()))
+                                .flatMap(link -> state.neighbours().mac(link.interfaceName(), address))
+                                .isEmpty())
+                        .isPresent());
     }
 
     /** Returns the generation that a switch's markers name, by pool. */
