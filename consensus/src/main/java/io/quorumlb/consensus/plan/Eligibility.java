@@ -349,8 +349,10 @@ final class Eligibility {
             return;
         }
         long all = weight(candidates);
+        // Only verdicts end panic mode: it may have admitted a member that has never passed a check.
         List<Member> out = candidates.stream()
-                .filter(member -> !eligible.contains(member.id()))
+                .filter(member -> !eligible.contains(member.id())
+                        || (inPanic() && reasonFromVerdict(member) == EligibilityReason.NO_MAJORITY))
                 .toList();
         long healthy = all - weight(out);
         if (!out.isEmpty() && healthy * 100 < pool.guards().panic() * all) {

@@ -223,6 +223,19 @@ class GuardsTest {
     }
 
     @Test
+    void membersThatNeverHadAVerdictDoNotEndPanicMode() {
+        pool.guards(panicBelow(60));
+        pool.see(PoolFixture.DOWN, 1, 2);
+        pool.commit();
+        pool.see(PoolFixture.UNDECIDED, 1, 2);
+        assertEquals(List.of("panic"), pool.held());
+
+        pool.see(PoolFixture.UP, 1);
+        assertTrue(pool.commit().command().reason().startsWith("panic ends"));
+        assertEquals(List.of(1, 2, 3, 4), pool.eligible(), "only a verdict removes member 2");
+    }
+
+    @Test
     void unobservedMemberAdmittedByPanicIsNotHealthy() {
         pool.guards(panicBelow(60));
         pool.see(PoolFixture.DOWN, 1, 2);

@@ -151,8 +151,11 @@ final class SwitchChecks {
         return state.cluster().generation(pool).stream()
                 .flatMap(generation -> generation.eligible().stream())
                 .map(member -> member.key().address())
-                .anyMatch(address -> state.cluster().model().segmentOf(address)
-                        .filter(segment -> Optional.ofNullable(state.settings().segments().get(segment.name()))
+                .anyMatch(address -> state.cluster()
+                        .model()
+                        .segmentOf(address)
+                        .filter(segment -> Optional.ofNullable(
+                                        state.settings().segments().get(segment.name()))
                                 .flatMap(link -> state.neighbours().mac(link.interfaceName(), address))
                                 .isEmpty())
                         .isPresent());
