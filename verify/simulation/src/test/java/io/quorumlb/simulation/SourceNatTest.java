@@ -1,6 +1,7 @@
 package io.quorumlb.simulation;
 
 import static io.quorumlb.simulation.ClientConnection.ACK;
+import static io.quorumlb.simulation.ClientConnection.FIN;
 import static io.quorumlb.simulation.ClientConnection.RST;
 import static io.quorumlb.simulation.ClientConnection.SYN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -61,6 +63,44 @@ class SourceNatTest {
 
         world.run(Duration.ofSeconds(3));
         assertEquals(world.nodes(), holders(connection));
+    }
+
+    @Test
+    void portReuseIsCopiedAlthoughReportsOfBothConnectionsAreLost() {
+        ClientConnection earlier = open(1);
+        world.run(Duration.ofSeconds(3));
+        assertEquals(new Fate.Delivered(), earlier.request(other, FIN | ACK));
+        world.run(Duration.ofSeconds(1));
+        loseReportsOf(() -> earlier.reply(FIN | ACK));
+        awaitListing(2);
+        // This listing finds the connection closed.
+        loseReportsOf(() -> open(3));
+        awaitListing(4);
+
+        var later = new ClientConnection(world, new Exclusions(world), earlier.tuple);
+        assertEquals(new Fate.Delivered(), later.request(opener, SYN));
+        assertEquals(new Fate.Delivered(), later.reply(SYN | ACK));
+        loseReportsOf(() -> later.request(opener, ACK));
+        // The check for lost reports has just run, so the FIN's report precedes the next listing.
+        assertEquals(new Fate.Delivered(), later.request(opener, FIN | ACK));
+        // The entries of a closed connection expire meanwhile.
+        world.run(Duration.ofSeconds(70));
+
+        assertEquals(world.nodes(), holders(later));
+    }
+
+    private void loseReportsOf(Supplier<?> packets) {
+        opener.ovs.loseReports(100, dice);
+        var _ = packets.get();
+        opener.ovs.loseReports(0, dice);
+    }
+
+    /** Each report makes the controller check for lost ones. */
+    private void awaitListing(int client) {
+        var _ = open(client);
+        world.run(Duration.ofSeconds(3));
+        var _ = open(100 + client);
+        world.run(Duration.ofMillis(20));
     }
 
     @Test

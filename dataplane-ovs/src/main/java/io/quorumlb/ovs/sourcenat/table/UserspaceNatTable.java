@@ -25,16 +25,19 @@ import io.quorumlb.ovs.sourcenat.table.NatTable.Change;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The connections of the userspace datapath. It has neither events nor lookups, and stops forwarding while it lists a
@@ -127,16 +130,25 @@ public final class UserspaceNatTable implements NatTable {
         long start = nanoTime.getAsLong();
         lossesCheckedAt = start;
         lossPending = false;
+        Map<Tuple, ClientSide> halfClosed = halfClosed();
         index.clear();
         reset.clear();
         Map<Tuple, ClientSide> clients = new HashMap<>();
+        // These must not get another reset, which could hit the next connection from the same port.
+        Set<Tuple> closedInConntrack = new HashSet<>();
         bridge.list(
                 zones.clientSide(),
                 entry -> ClientSide.of(entry)
                         // The mark lacks a FIN that has passed another node.
                         .map(client -> isClosed(entry) ? client.with(Fins.BOTH) : client)
+                        .map(client -> withKnownFin(client, halfClosed))
                         .filter(UserspaceNatTable::wasReported)
-                        .ifPresent(client -> clients.put(client.translated(), client.marked(REPORTING, 0))));
+                        .ifPresent(client -> {
+                            clients.put(client.translated(), client.marked(REPORTING, 0));
+                            if (isClosed(entry)) {
+                                closedInConntrack.add(client.request());
+                            }
+                        }));
         if (!clients.isEmpty()) {
             bridge.list(zones.memberSide(), entry -> {
                 ClientSide client = clients.remove(Tuples.of(entry.original()));
@@ -146,7 +158,7 @@ public final class UserspaceNatTable implements NatTable {
                     index.put(
                             new NatConnection(client.expiringIn(left), Tuples.of(entry.reply())),
                             Entries.OWN,
-                            Fins.NONE);
+                            closedInConntrack.contains(client.request()) ? Fins.BOTH : Fins.NONE);
                     if (client.state() == ConnectionState.CLOSED_YOUNG) {
                         index.byRequest(client.request()).ifPresent(this::keepForCheck);
                     }
@@ -155,6 +167,22 @@ public final class UserspaceNatTable implements NatTable {
         }
         long end = nanoTime.getAsLong();
         reloadAt = end + Math.min(RELOAD_INTERVAL_MAX, (end - start) * RELOAD_INTERVAL_PER_LISTING_TIME);
+    }
+
+    /** Returns the copied connections with one FIN. If a peer has reported that FIN, only the index has it. */
+    private Map<Tuple, ClientSide> halfClosed() {
+        return index.requests().stream()
+                .flatMap(request -> index.byRequest(request).stream())
+                .filter(known -> known.state().isLasting() && known.state() != ConnectionState.OPEN)
+                .map(known -> index.read(known).client())
+                .collect(Collectors.toMap(ClientSide::request, client -> client));
+    }
+
+    private static ClientSide withKnownFin(ClientSide listed, Map<Tuple, ClientSide> halfClosed) {
+        ClientSide known = halfClosed.get(listed.request());
+        return known != null && listed.state().isCopied() && listed.stamp() == known.stamp()
+                ? listed.with(known.fins())
+                : listed;
     }
 
     /** Keeps a young connection in the index after its reset, which may be stray. */
