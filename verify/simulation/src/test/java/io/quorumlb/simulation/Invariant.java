@@ -10,7 +10,7 @@ enum Invariant {
     ONE_HISTORY,
     /**
      * The marker and the table that a node installs belong to a committed generation. That generation was current on
-     * the node within the last 5 s.
+     * the node within the last 5 s, or the node restores its last table while it lacks an eligible member's MAC address.
      */
     ONLY_COMMITTED_IS_INSTALLED,
     /** {@code CONVERGED} is reported only for the flows in the last dump. The test reads the flows itself. */

@@ -2,6 +2,7 @@ package io.quorumlb.node.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -24,14 +25,13 @@ class ReportedRevisionTest {
     }
 
     /** On a busy host, {@code raise} stops waiting before the file is written. */
-    private void awaitStored(long revision) throws InterruptedException {
-        while (ReportedRevision.load(directory).get() != revision) {
-            Thread.sleep(10);
-        }
+    private void awaitStored(long revision) {
+        Await.until(
+                "the revision is stored", () -> ReportedRevision.load(directory).get() == revision);
     }
 
     @Test
-    void highestRevisionSurvivesARestart() throws InterruptedException {
+    void highestRevisionSurvivesARestart() {
         LongStream.rangeClosed(1, 200).parallel().forEach(ReportedRevision.load(directory)::raise);
         awaitStored(200);
         ReportedRevision.load(directory).raise(7);
@@ -40,7 +40,7 @@ class ReportedRevisionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "\0\0\0\0"})
-    void fileWithoutContentIsIgnoredAndOverwritten(String content) throws IOException, InterruptedException {
+    void fileWithoutContentIsIgnoredAndOverwritten(String content) throws IOException {
         Files.writeString(file, content);
         var reported = ReportedRevision.load(directory);
         assertEquals(0, reported.get());
