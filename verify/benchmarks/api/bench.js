@@ -4,6 +4,7 @@
 // objects at the end, also when it is interrupted, unless --keep is given.
 
 import { randomUUID } from 'node:crypto';
+import { cpus } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import { argumentsOf, number, USAGE } from '../../js-client/arguments.js';
 import { Cluster, status } from '../../js-client/cluster.js';
@@ -102,6 +103,11 @@ async function missedEvents(watchers, done) {
   return missing();
 }
 
+/** Returns the CPU time that this host has used since its boot. In the lab, that includes all nodes and switches. */
+function hostCpuMillis() {
+  return cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0);
+}
+
 /** Writes at a fixed rate in an open loop. Each latency counts from the write's scheduled time. */
 async function writes() {
   const watchers = Array.from({ length: settings.watchers }, () => new Watcher());
@@ -113,6 +119,7 @@ async function writes() {
   // The write that would revert a rejected one changes nothing, and has no revision or event of its own.
   const revisions = new Set();
   let last = { revision: 0 };
+  const cpuBefore = hostCpuMillis();
   const start = performance.now();
   for (let i = 0; i < count; i++) {
     const due = start + (i * 1_000) / settings.rate;
@@ -141,6 +148,8 @@ async function writes() {
     await cluster.verified(last.pool, last.revision);
   }
   const lag = performance.now() - start - took * 1_000;
+  const cpu = hostCpuMillis() - cpuBefore;
+  const busy = cpu / cpus().length / (performance.now() - start);
   const missed = await missedEvents(watchers, revisions.size);
   const broken = watchers.reduce((sum, watcher) => sum + watcher.breaks(), 0);
   watchers.forEach((watcher) => watcher.end());
@@ -151,6 +160,8 @@ async function writes() {
   figures.add(`${what}: p50`, quantile(latencies, 0.5), 'ms', 300);
   figures.add(`${what}: p99`, quantile(latencies, 0.99), 'ms');
   figures.add(`${what}: last write verified by all after`, lag, 'ms', 2_000);
+  figures.add(`${what}: CPU time of this host per write`, cpu / count, 'ms');
+  figures.add(`${what}: CPUs of this host busy`, 100 * busy, '%');
   figures.add(`${what}: events missed by a watcher`, missed, 'events', 0);
   figures.add(`${what}: watch streams broken`, broken, 'times', 0);
   if (errors.length > 0) {
