@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class ProcessPauseTest {
@@ -82,6 +84,24 @@ class ProcessPauseTest {
         cluster.run(Duration.ofSeconds(3));
         assertEquals(List.of(), n3.logged("member=be1"));
         assertTrue(n3.probesOf(ClusterFixture.BE1).size() >= 2, "and it is asked again");
+    }
+
+    @Test
+    void failuresAroundADiscardedProbeAreNotConsecutive() {
+        Duration limit = Duration.ofSeconds(5);
+        Supplier<MemberProbe> be1 =
+                () -> n3.state().probes().find(ClusterFixture.BE1).orElseThrow();
+        n3.answering.remove(ClusterFixture.BE1);
+        cluster.until(() -> be1.get().failing() && be1.get().riseFall().streak() == 2, limit);
+        n3.muted.add(NodeEffect.Probe.class);
+        cluster.until(() -> !be1.get().queue().pending().isEmpty(), limit);
+        n3.muted.clear();
+        var lastResult = be1.get().lastResult();
+
+        freeze(n3, Duration.ofSeconds(2));
+        cluster.until(() -> !be1.get().lastResult().equals(lastResult), limit);
+        assertTrue(be1.get().up(), "the discarded probe may have succeeded");
+        cluster.until(() -> !be1.get().up(), limit);
     }
 
     @Test

@@ -83,7 +83,7 @@ public final class ProbeScheduler {
         for (int id : model.members().keySet()) {
             MemberProbe probe = step.probes().get(id);
             if (probe != null && !probe.queue().pending().isEmpty()) {
-                step.putProbe(id, probe.withQueue(probe.queue().cleared()));
+                step.putProbe(id, probe.withoutPending());
             }
         }
     }

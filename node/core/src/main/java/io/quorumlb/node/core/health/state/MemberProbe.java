@@ -118,6 +118,11 @@ public record MemberProbe(
                 .build();
     }
 
+    /** Discards the probes that are not counted yet. */
+    public MemberProbe withoutPending() {
+        return with().queue(queue.cleared()).riseFall(riseFall.afterGap()).build();
+    }
+
     /** Counts one result. */
     public MemberProbe counted(ProbeQueue.Completed end, HealthMonitor monitor) {
         RiseFall after = riseFall.after(end.result().success(), monitor.rise(), monitor.fall());

@@ -24,6 +24,12 @@ public record RiseFall(Optional<Health> health, boolean lastSuccess, int streak)
         return failing ? Suspicion.SUSPECT : Suspicion.NONE;
     }
 
+    /** Returns the state after a discarded probe. It may have had the opposite result, so a pending change restarts. */
+    RiseFall afterGap() {
+        boolean settled = health.equals(Optional.of(lastSuccess ? Health.UP : Health.DOWN));
+        return settled ? this : new RiseFall(health, lastSuccess, 0);
+    }
+
     /**
      * Returns the state after one more result.
      *
