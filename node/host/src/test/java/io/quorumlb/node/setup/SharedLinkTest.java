@@ -90,6 +90,8 @@ class SharedLinkTest {
         lab.connect(kind);
         shell(lab.host, FIREWALL);
         assertReaches(lab.neighbour, HOST);
+        // The kernel updates the operational state up to a second after the interface has begun to work.
+        await("the interface is up", () -> hostState().contains(" UP "));
         String before = hostState();
         lab.expect("pending", "check lan0");
         setUpAndServe();
