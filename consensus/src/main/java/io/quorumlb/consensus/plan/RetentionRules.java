@@ -59,6 +59,19 @@ public final class RetentionRules {
     }
 
     /**
+     * Returns the exceptions for a generation that repeats the members of the current one. It records their new
+     * settings, in which a member that was enabled again would count as failed.
+     */
+    public static Retention unchanged(ClusterState state, PoolGeneration current) {
+        List<Integer> enabled = state.model().presentMembersOf(current.poolId()).stream()
+                .filter(member -> current.isDraining(member.id()) && !isDrained(member, current.reportedWeights()))
+                .map(Member::id)
+                .filter(id -> !current.retention().kept().contains(id))
+                .toList();
+        return state.supports(Feature.CONNECTION_RETENTION) ? Retention.of(enabled, List.of()) : Retention.NONE;
+    }
+
+    /**
      * Returns true if the pool's members keep their TCP connections when they fail their check. No reset ends a UDP flow,
      * so a busy one would stay on a stopped server forever: a pool that receives only UDP keeps nothing.
      */
@@ -75,6 +88,8 @@ public final class RetentionRules {
                 && state.generation(member.poolId())
                         .filter(current -> current.retention().kept().contains(member.id()))
                         .filter(_ -> tracksAll || state.isInHandover(member.poolId()))
+                        .flatMap(_ -> state.model().pools().find(member.poolId()))
+                        .filter(pool -> drainsOnFailure(state, pool))
                         .isPresent();
     }
 
@@ -126,13 +141,16 @@ public final class RetentionRules {
         boolean heldDown = state.heldHealth(member.id()).equals(Optional.of(Health.DOWN));
         boolean drains = !heldDown && drainsOnFailure(state, pool);
         boolean drained = isDrained(member, view.reportedWeights());
-        if (drained || drains) {
+        boolean wasKept = current.retention().kept().contains(member.id());
+        // A drained member that is enabled again stays outside the table until a majority sees it up.
+        boolean waits = !leaves && !drained && !heldDown && (drains || !failsCheck(member.id()));
+        if (drained || drains || waits) {
             Optional<String> reason = releaseReason(member.id(), failsCheck(member.id()));
             if (reason.isPresent()) {
                 release(member.id(), member.name(), reason.get());
                 return;
             }
-            if (leaves && drains) {
+            if ((leaves && drains) || (waits && !wasKept)) {
                 // Includes a drained member, which an operator may enable again while it fails its check.
                 kept.add(member.id());
             }
@@ -148,7 +166,7 @@ public final class RetentionRules {
                         .ifPresent(claim -> releaseFlows(
                                 current, member.id(), member.name(), "run " + claim.run() + " is about to stop it"));
             }
-        } else if (current.retention().kept().contains(member.id())) {
+        } else if (wasKept) {
             release(
                     member.id(),
                     member.name(),

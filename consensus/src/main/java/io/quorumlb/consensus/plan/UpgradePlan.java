@@ -6,7 +6,6 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.Remembered;
-import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.consensus.pool.TableCache;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.Movement;
@@ -55,7 +54,7 @@ public record UpgradePlan(
                 handsOver ? current.number() : 0,
                 Remembered.NOTHING,
                 0,
-                Retention.NONE,
+                RetentionRules.unchanged(state, current),
                 current.reportedWeights(),
                 current.load());
         // The handover keeps the larger slot count, so every slot has its own previous owner.

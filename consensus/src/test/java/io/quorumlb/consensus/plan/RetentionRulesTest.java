@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.plan;
 
 import static io.quorumlb.consensus.plan.PoolFixture.DOWN;
+import static io.quorumlb.consensus.plan.PoolFixture.UNDECIDED;
 import static io.quorumlb.consensus.plan.PoolFixture.UP;
 import static io.quorumlb.consensus.plan.PoolFixture.WEB;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -17,6 +18,7 @@ import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.Protocol;
 import java.util.List;
@@ -165,6 +167,64 @@ class RetentionRulesTest {
         web.drain(2);
         fail(3);
         assertTrue(keeps(1) && keeps(2));
+    }
+
+    /** Drains be1 in a pool that resets failed members, and enables it while the voters disagree on its health. */
+    private void enableWithoutVerdict() {
+        set(OnFailure.RESET);
+        web.drain(1);
+        web.commit();
+        web.see(UNDECIDED, 1);
+        web.apply(Command.setMemberAdmin("web", "be1", AdminState.ENABLED));
+        assertInstanceOf(Plan.Keep.class, web.plan());
+    }
+
+    @ParameterizedTest
+    @EnumSource(OnFailure.class)
+    void enabledMemberKeepsItsConnectionsWhileItWaitsForAVerdict(OnFailure value) {
+        enableWithoutVerdict();
+        set(value);
+        fail(2);
+        fail(3);
+        assertEquals(List.of(4), web.eligible());
+        assertTrue(keeps(1));
+        assertInstanceOf(Plan.Keep.class, web.plan());
+
+        web.see(UP, 1);
+        web.commit();
+        assertTrue(keeps(1));
+    }
+
+    @Test
+    void enabledMemberThatWaitedLosesItsConnectionsWhenItFails() {
+        enableWithoutVerdict();
+        fail(2);
+        assertFalse(RetentionRules.keepsAfterFailure(
+                web.state, web.state.model().members().find(1).orElseThrow()));
+        assertEquals(
+                "connections of be1 released: the pool resets failed members",
+                fail(1).command().reason());
+        assertEquals(List.of(1, 2), lost());
+    }
+
+    @Test
+    void enabledMemberThatFlappedKeepsItsConnections() {
+        enableWithoutVerdict();
+        web.see(UP, 1);
+        web.flapping.add(1);
+        fail(2);
+        assertEquals(List.of(3, 4), web.eligible());
+        assertTrue(keeps(1));
+    }
+
+    @Test
+    void poolUpgradeKeepsTheConnectionsOfAnEnabledMemberThatWaits() {
+        enableWithoutVerdict();
+        web.apply(new Command.PreparePoolUpgrade("web", HashAlgoVersion.V2, 2048));
+        web.apply(UpgradePlan.of(web.state, web.current(), HashAlgoVersion.V2, 2048)
+                .command());
+        assertEquals(2048, web.current().slots());
+        assertEquals(List.of(), lost());
     }
 
     @Test

@@ -31,7 +31,7 @@ enum Invariant {
     /** An entry is first applied only if a majority was recently connected. */
     NO_COMMIT_WITHOUT_QUORUM,
     /**
-     * Health changes a member's eligibility only if a majority of all voters had fresh, consecutive results that agree.
+     * Health changes a member's eligibility, or ends its connections, only if a majority of all voters had fresh, consecutive results that agree.
      * The test counts the results itself. Only a pool with a panic threshold admits members without that.
      */
     VERDICT_BY_MAJORITY,

@@ -8,6 +8,7 @@ import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.TableMember;
 import java.time.Duration;
 import java.util.Optional;
@@ -66,13 +67,29 @@ final class VerdictChecks {
                 // A conversion takes healthy members out.
                 continue;
             }
-            if (before != after && world.settings.monitor().sendsProbes()) {
+            boolean changes = before != after || (!after && endsRetention(state, command, member.id()));
+            if (changes && world.settings.monitor().sendsProbes()) {
                 require(leader, member, after ? Health.UP : Health.DOWN);
             } else if (before && !after) {
                 world.coverage.count(Measure.VERDICTS);
                 world.arp.requireAbsent(leader, member);
             }
         }
+    }
+
+    /** Returns true if the generation takes the connections of an enabled member that is outside the table. */
+    private static boolean endsRetention(ClusterState state, Command.CommitGeneration command, int member) {
+        if (command.cause() == GenerationCause.LOAD
+                || !state.supports(Feature.CONNECTION_RETENTION)
+                || state.model().isSinglePrimary(command.poolId())) {
+            return false;
+        }
+        return state.generation(command.poolId())
+                .filter(current -> current.isDraining(member))
+                .filter(current -> command.retention().released().contains(member)
+                        || !(current.retention().kept().contains(member)
+                                || command.retention().kept().contains(member)))
+                .isPresent();
     }
 
     /** Over the members as they were before, a guard may keep for a moment what an operator holds down. */

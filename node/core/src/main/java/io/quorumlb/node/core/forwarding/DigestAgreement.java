@@ -3,11 +3,11 @@ package io.quorumlb.node.core.forwarding;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.plan.RetentionRules;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.LoadWeights;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.Remembered;
-import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.consensus.pool.TableCache;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.PoolDefinition;
@@ -176,7 +176,7 @@ public final class DigestAgreement {
                 0,
                 Remembered.NOTHING,
                 0,
-                Retention.NONE,
+                RetentionRules.unchanged(state.cluster(), generation),
                 generation.reportedWeights(),
                 LoadWeights.NONE);
     }
