@@ -106,6 +106,15 @@ class VipEvacuationTest {
     }
 
     @Test
+    void formerOwnerGetsASecondToCopyItsLastConnections() {
+        long start = System.nanoTime();
+        var _ = site.api().removeNode(RemoveNodeRequest.newBuilder().setId("n4").build());
+
+        Duration waited = Duration.ofNanos(System.nanoTime() - start);
+        assertTrue(waited.compareTo(Duration.ofSeconds(1)) >= 0, waited::toString);
+    }
+
+    @Test
     void dryRunsOfMembershipChangesDescribeThemAndChangeNothing() {
         var _ = site.node.commit(new Command.SetFeatureLevel(Feature.WITNESSES.level()));
         List<Command> before = site.node.log.proposed();

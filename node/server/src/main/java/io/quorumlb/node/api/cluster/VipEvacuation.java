@@ -24,6 +24,9 @@ public final class VipEvacuation {
     /** Leaves time for the write that follows within a client's usual deadline. */
     private static final Duration TAKEOVER_TIMEOUT = Duration.ofSeconds(3);
 
+    /** Neighbours follow a move, and the former owner copies its last connections. Its peers reject it once it has left. */
+    private static final Duration LAST_COPIES = Duration.ofSeconds(1);
+
     private final StateWatch watch;
     private final WriteExecutor writes;
     private final Supplier<MonotonicTime> clock;
@@ -35,8 +38,8 @@ public final class VipEvacuation {
     }
 
     /**
-     * Moves a node's VIPs away before it is removed or replaced, and waits briefly until the new owners answer. The
-     * leader fails over whatever remains.
+     * Moves a node's VIPs away before it is removed or replaced, and waits briefly until the new owners answer and
+     * have its connections. The leader fails over whatever remains.
      *
      * @param write the removal or replacement; nothing moves if it would be rejected
      * @return the warnings for the response
@@ -60,7 +63,11 @@ public final class VipEvacuation {
             warnings.add("VIP %s would first move to other nodes".formatted(Vips.names(moves.keySet())));
         } else if (!moves.isEmpty()) {
             writes.prepare(Vips.command(moves, "node %s is leaving".formatted(node)));
-            if (!watch.await(later -> haveLeft(later, moves.keySet(), node), TAKEOVER_TIMEOUT)) {
+            MonotonicTime deadline = clock.get().plus(TAKEOVER_TIMEOUT);
+            if (watch.await(later -> haveLeft(later, moves.keySet(), node), TAKEOVER_TIMEOUT)) {
+                MonotonicTime now = clock.get();
+                Thread.sleep(now.plus(LAST_COPIES).min(deadline).since(now));
+            } else {
                 warnings.add("the new owners have not confirmed VIP %s yet; see 'lbctl vip list'"
                         .formatted(Vips.names(moves.keySet())));
             }
