@@ -8,7 +8,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the switch contract against the newer Open vSwitch of the lab's image. */
-@Tag("cluster")
 @Tag("long")
 class NewerDatapathContractTest extends OvsContract {
     @TempDir
