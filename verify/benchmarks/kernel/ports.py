@@ -15,7 +15,7 @@ from kernel import sockets
 from kernel.cluster import Controller, Host, flush_conntrack
 from kernel.forwarders import PIPELINES
 from kernel.network import DNS_PORT, MEMBERS, ROUTER_MAC, SEGMENT_MAC, SHARED_VIP, SOURCE_ADDRESS, VIP_PORT
-from kernel.sockets import Load, Outcome
+from kernel.sockets import Closer, Load, Outcome
 from kernel.switch import SEGMENT_PORT, running_switch
 from kernel.system import print_table, run
 
@@ -35,23 +35,28 @@ class Case(NamedTuple):
     reuse: bool = True
     scale: int = 64
     seconds: int = 40
+    closer: Closer = Closer.MEMBER
 
     def __str__(self) -> str:
         return (f"{self.rate:,} {'DNS' if self.udp else 'TCP'}/s, clients: {'many' if self.clients == MANY else self.clients}"
+                f"{f', {self.closer.value} closes' * (not self.udp)}"
                 f"{', tcp_rfc1337' * self.strict}{', without reuse' * (not self.reuse)}, 1:{self.scale}")
 
 
 WITH_EVICTION = [
     Case(5000, MANY, reuse=False),
     # Longer than the holding time, so that ports also return by their timeout.
-    *(Case(5000, clients, seconds=75) for clients in (1, 4, MANY)),
+    Case(5000, MANY, seconds=75),
+    *(Case(5000, clients) for clients in (1, 4)),
     *(Case(5000, clients, strict=True) for clients in (4, 12, MANY)),
+    *(Case(5000, clients, closer=Closer.CLIENT) for clients in (1, 4, MANY)),
+    *(Case(5000, clients, closer=Closer.EITHER) for clients in (1, 4)),
     Case(5000, MANY, udp=True, reuse=False, seconds=25),
     *(Case(5000, clients, udp=True, seconds=25) for clients in (1, 4, MANY))]
 WITHOUT_EVICTION = [
     *(Case(950, clients, strict=True, scale=32, seconds=140) for clients in (4, MANY)),
     Case(1200, MANY, scale=32, seconds=75),
-    Case(5000, 1, strict=True, seconds=25),
+    *(Case(5000, 1, strict=True, seconds=25, closer=closer) for closer in (Closer.MEMBER, Closer.CLIENT)),
     Case(5000, MANY, udp=True, seconds=25)]
 
 
@@ -98,10 +103,11 @@ def _measure(case: Case, wire: Host, node: Host, controller: Controller) -> dict
             _ip("address add 10.20.0.254/24 dev eth0", "route add local 100.64.0.0/10 dev lo",
                 f"neighbour add {SHARED_VIP} lladdr {SEGMENT_MAC} dev eth0")
             first, last = (FIRST_PORT + (port - FIRST_PORT) // case.scale for port in CLIENT_PORTS)
-            run("sysctl -p -", f"net.ipv4.ip_local_port_range={first} {last}")
+            run("sysctl -p -", f"net.ipv4.ip_local_port_range={first} {last}\nnet.ipv4.tcp_tw_reuse=1")
             time.sleep(3)
             kind, port = (socket.SOCK_DGRAM, DNS_PORT) if case.udp else (socket.SOCK_STREAM, VIP_PORT)
-            outcomes = sockets.offer(Load(kind, (SHARED_VIP, port), case.clients, case.rate / case.scale, case.seconds), clients, member)
+            load = Load(kind, (SHARED_VIP, port), case.clients, case.rate / case.scale, case.seconds, case.closer)
+            outcomes = sockets.offer(load, clients, member)
     row = {"Connections": outcomes.total(), **{f"{outcome.value}, %": 100 * outcomes[outcome] / outcomes.total() for outcome in list(Outcome)[1:]},
            "Doctor warns": float(controller.call("shortages"))}
     controller.call("stop")

@@ -17,7 +17,7 @@ IP_BIND_ADDRESS_NO_PORT = 24
 TOTAL_RETRANSMISSIONS_AT = 100  # in struct tcp_info
 # Linux repeats a lost SYN after a second.
 SLOW_SECONDS, TCP_LIMIT_SECONDS, UDP_LIMIT_SECONDS = 0.9, 5, 1
-MESSAGE = b"bench\n"
+MESSAGE, KEEP_OPEN = b"bench\n", b"keep\n"
 
 
 class Outcome(enum.Enum):
@@ -27,16 +27,24 @@ class Outcome(enum.Enum):
     FAILED = "Failed"
 
 
+class Closer(enum.Enum):
+    """The end that closes first, and so keeps the ports in TIME_WAIT."""
+    MEMBER = "member"
+    CLIENT = "client"
+    EITHER = "either"
+
+
 class Load(NamedTuple):
     kind: socket.SocketKind
     target: tuple[str, int]
     clients: int
     rate: float
     seconds: int
+    closer: Closer
 
 
 class Member:
-    """Responds to one request per connection, and closes first, so that it keeps the port in TIME_WAIT."""
+    """Responds to one request per connection, and then closes it, unless the request is KEEP_OPEN."""
 
     def __init__(self, poller: select.epoll) -> None:
         self.poller = poller
@@ -58,11 +66,13 @@ class Member:
         elif ready is self.datagrams:
             ready.sendto(*ready.recvfrom(64))
         else:
-            with self.sockets.pop(descriptor):
-                try:
-                    ready.send(ready.recv(64))
-                except ConnectionError:
-                    pass  # the client has given up, and counts that
+            try:
+                request = ready.recv(64)
+                ready.send(request)
+            except ConnectionError:
+                request = b""  # the client has given up, and counts that
+            if request != KEEP_OPEN:
+                self.sockets.pop(descriptor).close()
 
     def close(self) -> None:
         for opened in self.sockets.values():
@@ -88,11 +98,12 @@ class Clients:
         client, start = self.open[descriptor]
         try:
             if events & select.EPOLLOUT:
-                client.send(MESSAGE)
+                closer = self.random.choice((Closer.MEMBER, Closer.CLIENT)) if self.load.closer is Closer.EITHER else self.load.closer
+                client.send(KEEP_OPEN if closer is Closer.CLIENT else MESSAGE)
                 self.poller.modify(client, select.EPOLLIN)
             elif self.load.kind == socket.SOCK_DGRAM:
                 self._end(descriptor, Outcome.AT_ONCE if client.recv(64) == MESSAGE else Outcome.FAILED)
-            elif not client.recv(64):
+            elif client.recv(64) != MESSAGE:
                 info = client.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, TOTAL_RETRANSMISSIONS_AT + 4)
                 retried = struct.unpack_from("I", info, TOTAL_RETRANSMISSIONS_AT)[0]
                 self._end(descriptor, Outcome.SLOW if time.monotonic() - start > SLOW_SECONDS else Outcome.RETRIED if retried else Outcome.AT_ONCE)

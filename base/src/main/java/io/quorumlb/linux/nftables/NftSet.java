@@ -2,6 +2,8 @@ package io.quorumlb.linux.nftables;
 
 import io.quorumlb.linux.netlink.NetlinkAttributes;
 import io.quorumlb.linux.netlink.NetlinkBatch;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.List;
 
@@ -23,6 +25,7 @@ record NftSet(String name, List<KeyPart> key, int size, Duration timeout) {
     private static final int NFTA_SET_DESC = 9;
     private static final int NFTA_SET_ID = 10;
     private static final int NFTA_SET_TIMEOUT = 11;
+    private static final int NFTA_SET_USERDATA = 13;
     private static final int NFTA_SET_DESC_SIZE = 1;
     private static final int NFT_SET_ANONYMOUS = 0x1;
     private static final int NFT_SET_CONSTANT = 0x2;
@@ -34,6 +37,8 @@ record NftSet(String name, List<KeyPart> key, int size, Duration timeout) {
 
     /** A data type of the {@code nft} program, which needs it to list the set. The kernel uses only the length. */
     enum KeyPart {
+        /** Only as the whole key. */
+        TCP_SEQUENCE(4, 1),
         IPV4_ADDRESS(7, 1),
         IPV6_ADDRESS(8, 4),
         PORT(13, 1),
@@ -67,6 +72,25 @@ record NftSet(String name, List<KeyPart> key, int size, Duration timeout) {
                 .networkAttribute(NFTA_SET_ID, id)
                 .attribute(NFTA_SET_TIMEOUT, NftExpression.networkOrder(timeout.toMillis()))
                 .nested(NFTA_SET_DESC, () -> batch.networkAttribute(NFTA_SET_DESC_SIZE, size));
+        if (key.equals(List.of(KeyPart.TCP_SEQUENCE))) {
+            batch.attribute(NFTA_SET_USERDATA, typeOfTcpSequence());
+        }
+    }
+
+    /** Returns nft's encoding of {@code typeof tcp sequence}, without which it could not load a saved ruleset again. */
+    private static byte[] typeOfTcpSequence() {
+        // Each item is a type, a length and a value.
+        return ByteBuffer.allocate(28)
+                .order(ByteOrder.nativeOrder())
+                .put(new byte[] {0, 4})
+                .putInt(2) // the key is big-endian
+                .put(new byte[] {3, 20, 0, 4})
+                .putInt(7) // its type is that of a payload expression
+                .put(new byte[] {1, 12, 0, 4})
+                .putInt(8) // in the TCP header
+                .put(new byte[] {1, 4})
+                .putInt(3) // the third field
+                .array();
     }
 
     /** Writes the attributes of the message that creates a literal with so many MAC addresses. */

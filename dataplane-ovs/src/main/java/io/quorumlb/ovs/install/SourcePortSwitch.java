@@ -159,7 +159,8 @@ public final class SourcePortSwitch {
     }
 
     private void removeTimestamps(SwitchIntent intent, SortedMap<Integer, PortReuse> desired) throws DatapathException {
-        Predicate<ServedListener> selected = listener -> desired.get(listener.id()) == PortReuse.NO_TIMESTAMPS;
+        Predicate<ServedListener> selected =
+                listener -> desired.get(listener.id()) == PortReuse.RETRY_WITHOUT_TIMESTAMP;
         Set<IpAddress> vips = intent.listeners().stream()
                 .filter(selected)
                 .map(ServedListener::vip)

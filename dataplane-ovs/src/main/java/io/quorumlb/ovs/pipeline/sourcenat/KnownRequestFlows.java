@@ -202,13 +202,25 @@ final class KnownRequestFlows {
         upkeep(
                 priority,
                 inState(syn, 0, NEW),
-                SourceNatState.commit(zone, SourceNatState.mark(bits, CARRIED | COPIED | COUNTED | CLOSED)),
+                SourceNatState.commit(
+                        zone,
+                        SourceNatState.mark(bits, CARRIED | COPIED | COUNTED | CLOSED),
+                        SourceNatState.CLEAR_PROBED),
                 PATH.on(CHECK).set());
     }
 
     private void addReports(IpFamily family) {
         for (int missing : List.of(CLIENT_FIN, MEMBER_FIN)) {
             upkeep(UpkeepPriority.RESET, marked(TcpFlags.rst(family), 0, missing), report(CLOSED | RESET));
+        }
+        if (intent.datapath() == DatapathType.SYSTEM) {
+            // The reset deletes the anchor, so that the client's next SYN inherits the port that this one has got.
+            upkeep(
+                    UpkeepPriority.HANDSHAKE_RESET,
+                    marked(TcpFlags.rst(family), 0, CARRIED | COPIED | CLOSED),
+                    report(CLOSED | RESET),
+                    PortReuseFlows.onAnchor(
+                            new Action.Conntrack(intent.zones().memberSide(), Action.Conntrack.NO_RECIRCULATION)));
         }
         Match fin = TcpFlags.fin(family);
         firstReport(UpkeepPriority.FIRST_FIN, marked(fin, 0, CLIENT_FIN | CARRIED), CLIENT_FIN);

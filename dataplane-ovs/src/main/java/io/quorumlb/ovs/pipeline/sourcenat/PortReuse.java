@@ -9,10 +9,10 @@ public enum PortReuse {
      */
     ANCHORS,
     /**
-     * TCP: anchors, and SYNs lose their timestamps. Linux then evicts a closed connection's entry by the same test that lets
-     * the member leave TIME_WAIT, a higher sequence number.
+     * TCP: anchors, and a repeated SYN loses its timestamp. Linux evicts a closed connection's entry for a SYN with a higher
+     * sequence number. A member that has the port in TIME_WAIT applies the same test, but also rejects an older timestamp.
      */
-    NO_TIMESTAMPS,
+    RETRY_WITHOUT_TIMESTAMP,
     /** DNS and NTP: a flow expires {@link ShortZoneFlows#TIMEOUT} after its last packet, and is never copied. */
     SHORT_TIMEOUT
 }

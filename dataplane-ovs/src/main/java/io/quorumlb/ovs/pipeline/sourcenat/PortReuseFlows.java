@@ -4,6 +4,7 @@ import static io.quorumlb.ovs.pipeline.layout.Registers.PATH;
 import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.ANCHOR;
 import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.SHORT_LIVED;
 
+import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.FlowKey;
@@ -14,6 +15,7 @@ import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.priority.UnknownConnectionPriority;
 import io.quorumlb.ovs.pipeline.sourcenat.Priorities.PortReusePriority;
 import java.util.Collection;
@@ -34,7 +36,7 @@ public final class PortReuseFlows {
 
     /** A cookie's object has the listener, and above it the position in this list. */
     private static final List<PortReuse> CODES =
-            List.of(PortReuse.ANCHORS, PortReuse.NO_TIMESTAMPS, PortReuse.SHORT_TIMEOUT);
+            List.of(PortReuse.ANCHORS, PortReuse.RETRY_WITHOUT_TIMESTAMP, PortReuse.SHORT_TIMEOUT);
 
     private static final int LISTENER_BITS = 16;
 
@@ -47,6 +49,11 @@ public final class PortReuseFlows {
                 Cookie.of(Cookie.Kind.PORT_REUSE, 0, CODES.indexOf(reuse) << LISTENER_BITS | listener),
                 List.of(Instruction.ApplyActions.of(PATH.on(reuse == PortReuse.SHORT_TIMEOUT ? SHORT_LIVED : ANCHOR)
                         .set())));
+    }
+
+    /** Applies a {@code ct} action to a request's anchor. The switch copies the packet only if the clone itself has it. */
+    static Action onAnchor(Action conntrack) {
+        return new ActionList(new Action.SetField(Field.TCP_DST, ANCHOR_PORT), conntrack).cloned();
     }
 
     /** Returns the listeners' settings from a dump of the table. */

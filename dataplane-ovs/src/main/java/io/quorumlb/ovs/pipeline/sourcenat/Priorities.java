@@ -104,6 +104,9 @@ final class Priorities {
         /** A SYN for an entry that has seen a reply. */
         static final Priority REUSED_PORT = Priority.of(UPKEEP, 200);
 
+        /** Kernel datapath: the client's reset of a handshake. */
+        static final Priority HANDSHAKE_RESET = Priority.of(UPKEEP, 181);
+
         static final Priority RESET = Priority.of(UPKEEP, 180);
 
         /** A FIN for an entry that is not carried. */
@@ -197,7 +200,10 @@ final class Priorities {
 
     /** Table 65. */
     static final class ReplyUpkeepPriority {
-        /** The first ACK after a probe. */
+        /** The first ACK after a probe of a closed connection, which reaches the client too. */
+        static final Priority ACK_AFTER_END = Priority.of(REPLY_UPKEEP, 121);
+
+        /** The first ACK, SYN-ACK or reset after a probe. */
         static final Priority RESPONSE = Priority.of(REPLY_UPKEEP, 120);
 
         static final Priority REPEATED_FIN = Priority.of(REPLY_UPKEEP, 110);

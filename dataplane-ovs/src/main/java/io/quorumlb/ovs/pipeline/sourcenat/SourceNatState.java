@@ -107,6 +107,9 @@ final class SourceNatState {
         }
     }
 
+    /** Ends the wait for the response to a probe, within a commit. */
+    static final Action CLEAR_PROBED = new Action.SetField(Field.CT_LABEL, 0, 0, ClientSideLayout.LABEL_HIGH_PROBED, 0);
+
     private SourceNatState() {}
 
     /** Returns true if most flows of a listener are one request and one response, which no copy would help. */

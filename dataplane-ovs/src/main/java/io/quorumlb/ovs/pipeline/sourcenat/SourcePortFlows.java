@@ -29,7 +29,6 @@ import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.layout.Registers;
-import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.ConntrackState;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.RegisterFlags;
@@ -158,18 +157,12 @@ final class SourcePortFlows {
         return new Action.Conntrack(zone, next, true, List.of(SourceNatState.mark(KNOWN, 0))).with(nat);
     }
 
-    /**
-     * The anchor comes first, because the SYN deletes the entry from which it inherits the port. The switch copies the
-     * packet only if the clone itself has the {@code ct} action.
-     */
+    /** The anchor comes first, because the SYN deletes the entry from which it inherits the port. */
     private void addAnchor(Match packets, Nat nat) {
         add(
                 SourcePriority.ANCHOR,
                 PATH.on(ANCHOR).in(packets.with(Field.IP_PROTO, Protocol.TCP.number())),
-                new ActionList(
-                                new Action.SetField(Field.TCP_DST, PortReuseFlows.ANCHOR_PORT),
-                                SourceNatState.commit(memberSide).with(nat))
-                        .cloned(),
+                PortReuseFlows.onAnchor(SourceNatState.commit(memberSide).with(nat)),
                 PATH.off(ANCHOR).set(),
                 call(PipelineTable.SOURCE));
     }

@@ -165,7 +165,7 @@ final class PortPlanner {
             boolean turnsOver = history.opened() >= EVICTABLE_MIN * ports(destination);
             boolean crowded = turnsOver && isCrowded(destination, used + LOOKAHEAD_SECONDS * rate);
             if (crowded && supply.evicts()) {
-                choose(destinations.listeners(destination), PortReuse.NO_TIMESTAMPS);
+                choose(destinations.listeners(destination), PortReuse.RETRY_WITHOUT_TIMESTAMP);
             } else if (crowded
                     || isCrowded(destination, rate * hold(destination).toSeconds())) {
                 choose(destinations.listeners(destination), PortReuse.ANCHORS);

@@ -211,8 +211,8 @@ public final class SourcePortThread implements AutoCloseable {
                         switch (reuse) {
                             case null -> "its members have enough source ports again";
                             case ANCHORS -> "clients that reuse their ports keep their source ports";
-                            case NO_TIMESTAMPS ->
-                                "new connections get no TCP timestamps, so that they can take the ports of closed ones";
+                            case RETRY_WITHOUT_TIMESTAMP ->
+                                "new connections take the ports of closed ones, and repeated SYNs lose their timestamps";
                             case SHORT_TIMEOUT ->
                                 "flows expire after %d s and are not copied"
                                         .formatted(ShortZoneFlows.TIMEOUT.toSeconds());

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.linux.datapath.KernelConntrack;
+import io.quorumlb.linux.nftables.TimestampRemoval;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Protocol;
@@ -118,7 +119,8 @@ public class PortReusePacketsTest extends ThreeNodeFixture {
     }
 
     private void crowdTcp() {
-        PortReuse expected = KernelConntrack.evictsClosedEntries() ? PortReuse.NO_TIMESTAMPS : PortReuse.ANCHORS;
+        PortReuse expected =
+                KernelConntrack.evictsClosedEntries() ? PortReuse.RETRY_WITHOUT_TIMESTAMP : PortReuse.ANCHORS;
         repeatUntil(
                 () -> net.client().finish(connect(net.client(), 80).greeting()),
                 status -> status.reuse().get(1) == expected);
@@ -180,7 +182,7 @@ public class PortReusePacketsTest extends ThreeNodeFixture {
         Connection again = connect(net.client(), 80, clientPort);
 
         assertEquals(closed.greeting().clientPort(), again.greeting().clientPort());
-        assertEquals(KernelConntrack.evictsClosedEntries(), !hasTimestamps(again));
+        assertTrue(hasTimestamps(again));
         awaitCopied(connect(net.client(), 80));
         steer(2, 3);
         assertEquals(FlatHost.OK, again.echo(100_000));
@@ -204,7 +206,7 @@ public class PortReusePacketsTest extends ThreeNodeFixture {
 
         assertEquals(settings, ports.status().reuse());
         assertEquals(written, net.node(1).datapath().flowModsSent());
-        assertEquals(KernelConntrack.evictsClosedEntries(), !hasTimestamps(connect(net.client(), 80)));
+        assertEquals(KernelConntrack.evictsClosedEntries(), host.call(TimestampRemoval::isLoaded));
     }
 
     @ParameterizedTest

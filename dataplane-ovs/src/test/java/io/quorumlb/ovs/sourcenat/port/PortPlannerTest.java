@@ -96,11 +96,11 @@ class PortPlannerTest {
     void floodGetsAnchorsAtOnceAndLosesTimestampsBeforeThePortsAreCrowded() {
         assertEquals(Map.of(WEB, PortReuse.ANCHORS), run(WEB, 5000, 1));
         assertEquals(Map.of(WEB, PortReuse.ANCHORS), run(WEB, 5000, 4));
-        assertEquals(Map.of(WEB, PortReuse.NO_TIMESTAMPS), run(WEB, 5000, 1));
-        assertEquals(Map.of(WEB, PortReuse.NO_TIMESTAMPS), run(WEB, 5000, 200));
+        assertEquals(Map.of(WEB, PortReuse.RETRY_WITHOUT_TIMESTAMP), run(WEB, 5000, 1));
+        assertEquals(Map.of(WEB, PortReuse.RETRY_WITHOUT_TIMESTAMP), run(WEB, 5000, 200));
         assertEquals(List.of(), remedies());
 
-        assertEquals(Map.of(WEB, PortReuse.NO_TIMESTAMPS), run(WEB, 0, 55), "the ports are still held");
+        assertEquals(Map.of(WEB, PortReuse.RETRY_WITHOUT_TIMESTAMP), run(WEB, 0, 55), "the ports are still held");
         assertEquals(Map.of(), run(WEB, 0, 45));
     }
 
@@ -114,7 +114,7 @@ class PortPlannerTest {
     @Test
     void lastingConnectionsCountAsTakenPorts() {
         lasting = 30_000;
-        assertEquals(Map.of(WEB, PortReuse.NO_TIMESTAMPS), run(WEB, 300, 60));
+        assertEquals(Map.of(WEB, PortReuse.RETRY_WITHOUT_TIMESTAMP), run(WEB, 300, 60));
         assertEquals(List.of(), remedies());
 
         lasting = 50_000;
@@ -157,7 +157,8 @@ class PortPlannerTest {
     void listenersOfOneMemberPortAreCountedTogetherAndChangedTogether() {
         listeners.add(listener(3, Protocol.TCP, 81));
         var _ = run(WEB, 4000, 6);
-        assertEquals(Map.of(WEB, PortReuse.NO_TIMESTAMPS, 3, PortReuse.NO_TIMESTAMPS), run(3, 4000, 3));
+        assertEquals(
+                Map.of(WEB, PortReuse.RETRY_WITHOUT_TIMESTAMP, 3, PortReuse.RETRY_WITHOUT_TIMESTAMP), run(3, 4000, 3));
     }
 
     @Test
@@ -196,8 +197,10 @@ class PortPlannerTest {
     @Test
     void inheritedSettingsLastUntilTheHistoryIsFullUnlessTheirListenerHasChanged() {
         planner.inherit(
-                new TreeMap<>(Map.of(WEB, PortReuse.NO_TIMESTAMPS, DNS, PortReuse.ANCHORS, 9, PortReuse.ANCHORS)), now);
-        assertEquals(Map.of(WEB, PortReuse.NO_TIMESTAMPS), run(WEB, 0, 100));
+                new TreeMap<>(
+                        Map.of(WEB, PortReuse.RETRY_WITHOUT_TIMESTAMP, DNS, PortReuse.ANCHORS, 9, PortReuse.ANCHORS)),
+                now);
+        assertEquals(Map.of(WEB, PortReuse.RETRY_WITHOUT_TIMESTAMP), run(WEB, 0, 100));
         assertEquals(Map.of(), run(WEB, 0, 30));
     }
 }
