@@ -44,7 +44,7 @@ public final class ClientSideLayout {
     /** The lowest of the 48 label bits with the MAC address from which the client's packets arrive. */
     public static final int LABEL_MAC = 64;
 
-    /** In the label's high half: the member's next ACK goes to the controller too, and clears this bit. */
+    /** In the label's high half: the member's next ACK, SYN-ACK or reset goes to the controller, and clears this bit. */
     public static final long LABEL_HIGH_PROBED = 1L << 48;
 
     private ClientSideLayout() {}

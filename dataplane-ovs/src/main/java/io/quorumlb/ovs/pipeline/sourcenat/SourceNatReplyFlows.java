@@ -175,17 +175,21 @@ public final class SourceNatReplyFlows {
         long cookie = SourceNatFlows.doubtCookie(PipelineTable.REPLY_UPKEEP);
         ActionList show = new ActionList(SourceNatFlows.showController()).then(SourceNatState.toClient());
         Action toClient = call(PipelineTable.CLIENT_HOP);
+        var probed = new Match.Term(Field.CT_LABEL, LABEL_HIGH_PROBED, 0, LABEL_HIGH_PROBED, 0);
+        Action answered = SourceNatState.commit(intent.zones().clientSide(), SourceNatState.CLEAR_PROBED);
+        // A NAT that has forgotten the client would respond to the member's ACK with a valid reset.
+        for (Match response : List.of(TcpFlags.plainAck(family), TcpFlags.synAck(family), TcpFlags.rst(family))) {
+            flows.add(
+                    ReplyUpkeepPriority.RESPONSE,
+                    marked(response, 0, 0).with(probed),
+                    cookie,
+                    new ActionList(SourceNatFlows.showController(), answered).apply());
+        }
         flows.add(
-                ReplyUpkeepPriority.RESPONSE,
-                marked(TcpFlags.plainAck(family), 0, 0)
-                        .with(new Match.Term(Field.CT_LABEL, LABEL_HIGH_PROBED, 0, LABEL_HIGH_PROBED, 0)),
+                ReplyUpkeepPriority.ACK_AFTER_END,
+                marked(TcpFlags.plainAck(family), CLOSED, 0).with(probed),
                 cookie,
-                show.then(
-                                SourceNatState.commit(
-                                        intent.zones().clientSide(),
-                                        new Action.SetField(Field.CT_LABEL, 0, 0, LABEL_HIGH_PROBED, 0)),
-                                toClient)
-                        .apply());
+                show.then(answered, toClient).apply());
         flows.add(
                 ReplyUpkeepPriority.LATE_DATA,
                 SourceNatState.lateData(family),

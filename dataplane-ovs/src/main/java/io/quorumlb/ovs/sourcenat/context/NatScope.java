@@ -11,8 +11,8 @@ import io.quorumlb.net.ConnectionFilter;
 import io.quorumlb.net.ConnectionReset;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.hash.Tuple;
-import io.quorumlb.ovs.openflow.OutgoingFrame;
 import io.quorumlb.ovs.pipeline.SourceNatRules;
 import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
@@ -88,6 +88,12 @@ public final class NatScope {
     /** Returns true if this node currently responds for a source address, which attributes its connections to it. */
     public boolean respondsFor(IpAddress source) {
         return gateways.contains(source);
+    }
+
+    /** Returns true if this switch has had the connections of a source address since they were opened. */
+    public boolean hasOpened(IpAddress source) {
+        return ownSources.contains(source)
+                && intent.replication().filter(Replication::filling).isEmpty();
     }
 
     /** Returns the time for which a closed connection stays. Only this node gives its own source ports to others. */
@@ -232,12 +238,6 @@ public final class NatScope {
                         .flatMap(segment -> found.mac()
                                 .map(mac -> new Hop(
                                         segment.port().number(), segment.port().mac(), mac))));
-    }
-
-    /** Returns a {@linkplain Hop#probe probe} for a connection's member; empty if there is no way to it. */
-    public Optional<OutgoingFrame> probeMember(NatConnection connection, int flags) {
-        return toMember(connection.client().member())
-                .map(hop -> hop.probe(connection.reply().reversed(), flags));
     }
 
     public Hop toClient(ClientSide client) {

@@ -24,6 +24,10 @@ final class Deadlines {
         dueAt.putLast(request, now + delay);
     }
 
+    int size() {
+        return dueAt.size();
+    }
+
     void cancel(Tuple request) {
         dueAt.remove(request);
     }

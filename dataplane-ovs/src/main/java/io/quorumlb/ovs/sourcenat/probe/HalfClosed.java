@@ -27,6 +27,9 @@ final class HalfClosed {
     /** About 15 MB of heap. Further connections count until they are closed. */
     private static final int WATCHED_MAX = 1 << 16;
 
+    /** Fewer silent connections keep their source ports until the idle timeout, because a probe can harm a live one. */
+    private static final int CHECKED_MIN = 1 << 10;
+
     /** The phases in their order. A packet of the client, on any node, returns to the first. */
     @SuppressWarnings("ImmutableEnumChecker") // Duration is immutable
     private enum Phase {
@@ -36,7 +39,7 @@ final class HalfClosed {
         /** {@code CARRIED} is cleared, so the client's next packet causes a fresh copy. */
         LISTENING(Duration.ofSeconds(7)),
 
-        /** The connection is not counted. After this time, in which Linux drops a closed socket, the member is probed. */
+        /** The connection is not counted. After this time, in which Linux drops a closed socket, it may be checked. */
         SILENT(Duration.ofSeconds(150));
 
         private final Duration length;
@@ -93,8 +96,11 @@ final class HalfClosed {
         }
         context.table().update(changes);
         takeDue(Phase.LISTENING).forEach(client -> enter(client.request(), client.stamp(), Phase.SILENT));
-        for (ClientSide client : takeDue(Phase.SILENT)) {
-            checks.start(client.request(), ConnectionState.MEMBER_CLOSED);
+        boolean many = waitingIn(Phase.SILENT).size() >= CHECKED_MIN;
+        for (ClientSide client : checks.hasRoom() ? takeDue(Phase.SILENT) : List.<ClientSide>of()) {
+            if (many) {
+                checks.start(client.request(), ConnectionState.MEMBER_CLOSED);
+            }
             enter(client.request(), client.stamp(), Phase.SILENT);
         }
     }

@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.sourcenat.probe;
 
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
+
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.packet.TcpHeader;
@@ -12,6 +14,7 @@ import io.quorumlb.ovs.sourcenat.table.ClientSide;
 import io.quorumlb.ovs.sourcenat.table.ConnectionState;
 import io.quorumlb.ovs.sourcenat.table.NatConnection;
 import io.quorumlb.ovs.sourcenat.table.ReportedPacket;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -21,10 +24,17 @@ import java.util.Set;
  * they see, and know nothing of the others. This class decides which events cast doubt on a connection.
  */
 public final class SocketProbes {
+    /** About 10 MB of heap. Further restored connections stay until they have been idle. */
+    private static final int RESTORED_MAX = 1 << 16;
+
     private final NatContext context;
     private final LivenessChecks checks;
     private final HalfClosed halfClosed;
     private final ProbeScan scan;
+
+    /** The two checks of each restored connection. By the second, the member and its firewall have left TIME_WAIT. */
+    private final List<Deadlines> restored =
+            List.of(new Deadlines(Duration.ZERO), new Deadlines(Duration.ofSeconds(150)));
 
     /** The connections with a repeated FIN since the last step. */
     private final Set<Tuple> repeatedFins = new LinkedHashSet<>();
@@ -33,16 +43,16 @@ public final class SocketProbes {
         this.context = context;
         checks = new LivenessChecks(context, announcer);
         halfClosed = new HalfClosed(context, counts, checks);
-        scan = new ProbeScan(context, peers, halfClosed);
+        scan = new ProbeScan(context, peers, halfClosed, checks);
     }
 
     public Scan scan() {
         return scan;
     }
 
-    /** Notes a change that a packet has made in this switch. */
+    /** Notes a change that a packet has made in this switch. A client repeats a handshake that was reset. */
     public void onReport(ClientSide client) {
-        if (client.wasReset() && !client.state().isCopied()) {
+        if (client.wasReset() && client.is(CARRIED) && !client.state().isCopied()) {
             checks.start(client.request(), client.state());
         }
     }
@@ -52,13 +62,14 @@ public final class SocketProbes {
         if (packet.tcp().has(TcpHeader.FIN)) {
             repeatedFins.add(packet.original());
         } else {
-            checks.onSignOfLife(packet.original());
+            checks.onPacket(packet);
         }
     }
 
     /** Notes a copy of this node or of a peer. */
     public void onCopy(NatCopy copy) {
         halfClosed.onCopy(copy);
+        scan.onCopy(copy);
         if (copy.reset() && context.scope().respondsFor(copy.reply().destination())) {
             checks.start(copy.request(), ConnectionState.CLOSED);
         }
@@ -69,12 +80,15 @@ public final class SocketProbes {
         scan.onPeerReturned();
     }
 
-    /** Notes a connection that the controller has written into this switch. */
+    /** Notes a connection that the controller has written. If this switch had lost it, it has probably ended unseen. */
     public void onCreated(NatConnection connection) {
-        if (connection.client().isTcp()
-                && connection.client().state().isLasting()
-                && context.scope().respondsFor(connection.reply().destination())) {
-            scan.onRestored(connection.client().request());
+        ClientSide client = connection.client();
+        if (client.isTcp()
+                && client.state() == ConnectionState.OPEN
+                && context.scope().hasOpened(connection.reply().destination())
+                && !checks.isChecking(client.request())
+                && restored.getLast().size() < RESTORED_MAX) {
+            restored.forEach(waiting -> waiting.start(client.request(), context.now()));
         }
     }
 
@@ -87,6 +101,10 @@ public final class SocketProbes {
         }
         halfClosed.step();
         checks.step();
-        scan.probeRestored();
+        for (Deadlines waiting : restored) {
+            if (checks.hasRoom()) {
+                waiting.takeDue(context.now()).forEach(request -> checks.start(request, ConnectionState.OPEN));
+            }
+        }
     }
 }

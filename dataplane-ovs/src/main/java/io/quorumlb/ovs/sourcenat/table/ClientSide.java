@@ -47,13 +47,15 @@ public record ClientSide(
         if ((entry.mark() & KNOWN) == 0) {
             return Optional.empty();
         }
-        // The marks overrule the state, in which Linux takes a retransmitted FIN for the second one.
+        // The marks overrule the state, in which Linux takes a retransmitted FIN for the second one, and believes the
+        // reset that responds to a probe.
+        boolean copied = (entry.mark() & COPIED) != 0;
         boolean marksFins = (entry.mark() & REPORTING) != 0;
         int fins = switch (entry.tcp()) {
             case UNKNOWN, HANDSHAKE, ESTABLISHED -> 0;
             case ORIGINAL_CLOSED -> marksFins ? 0 : CLIENT_FIN;
             case REPLY_CLOSED -> marksFins ? 0 : MEMBER_FIN;
-            case CLOSED -> (entry.mark() & CLOSED) != 0 && (marksFins || (entry.mark() & COPIED) != 0) ? 0 : CLOSED;
+            case CLOSED -> ((entry.mark() & CLOSED) != 0 ? marksFins || copied : marksFins && copied) ? 0 : CLOSED;
         };
         return Optional.of(of(
                 Tuples.of(entry.original()),

@@ -225,10 +225,11 @@ public final class KernelNatTable implements NatTable {
             OptionalInt seconds = before.secondsLeft() == after.secondsLeft()
                     ? OptionalInt.empty()
                     : OptionalInt.of(after.secondsLeft());
-            // Linux takes a retransmitted FIN for the second one, so a half-closed entry gets its state again too.
-            Optional<TcpState> state = seconds.isPresent() && (after.mark() & CLOSED) != 0
-                    ? Optional.of(after.is(CLOSED) ? TcpState.CLOSED : TcpState.ESTABLISHED)
-                    : Optional.empty();
+            // Linux takes a retransmitted FIN for the second one, so an open entry gets its state again too.
+            Optional<TcpState> state =
+                    seconds.isPresent() && after.isTcp() && (after.established() || after.fins() != Fins.NONE)
+                            ? Optional.of(after.is(CLOSED) ? TcpState.CLOSED : TcpState.ESTABLISHED)
+                            : Optional.empty();
             updates.add(new Update(
                     clientSide,
                     Tuples.toConntrack(after.request()),
@@ -283,7 +284,7 @@ public final class KernelNatTable implements NatTable {
         }
     }
 
-    /** Restores the entries that a retransmitted FIN has closed. The next packet gives them their real timeout. */
+    /** Restores the entries that a retransmitted FIN or a probe's reset has closed. The next packet gives them their real timeout. */
     private void reopenHalfClosed(List<ConntrackEntry> entries) throws DatapathException {
         update(entries.stream()
                 .filter(entry -> entry.tcp() == TcpState.CLOSED)

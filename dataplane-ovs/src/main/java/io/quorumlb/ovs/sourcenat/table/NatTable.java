@@ -93,7 +93,7 @@ public interface NatTable extends AutoCloseable {
     /** Changes connections, unless they are gone. */
     void update(List<Change> changes) throws DatapathException;
 
-    /** Makes the flows send the next ACK of each connection's member to the controller. */
+    /** Makes the flows send the next ACK, SYN-ACK or reset of each connection's member to the controller. */
     void awaitResponses(List<NatConnection> connections) throws DatapathException;
 
     /** Deletes both entries of connections. */

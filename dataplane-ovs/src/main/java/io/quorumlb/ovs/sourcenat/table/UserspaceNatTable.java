@@ -139,8 +139,7 @@ public final class UserspaceNatTable implements NatTable {
         bridge.list(
                 zones.clientSide(),
                 entry -> ClientSide.of(entry)
-                        // The mark lacks a FIN that has passed another node.
-                        .map(client -> isClosed(entry) ? client.with(Fins.BOTH) : client)
+                        .map(client -> isClosed(entry) ? closedInMark(client) : client)
                         .map(client -> withKnownFin(client, halfClosed))
                         .filter(UserspaceNatTable::wasReported)
                         .ifPresent(client -> {
@@ -167,6 +166,12 @@ public final class UserspaceNatTable implements NatTable {
         }
         long end = nanoTime.getAsLong();
         reloadAt = end + Math.min(RELOAD_INTERVAL_MAX, (end - start) * RELOAD_INTERVAL_PER_LISTING_TIME);
+    }
+
+    /** The mark lacks a FIN that has passed another node. Without the member's, a probe may have caused the end. */
+    private static ClientSide closedInMark(ClientSide client) {
+        boolean reset = client.state() == ConnectionState.OPEN && client.is(OPENED_HERE);
+        return client.with(Fins.BOTH).marked(reset ? RESET : 0, 0);
     }
 
     /** Returns the copied connections with one FIN. If a peer has reported that FIN, only the index has it. */
