@@ -28,6 +28,9 @@ deafen ID                                   discards the packets that a socket r
 undeafen ID                                 ends that
 drops ID                                    prints the number of packets that the socket has discarded
 stray ID FLAGS SEQUENCE                     sends a segment with the addresses and ports of a connection
+acked ID SECONDS                            waits until all sent bytes are acknowledged
+options ID                                  prints the negotiated TCP options, and the number of retransmissions
+forget                                      empties the host's conntrack table
 udp ADDRESS PORT BYTES SECONDS [SOURCE_PORT]  sends a datagram; prints 0 and the server's greeting
 ping ADDRESS SECONDS                        sends an echo request
 resolve ADDRESS COUNT SECONDS               sends one ARP request or solicitation; prints the MAC addresses that respond
@@ -59,6 +62,9 @@ SO_ATTACH_FILTER = 26
 SO_DETACH_FILTER = 27
 SO_MEMINFO = 55
 TCP_REPAIR = 19
+NETLINK_NETFILTER = 12
+CONNTRACK_DELETE = 0x102
+REQUEST_WITH_ACK = 5
 # How long "resolve" listens for further responses after the expected ones.
 SETTLE_SECONDS = 0.3 * float(os.environ.get("SLOWNESS", "1"))
 connections = []
@@ -304,6 +310,25 @@ def stray(number, flags, sequence):
         raw.sendto(header + checksum(pseudo + header) + bytes(2), (peer[0], 0))
 
 
+def acked(number, seconds):
+    end = time.monotonic() + float(seconds)
+    while any(fcntl.ioctl(connections[int(number) - 1], termios.TIOCOUTQ, bytes(4))):
+        if time.monotonic() > end:
+            raise TimeoutError
+        time.sleep(0.01)
+
+
+def options(number):
+    return "%d %d" % struct.unpack("5xB94xI", connections[int(number) - 1].getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 104))
+
+
+def forget():
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER) as sock:
+        sock.send(struct.pack("IHH12x", 20, CONNTRACK_DELETE, REQUEST_WITH_ACK))
+        if error := struct.unpack_from("16xi", sock.recv(4096))[0]:
+            raise OSError(-error, "cannot flush conntrack")
+
+
 def udp(address, port, size, seconds, source_port=0):
     with connected(socket.SOCK_DGRAM, address, port, seconds, source_port) as sock:
         sock.send(bytes(int(size)))
@@ -382,7 +407,7 @@ COMMANDS = {"serve": serve, "open": open_connection, "echo": echo, "close": clos
             "finish": finish, "speak": speak, "abort": abort, "hangup": hangup, "hear": hear, "resolve": resolve,
             "linger": linger, "respond": respond, "shut": shut, "drain": drain, "send": send, "mtu": mtu, "from": open_from, "visit": visit,
             "listen": listen, "accepted": accepted, "write": write, "read": read, "release": release, "vanish": vanish,
-            "deafen": deafen, "undeafen": undeafen, "drops": drops, "stray": stray}
+            "deafen": deafen, "undeafen": undeafen, "drops": drops, "stray": stray, "acked": acked, "options": options, "forget": forget}
 for line in sys.stdin:
     command, *words = line.split()
     try:

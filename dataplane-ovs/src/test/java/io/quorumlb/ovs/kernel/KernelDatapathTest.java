@@ -20,6 +20,8 @@ import io.quorumlb.ovs.pipeline.sharedport.ReplyEntryPacketsTest;
 import io.quorumlb.ovs.pipeline.slot.SlotMarkPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.LowPortPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.PortReusePacketsTest;
+import io.quorumlb.ovs.pipeline.sourcenat.ProbedHostsPacketsTest;
+import io.quorumlb.ovs.pipeline.sourcenat.RandomHostsPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.RandomSocketsPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatFailoverPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatPacketsTest;
@@ -73,6 +75,7 @@ class KernelDatapathTest {
         SOURCE_PORTS(LowPortPacketsTest.class, PortReusePacketsTest.class),
         SOCKETS(SourceNatSocketsPacketsTest.class),
         RANDOM_SOCKETS(RandomSocketsPacketsTest.class),
+        HOSTS(ProbedHostsPacketsTest.class, RandomHostsPacketsTest.class),
         SLOT_MARK(KernelSlotMarksTest.class, SlotMarkPacketsTest.class),
         ADMISSION(
                 SourceFilterPacketsTest.class,

@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.testbed;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.testing.Await;
@@ -10,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +33,7 @@ public final class FlatHost implements AutoCloseable {
     static final double LONG_SECONDS = (double) Await.HANG.toSeconds();
 
     /** The time to wait for a response that must not arrive. */
-    private static final double SHORT_SECONDS = 0.4 * FlatNetwork.SLOWNESS;
+    static final double SHORT_SECONDS = 0.4 * FlatNetwork.SLOWNESS;
 
     private static final String ERROR = "error ";
 
@@ -103,6 +107,18 @@ public final class FlatHost implements AutoCloseable {
     /** Opens a TCP connection from a source port. */
     public Greeting connect(IpAddress to, int port, int sourcePort) {
         return greeting(succeed("open", to, port, LONG_SECONDS, sourcePort));
+    }
+
+    /** Opens a TCP connection, and tries again for as long as the kernel has no source port for it. */
+    public Greeting connectOncePortIsFree(IpAddress to, int port) {
+        var line = new AtomicReference<>("");
+        Conditions.await(() -> {
+            line.set(exchange("open", to, port, LONG_SECONDS));
+            return !(ERROR + "OSError").equals(line.get());
+        });
+        String response = Objects.requireNonNull(line.get());
+        assertFalse(response.startsWith(ERROR), response);
+        return greeting(response);
     }
 
     /** Opens a TCP connection that is expected to be rejected; returns the error, or the greeting. */

@@ -57,12 +57,11 @@ public final class FlatNetwork implements AutoCloseable {
                     "link set lan0 addrgenmode none",
                     "link set lan0 up");
             router = onLink("router", FlatFixture.ROUTER);
-            router.namespace().run("sysctl", "-qw", "net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1");
             client = onLink("client", FlatFixture.CLIENT);
-            farClient = behindRouter("far-client", FlatFixture.FAR_CLIENTS, FlatFixture.FAR_CLIENT);
+            farClient = behind(router, "far-client", FlatFixture.FAR_CLIENTS, FlatFixture.FAR_CLIENT);
             members.add(onLink("member1", FlatFixture.MEMBERS + 1));
             members.add(onLink("member2", FlatFixture.MEMBERS + 2));
-            members.add(behindRouter("member3", FlatFixture.FAR_MEMBERS, FlatFixture.MEMBERS + 3));
+            members.add(behind(router, "member3", FlatFixture.FAR_MEMBERS, FlatFixture.MEMBERS + 3));
             for (int number = 1; number <= nodeCount; number++) {
                 FlatHost host = onLink("node" + number, FlatFixture.NODES + number);
                 var node =
@@ -90,10 +89,12 @@ public final class FlatNetwork implements AutoCloseable {
         return host;
     }
 
-    private FlatHost behindRouter(String name, int network, int number) {
+    /** Adds a host in a network of its own, for which another host is the router. */
+    FlatHost behind(FlatHost gateway, String name, int network, int number) {
         FlatHost host = host(name);
-        router.namespace().connect(name, host.namespace(), "eth0");
-        configure(router.namespace(), name, network, FlatFixture.ROUTER);
+        gateway.namespace().run("sysctl", "-qw", "net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1");
+        gateway.namespace().connect(name, host.namespace(), "eth0");
+        configure(gateway.namespace(), name, network, FlatFixture.ROUTER);
         configure(host.namespace(), "eth0", network, number);
         return host;
     }

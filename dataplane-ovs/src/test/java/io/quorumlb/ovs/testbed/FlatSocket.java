@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.testbed;
 
+import java.util.Optional;
+
 /** One end of a TCP connection in a {@link FlatHost}. */
 public record FlatSocket(FlatHost host, int id) {
     /** Sends bytes to the other end, which reads them; returns {@link FlatHost#OK} or its error. */
@@ -8,9 +10,27 @@ public record FlatSocket(FlatHost host, int id) {
         return other.read(bytes);
     }
 
+    /** Sends a byte that may not arrive, and waits only briefly. Returns true if it has arrived and is acknowledged. */
+    public boolean attemptTransferTo(FlatSocket other) {
+        host.succeed("write", id, 1);
+        return other.host.result("read", other.id, 1, FlatHost.SHORT_SECONDS).equals(FlatHost.OK)
+                && host.result("acked", id, FlatHost.SHORT_SECONDS).equals(FlatHost.OK);
+    }
+
     /** Waits for bytes; returns {@link FlatHost#OK} or the error. */
     public String read(int bytes) {
         return host.result("read", id, bytes, FlatHost.LONG_SECONDS);
+    }
+
+    /** Waits until the other end has acknowledged everything, after which neither sends a packet by itself. */
+    public void awaitAcknowledged() {
+        host.succeed("acked", id, FlatHost.LONG_SECONDS);
+    }
+
+    /** Returns the negotiated TCP options as bits; empty after a retransmission, which may have changed them. */
+    public Optional<String> options() {
+        String[] words = host.succeed("options", id).split(" ", -1);
+        return Optional.of(words[0]).filter(_ -> words[1].equals("0"));
     }
 
     /** Sends a FIN, and keeps receiving. */

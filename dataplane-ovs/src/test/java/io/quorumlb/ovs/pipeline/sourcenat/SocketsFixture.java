@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 
@@ -33,6 +34,11 @@ import org.junit.jupiter.api.AfterEach;
  * whose source address they have.
  */
 abstract class SocketsFixture extends ThreeNodeFixture {
+    static final Duration BETWEEN_CHECKS = Duration.ofSeconds(160);
+
+    /** Three such steps exceed the silence after which any connection is checked. */
+    static final Duration TOWARDS_IDLE_TIMEOUT = Duration.ofMinutes(32);
+
     private static final int TCP_LISTENER = 1;
     private static int nextMemberPort = 9000;
 
@@ -45,8 +51,21 @@ abstract class SocketsFixture extends ThreeNodeFixture {
     @SuppressWarnings("NullAway.Init") // set by serveFrom
     ServedPool served;
 
+    enum End {
+        CLIENT,
+        MEMBER;
+
+        End other() {
+            return this == CLIENT ? MEMBER : CLIENT;
+        }
+    }
+
     /** Both ends of a connection, with the port that the client sees. */
     record Pair(FlatSocket client, FlatSocket member, int port) {
+        FlatSocket socket(End end) {
+            return end == End.CLIENT ? client : member;
+        }
+
         void assertWorks(int bytes) {
             assertEquals(FlatHost.OK, client.transferTo(member, bytes), "to the member of " + port);
             assertEquals(FlatHost.OK, member.transferTo(client, bytes), "to the client of " + port);
@@ -61,8 +80,13 @@ abstract class SocketsFixture extends ThreeNodeFixture {
 
     /** Installs the pool on all nodes, and gives the VIP to node 1. */
     void serveFrom(FlatHost host) throws DatapathException {
-        member = host;
-        host.listen(memberPort);
+        serveFrom(host, host);
+    }
+
+    /** The same for a member that forwards its port to the host with the sockets. */
+    void serveFrom(FlatHost host, FlatHost sockets) throws DatapathException {
+        member = sockets;
+        sockets.listen(memberPort);
         int number = servers().indexOf(host) % 3 + 1;
         ServedMember plain = pool(number).members().getFirst();
         boolean isNode = !net.members().contains(host);
@@ -94,7 +118,10 @@ abstract class SocketsFixture extends ThreeNodeFixture {
 
     Pair open(FlatHost client) {
         int port = nextPort++;
-        Greeting greeting = client.connect(vip(), 80, port);
+        return pair(client, client.connect(vip(), 80, port), port);
+    }
+
+    Pair pair(FlatHost client, Greeting greeting, int port) {
         var pair = new Pair(new FlatSocket(client, greeting.id()), member.accepted(greeting), port);
         opened.add(pair);
         return pair;
@@ -149,11 +176,31 @@ abstract class SocketsFixture extends ThreeNodeFixture {
         net.nodes().forEach(node -> node.nat().skip(time));
     }
 
+    /** Lets the controllers run their timers as in a silence of at least three minutes. */
+    static void staySilent(Duration time) {
+        // The phases of a half-closed connection, and the rounds of its check.
+        List<Long> steps = new ArrayList<>(List.of(4L, 8L, 151L, 1L, 1L, 1L, 1L, 1L));
+        for (long left = time.toSeconds() - 168; left > 0; left -= 650) {
+            steps.add(Math.min(left, 650));
+        }
+        for (long seconds : steps) {
+            skip(Duration.ofSeconds(seconds));
+            // The listing wakes the controller, and the pause lets the hosts respond to what it sends.
+            net.nodes().forEach(node -> node.nat().copies());
+            LockSupport.parkNanos(Duration.ofMillis(50L * FlatNetwork.SLOWNESS).toNanos());
+        }
+    }
+
     /**
      * Waits for a state that may need a probe, and meanwhile advances the controllers' clocks. The steps are further apart
      * than the rounds of one check.
      */
     static void awaitSkipping(Callable<Boolean> condition, Callable<String> state) {
+        awaitSkipping(BETWEEN_CHECKS, () -> {}, condition, state);
+    }
+
+    /** The same with steps of any length, and with traffic that keeps some connections in use. */
+    static void awaitSkipping(Duration step, Runnable traffic, Callable<Boolean> condition, Callable<String> state) {
         var skipAt = new AtomicLong(System.nanoTime());
         Conditions.await(
                 () -> {
@@ -161,7 +208,8 @@ abstract class SocketsFixture extends ThreeNodeFixture {
                         return true;
                     }
                     if (System.nanoTime() - skipAt.get() >= 0) {
-                        skip(Duration.ofSeconds(160));
+                        skip(step);
+                        traffic.run();
                         skipAt.set(System.nanoTime()
                                 + Duration.ofSeconds(FlatNetwork.SLOWNESS == 1 ? 3 : 6)
                                         .toNanos());
