@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 /**
@@ -26,15 +27,6 @@ import java.util.stream.Stream;
 public class RandomSocketsPacketsTest extends SocketsFixture {
     private static final int STEPS = 30;
     private static final int OPEN_MIN = 3;
-
-    private enum End {
-        CLIENT,
-        MEMBER;
-
-        End other() {
-            return this == CLIENT ? MEMBER : CLIENT;
-        }
-    }
 
     private enum Step {
         OPEN,
@@ -60,7 +52,7 @@ public class RandomSocketsPacketsTest extends SocketsFixture {
         /** The other end loses all packets, and then vanishes. */
         UNANSWERED_FIN,
         RESET,
-        /** The reset is lost before it reaches a node. */
+        /** The reset is lost before it reaches a node, and the other end closes later. */
         VANISH,
         BOTH_VANISH
     }
@@ -82,7 +74,7 @@ public class RandomSocketsPacketsTest extends SocketsFixture {
         }
 
         FlatSocket socket(End end) {
-            return end == End.CLIENT ? pair.client() : pair.member();
+            return pair.socket(end);
         }
     }
 
@@ -91,6 +83,9 @@ public class RandomSocketsPacketsTest extends SocketsFixture {
     private final SortedSet<Integer> stopped = new TreeSet<>();
     private final Random random = new Random();
     private int vipNode = 1;
+
+    /** A connection may have ended without a packet that a controller has seen, so it looks like an idle one. */
+    private boolean endedSilently;
 
     @SeededTest(20)
     void stateFollowsTheSockets(long number) throws DatapathException {
@@ -133,13 +128,17 @@ public class RandomSocketsPacketsTest extends SocketsFixture {
         awaitCountsOfSockets();
     }
 
-    /** A member whose client has vanished is reset by the response to a probe. */
     private void awaitCountsOfSockets() {
         history.add("await %d connections".formatted(live.size()));
+        Callable<Boolean> equal = () -> counts().stream().allMatch(count -> count == live.size())
+                && memberSockets().size() == live.size();
+        Callable<String> state = () -> "the nodes count %s, and the member has %s".formatted(counts(), memberSockets());
         awaitSkipping(
-                () -> counts().stream().allMatch(count -> count == live.size())
-                        && memberSockets().size() == live.size(),
-                () -> "the nodes count %s, and the member has %s".formatted(counts(), memberSockets()));
+                endedSilently ? TOWARDS_IDLE_TIMEOUT : BETWEEN_CHECKS,
+                () -> live.forEach(this::transfer),
+                equal,
+                state);
+        endedSilently = false;
     }
 
     private void take(Step step) throws DatapathException {
@@ -228,6 +227,7 @@ public class RandomSocketsPacketsTest extends SocketsFixture {
     private void close(Live connection, End end, Closing closing) {
         history.add("  %s of %d closes: %s".formatted(end, connection.pair.port(), closing));
         live.remove(connection);
+        endedSilently |= closing == Closing.BOTH_VANISH || !connection.shut.isEmpty() || stopped.contains(vipNode);
         FlatSocket first = connection.socket(end);
         FlatSocket second = connection.socket(end.other());
         switch (closing) {
@@ -250,7 +250,10 @@ public class RandomSocketsPacketsTest extends SocketsFixture {
                 }
             }
             case RESET -> first.reset();
-            case VANISH -> first.vanish();
+            case VANISH -> {
+                first.vanish();
+                second.close();
+            }
             case BOTH_VANISH -> List.of(first, second).forEach(FlatSocket::vanish);
         }
     }

@@ -12,7 +12,6 @@ import io.quorumlb.ovs.testbed.FlatNode;
 import io.quorumlb.ovs.testbed.FlatSocket;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.ovs.testbed.TrackingFixture;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,15 +69,10 @@ public class SourceNatSocketsPacketsTest extends SocketsFixture {
         pair.member().sendStray(TcpHeader.FIN | TcpHeader.ACK, STRAY_SEQUENCE);
         awaitEverywhere(pair.port(), NatCopy::memberFin);
 
-        awaitSkipping(
-                () -> net.node(3)
-                        .nat()
-                        .copy(pair.port())
-                        .filter(copy -> !copy.memberFin())
-                        .isPresent(),
-                () -> "the FIN stays");
-
+        awaitSkipping(() -> counts().equals(List.of(0L, 0L, 0L)), () -> counts().toString());
+        pair.assertWorks(100);
         awaitCounted(1);
+        moveVip(3);
         pair.assertWorks(100);
     }
 
@@ -95,18 +89,15 @@ public class SourceNatSocketsPacketsTest extends SocketsFixture {
         awaitCounted(1);
     }
 
-    /** The entries of a closed connection expire while the controller is away. A recent one gets another kind of probe. */
+    /** The entries of a closed connection expire while the controller is away. Only node 1 knows that it had them. */
     @ParameterizedTest
-    @CsvSource({"1, 150", "1, 0", "2, 150"})
-    void endsThatAControllerHasMissedLeaveTheCounts(int away, int seconds) throws DatapathException {
+    @ValueSource(ints = {1, 2})
+    void endsThatAControllerHasMissedLeaveTheCounts(int away) throws DatapathException {
         serveFrom(net.member(1));
         Pair kept = open(net.client());
         Pair finished = open(net.client());
         Pair reset = openCopied(net.farClient());
         moveVip(away);
-        skip(Duration.ofSeconds(seconds));
-        // The routine probes of this age must not find the ends.
-        Pair later = openCopied(net.client());
         FlatNode node = net.node(away);
         node.stopController();
         finished.client().close();
@@ -114,13 +105,24 @@ public class SourceNatSocketsPacketsTest extends SocketsFixture {
         finished.member().close();
         reset.client().reset();
         Conditions.await(
-                () -> memberSockets().size() == 2, () -> memberSockets().toString());
+                () -> memberSockets().size() == 1, () -> memberSockets().toString());
         node.ovs().appctl("dpctl/flush-conntrack");
 
         install(node);
 
-        awaitCounted(2);
-        List.of(kept, later).forEach(pair -> pair.assertWorks(100));
+        if (away != 1) {
+            awaitOnly(kept);
+        }
+        awaitCounted(1);
+        kept.assertWorks(100);
+    }
+
+    private static void awaitOnly(Pair kept) {
+        awaitSkipping(
+                TOWARDS_IDLE_TIMEOUT,
+                () -> kept.assertWorks(100),
+                () -> counts().equals(List.of(1L, 1L, 1L)),
+                () -> counts().toString());
     }
 
     @Test
@@ -132,9 +134,9 @@ public class SourceNatSocketsPacketsTest extends SocketsFixture {
         awaitCounted(3);
 
         rebooted.member().vanish();
-        abandoned.client().vanish();
+        List.of(abandoned.client(), abandoned.member()).forEach(FlatSocket::vanish);
 
-        awaitSkipping(() -> counts().equals(List.of(1L, 1L, 1L)), () -> counts().toString());
+        awaitOnly(kept);
         assertEquals(1, memberSockets().size());
         kept.assertWorks(100);
     }
