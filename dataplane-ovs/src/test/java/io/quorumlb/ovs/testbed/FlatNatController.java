@@ -37,6 +37,7 @@ public final class FlatNatController {
     private volatile Optional<SwitchIntent> installed = Optional.empty();
     private final List<ConnectionReset> resets = new CopyOnWriteArrayList<>();
     private final AtomicLong skipped = new AtomicLong();
+    private final AtomicLong skipping = new AtomicLong();
     private volatile boolean failed;
     private volatile boolean mute;
 
@@ -75,9 +76,14 @@ public final class FlatNatController {
         mute = silent;
     }
 
-    /** Advances the controller's clocks. Those of conntrack and of the sockets stay. */
+    /**
+     * Advances the controller's clocks between two steps, because it would pause after a step that seemed so long. The
+     * clocks of conntrack and of the sockets stay.
+     */
     public void skip(Duration time) {
-        skipped.addAndGet(time.toNanos());
+        skipping.addAndGet(time.toNanos());
+        thread.ifPresent(SourceNatThread::wakeUp);
+        Conditions.await(() -> thread.isEmpty() || skipping.get() == 0);
     }
 
     /** Applies an operator's reset, as the Raft log would. */
@@ -122,7 +128,9 @@ public final class FlatNatController {
         return () -> node.host().namespace().call(ConntrackSockets.LOCAL::open);
     }
 
+    /** The controller calls this before each step. */
     private Optional<SourceNatRules> rules() {
+        skipped.addAndGet(skipping.getAndSet(0));
         SortedMap<String, SourceNatRules.Peer> peers = new TreeMap<>();
         for (FlatNode other : cluster.get()) {
             boolean translates = other.nat().installed.stream()

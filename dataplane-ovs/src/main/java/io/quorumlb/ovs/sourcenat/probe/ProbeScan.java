@@ -124,7 +124,7 @@ final class ProbeScan extends Scan {
 
     @Override
     protected void finish() {
-        nextAt = resumeAt + (resumeAt - startedAt) * PAUSE_PER_LISTING_TIME;
+        nextAt = resumeAt + Math.min(PERIOD, (resumeAt - startedAt) * PAUSE_PER_LISTING_TIME);
         if (endsPeriod) {
             period = new IdlePeriod(context.stamp());
             periodStartedAt = context.now();

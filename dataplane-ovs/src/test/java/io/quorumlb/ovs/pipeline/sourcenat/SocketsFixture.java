@@ -185,8 +185,7 @@ abstract class SocketsFixture extends ThreeNodeFixture {
         }
         for (long seconds : steps) {
             skip(Duration.ofSeconds(seconds));
-            // The listing wakes the controller, and the pause lets the hosts respond to what it sends.
-            net.nodes().forEach(node -> node.nat().copies());
+            // The pause lets the hosts respond to anything that a controller sends.
             LockSupport.parkNanos(Duration.ofMillis(50L * FlatNetwork.SLOWNESS).toNanos());
         }
     }
