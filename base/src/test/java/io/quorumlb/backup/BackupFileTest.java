@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.testing.BitFlips;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
@@ -124,5 +125,20 @@ class BackupFileTest {
         var wrong = assertThrows(
                 BackupException.class, () -> BackupFile.read(file, Optional.of(new Passphrase("battery staple"))));
         assertEquals("was encrypted with a different passphrase", wrong.getMessage());
+    }
+
+    @Test
+    void everyFlippedBitIsRejected() {
+        for (Optional<Passphrase> passphrase :
+                List.of(Optional.<Passphrase>empty(), Optional.of(new Passphrase("correct horse")))) {
+            byte[] good = BackupFile.of(HEADER, new byte[] {1, 2, 3}).write(passphrase);
+            for (int bit = 0; bit < good.length * Byte.SIZE; bit++) {
+                byte[] bad = BitFlips.flipped(good, bit);
+                String error =
+                        String.valueOf(assertThrows(BackupException.class, () -> BackupFile.read(bad, passphrase))
+                                .getMessage());
+                assertTrue(error.matches("is damaged: .*|is not a quorumlb backup.*|was written by a newer .*"), error);
+            }
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.raft;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorumlb.backup.BackupException;
 import io.quorumlb.backup.BackupFile;
 import io.quorumlb.consensus.machine.generation.Primaries;
 import io.quorumlb.consensus.machine.state.ClusterState;
@@ -10,7 +11,9 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.consensus.wire.SnapshotSecrets;
 import io.quorumlb.consensus.wire.WebhookCodec;
+import io.quorumlb.disk.DamagedFileException;
 import io.quorumlb.disk.DurableFiles;
+import io.quorumlb.disk.FileChecksum;
 import io.quorumlb.feature.Feature;
 import io.quorumlb.proto.v1.ClusterSnapshot;
 import io.quorumlb.proto.v1.PoolOrBuilder;
@@ -61,18 +64,20 @@ public record ClusterBootstrap(String identity, SortedSet<NodeId> nodes) {
      * @throws IOException if the file cannot be read; the message is for operators
      */
     public static ClusterBootstrap read(Path directory) throws IOException {
-        Path file = directory.resolve(FILE);
-        List<String> lines;
-        try {
-            lines = Files.readAllLines(file);
-        } catch (NoSuchFileException _) {
-            return INITIAL;
-        } catch (IOException e) {
-            throw new IOException("cannot read %s: %s".formatted(file, e), e);
-        }
-        Optional<String> replaced = value(lines, REPLACED);
+        ClusterBootstrap bootstrap = inspect(directory);
+        Optional<String> replaced = value(lines(directory), REPLACED);
         if (replaced.isPresent()) {
             StoppedLog.moveAside(directory, directory.resolve(replaced.get()), replaced.get());
+        }
+        return bootstrap;
+    }
+
+    /** Like {@link #read}, but changes nothing. */
+    public static ClusterBootstrap inspect(Path directory) throws IOException {
+        Path file = file(directory);
+        List<String> lines = lines(directory);
+        if (!Files.exists(file)) {
+            return INITIAL;
         }
         SortedSet<NodeId> nodes = new TreeSet<>();
         value(lines, NODES)
@@ -84,6 +89,25 @@ public record ClusterBootstrap(String identity, SortedSet<NodeId> nodes) {
                                 "%s does not contain the cluster identity of this Raft log: restore the file, or reset the node with 'lbnode reset'"
                                         .formatted(file))),
                 nodes);
+    }
+
+    static Path file(Path directory) {
+        return directory.resolve(FILE);
+    }
+
+    private static List<String> lines(Path directory) throws IOException {
+        try {
+            return new String(FileChecksum.TEXT.read(file(directory)), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList();
+        } catch (NoSuchFileException _) {
+            return List.of();
+        } catch (DamagedFileException e) {
+            throw new IOException(
+                    "%s; restore the file, or reset the node with 'lbnode reset'".formatted(e.getMessage()), e);
+        } catch (IOException e) {
+            throw new IOException("cannot read %s: %s".formatted(file(directory), e), e);
+        }
     }
 
     private static Optional<String> value(List<String> lines, String name) {
@@ -111,8 +135,7 @@ public record ClusterBootstrap(String identity, SortedSet<NodeId> nodes) {
 
     /** Returns the provisional identity, which depends only on the backup, if a restored node has not started yet. */
     public static Optional<String> pendingRestore(Path directory) throws IOException {
-        Path file = directory.resolve(FILE);
-        List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
+        List<String> lines = lines(directory);
         // An older version ignores the marker and starts a log under the provisional identity.
         return lines.contains(PENDING) && !StoppedLog.exists(directory) ? value(lines, IDENTITY) : Optional.empty();
     }
@@ -160,7 +183,9 @@ public record ClusterBootstrap(String identity, SortedSet<NodeId> nodes) {
      */
     public static void join(Path directory, String identity) throws IOException {
         if (!identity.isEmpty()) {
-            write(directory.resolve(FILE), (IDENTITY + identity + "\n").getBytes(StandardCharsets.UTF_8));
+            write(
+                    file(directory),
+                    FileChecksum.TEXT.add((IDENTITY + identity + "\n").getBytes(StandardCharsets.UTF_8)));
         }
     }
 
@@ -201,7 +226,7 @@ public record ClusterBootstrap(String identity, SortedSet<NodeId> nodes) {
         }
         extraLine.ifPresent(line -> text.append(line).append('\n'));
         // This write is the commit point: afterwards the node belongs to the new cluster.
-        write(directory.resolve(FILE), text.toString().getBytes(StandardCharsets.UTF_8));
+        write(file(directory), FileChecksum.TEXT.add(text.toString().getBytes(StandardCharsets.UTF_8)));
         ClusterBootstrap _ = read(directory);
     }
 
@@ -231,8 +256,8 @@ public record ClusterBootstrap(String identity, SortedSet<NodeId> nodes) {
         }
         try {
             return Optional.of(BackupFile.read(Files.readAllBytes(file), Optional.empty()));
-        } catch (IOException e) {
-            throw new IOException("%s, the initial state of the Raft log, %s".formatted(file, e.getMessage()), e);
+        } catch (BackupException e) {
+            throw new DamagedFileException("%s, the initial state of the Raft log, %s".formatted(file, e.getMessage()));
         }
     }
 

@@ -81,6 +81,8 @@ final class DiskMonitor implements AutoCloseable {
      */
     private Optional<String> tryToWrite() {
         try {
+            // Ratis has no callback for a term in which no leader emerges.
+            MetaFiles.addVoteChecksum(log);
             MetaFiles.backUpVoters(log);
             DurableFiles.write(directory.resolve(FILE), new byte[] {'\n'});
             return Optional.empty();

@@ -1,33 +1,29 @@
 package io.quorumlb.consensus.raft;
 
+import io.quorumlb.disk.DamagedFileException;
+import io.quorumlb.disk.FileChecksum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.apache.ratis.statemachine.SnapshotInfo;
 
 /**
- * Verifies the segment files of a Raft log before Ratis opens it, and reports any damaged file.
+ * Verifies the files of a Raft log before Ratis opens it. Only the last entry may be {@linkplain TornEntry torn}; any
+ * other damage affects data that peers may rely on.
  *
- * <p>A torn entry at the end of the log, left by a power failure, is truncated: a node acknowledges an entry only when
- * all of it is on disk, so no peer relies on it. Ratis truncates such an entry only at the end of the file, not when
- * preallocated zeros follow it.
- *
- * <p>Any other damage affects data that peers may rely on. Ratis misses some of it: it treats a closed segment that has
- * shrunk as a shorter log, so the node would forget entries that it has acknowledged.
+ * <p>Ratis misses some damage. It treats a closed segment that has shrunk as a shorter log, and deletes everything after
+ * a length that reaches past the end of the file.
  */
 final class LogFiles {
-    private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
     private static final Pattern NAME = Pattern.compile("log_(?:(\\d+)-(\\d+)|inprogress_(\\d+))");
 
     private LogFiles() {}
@@ -41,21 +37,42 @@ final class LogFiles {
     private record Segment(Path file, long first, OptionalLong last) {}
 
     /**
-     * Verifies and repairs the logs in a server's storage directory.
+     * The verified segments of a log.
      *
-     * @throws DamagedLogException if data is corrupt or missing
+     * @param entries the complete entries, oldest first
+     * @param lastTerm the highest term among them; 0 if there is none
      */
-    static void prepare(Path directory) throws IOException {
-        try (DirectoryStream<Path> groups = Files.newDirectoryStream(directory, Files::isDirectory)) {
-            for (Path group : groups) {
-                Path log = group.resolve("current");
-                if (Files.isDirectory(log)) {
-                    StorageSync.undoInterruptedInstall(group);
-                    MetaFiles.repair(log);
-                    verify(log);
-                }
+    record Verified(List<ByteBuffer> entries, long lastTerm, Optional<TornEntry> torn) {}
+
+    /**
+     * Verifies a node's log, and then repairs the effects of a crash or a full disk.
+     *
+     * @throws DamagedFileException if data is corrupt or missing; no file has been changed
+     */
+    static void prepare(RaftSettings settings) throws IOException {
+        Path group = settings.groupDirectory();
+        Path log = group.resolve("current");
+        if (!Files.isDirectory(log)) {
+            if (StoppedLog.exists(settings.directory())) {
+                throw new DamagedFileException(
+                        "it belongs to another cluster: either cluster.id has changed and must be reverted, or %s is damaged"
+                                .formatted(ClusterBootstrap.file(settings.directory())));
             }
+            return;
         }
+        Verified segments = verify(log);
+        long snapshotTerm = new SnapshotStore(settings.directory(), settings.identity())
+                .verify(group)
+                .map(SnapshotInfo::getTerm)
+                .orElse(0L);
+        MetaFiles.verify(log, segments.lastTerm());
+
+        StorageSync.undoInterruptedInstall(group);
+        MetaFiles.repair(log, Math.max(segments.lastTerm(), snapshotTerm));
+        if (segments.torn().isPresent()) {
+            segments.torn().get().moveTo(settings.directory());
+        }
+        MetaFiles.addChecksum(FileChecksum.TEXT, ClusterBootstrap.file(settings.directory()));
     }
 
     /** Returns the index of the first entry in a log's segments; empty if there is no segment. */
@@ -88,52 +105,55 @@ final class LogFiles {
         return segments;
     }
 
-    private static void verify(Path log) throws IOException {
+    /** Reads the segments of a log, and changes nothing. */
+    static Verified verify(Path log) throws IOException {
+        List<ByteBuffer> entries = new ArrayList<>();
+        long lastTerm = 0;
+        Optional<TornEntry> torn = Optional.empty();
         OptionalLong expected = OptionalLong.empty();
         for (Segment segment : segments(log)) {
+            if (torn.isPresent()) {
+                throw new DamagedFileException(torn.get().segment(), torn.get().from());
+            }
             if (expected.isPresent() && expected.getAsLong() > segment.first()) {
-                throw new DamagedLogException("%s begins with entry %d, which is also in another segment"
+                throw new DamagedFileException("%s begins with entry %d, which is also in another segment"
                         .formatted(segment.file(), segment.first()));
             }
             if (expected.isPresent() && expected.getAsLong() < segment.first()) {
-                throw new DamagedLogException("%s has no segment with entries %d to %d"
+                throw new DamagedFileException("%s has no segment with entries %d to %d"
                         .formatted(log, expected.getAsLong(), segment.first() - 1));
             }
-            verify(segment);
+            SegmentContent content = verify(segment);
+            entries.addAll(content.entries());
+            lastTerm = Math.max(lastTerm, content.lastTerm());
+            if (content.tail() == SegmentContent.Tail.UNFINISHED) {
+                torn = Optional.of(new TornEntry(segment.file(), content.end(), content.written()));
+            }
             expected =
                     segment.last().isPresent() ? OptionalLong.of(segment.last().getAsLong() + 1) : OptionalLong.empty();
         }
+        return new Verified(entries, lastTerm, torn);
     }
 
-    private static void verify(Segment segment) throws IOException {
+    private static SegmentContent verify(Segment segment) throws IOException {
         Path file = segment.file();
-        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
-        SegmentContent content = SegmentContent.read(bytes);
+        SegmentContent content = SegmentContent.read(ByteBuffer.wrap(Files.readAllBytes(file)));
         if (content.tail() == SegmentContent.Tail.DAMAGED) {
-            throw new DamagedLogException("%s is damaged at byte %d".formatted(file, content.end()));
+            throw new DamagedFileException(file, content.end());
         }
         if (segment.last().isPresent()) {
-            long missing = segment.last().getAsLong() + 1 - segment.first() - content.entries();
+            long missing = segment.last().getAsLong()
+                    + 1
+                    - segment.first()
+                    - content.entries().size();
             if (missing != 0) {
-                throw new DamagedLogException(
-                        "%s is truncated: its last %d entries are missing".formatted(file, missing));
+                throw new DamagedFileException("%s is truncated: its last %d entries are missing, from byte %d"
+                        .formatted(file, missing, content.end()));
             }
-        } else if (content.tail() == SegmentContent.Tail.UNFINISHED) {
-            zero(file, content.end(), bytes.limit());
-            LOG.warn(
-                    "{}: truncated the last entry, at byte {}, which a power failure left incomplete; if it was committed, the other nodes have it",
-                    file,
-                    content.end());
-        }
-    }
-
-    private static void zero(Path file, int from, int to) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            ByteBuffer zeros = ByteBuffer.allocate(to - from);
-            while (zeros.hasRemaining()) {
-                channel.write(zeros, from + zeros.position());
+            if (content.tail() != SegmentContent.Tail.NOTHING) {
+                throw new DamagedFileException(file, content.end());
             }
-            channel.force(true);
         }
+        return content;
     }
 }

@@ -1,21 +1,22 @@
 package io.quorumlb.consensus.raft;
 
+import io.quorumlb.disk.DamagedFileException;
 import io.quorumlb.disk.DurableFiles;
+import io.quorumlb.disk.FileChecksum;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
-import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import java.util.regex.Pattern;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Protects the two metadata files of a Ratis log: the term and vote, and the voter configuration. If the disk is full,
  * Ratis 3.3 replaces either with an empty file. It then fails to start, or starts with the wrong voters, even after
- * space is freed.
+ * space is freed. Ratis writes no checksums for them, so this class appends one to each new version.
  */
 final class MetaFiles {
     private static final Logger LOG = LoggerFactory.getLogger(MetaFiles.class);
@@ -26,14 +27,94 @@ final class MetaFiles {
     /** More elections than can have happened between the last log entry and the node's last vote. */
     private static final long TERM_MARGIN = 1000;
 
+    private static final Pattern VOTE_FORMAT =
+            Pattern.compile("(?:#[^\\r\\n]*\\n)*+term=(\\d{1,18})\\nvotedFor=[\\w.-]*\\n");
+
     private MetaFiles() {}
 
-    /** Restores metadata files that are empty. */
-    static void repair(Path log) throws IOException {
+    /**
+     * Verifies both files, and changes nothing.
+     *
+     * @param lastTerm the term of the last entry in the log
+     */
+    static void verify(Path log, long lastTerm) throws IOException {
+        long _ = term(log, lastTerm);
+        verifyVoters(log.resolve(isEmpty(log.resolve(VOTERS)) ? VOTERS_BACKUP : VOTERS));
+    }
+
+    private static void verifyVoters(Path voters) throws IOException {
+        if (Files.exists(voters) && !isConfiguration(FileChecksum.PROTOBUF.read(voters))) {
+            // Ratis would continue with the voters in node.yaml.
+            throw new DamagedFileException(voters, 0);
+        }
+    }
+
+    private static boolean isConfiguration(byte[] entry) {
+        try {
+            return LogEntryProto.parseFrom(entry).hasConfigurationEntry();
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /** Returns true if the node has seen an election, or has lost the file that would show it. */
+    static boolean hasTerm(Path log) throws IOException {
+        return isEmpty(log.resolve(VOTE)) || term(log, 0) > 0;
+    }
+
+    /** Returns the stored term, or 0. In a file without a checksum, a term below the minimum is damage. */
+    private static long term(Path log, long minimum) throws IOException {
+        Path vote = log.resolve(VOTE);
+        if (!Files.exists(vote) || isEmpty(vote)) {
+            return 0;
+        }
+        byte[] content = FileChecksum.TEXT.read(vote);
+        Matcher fields = VOTE_FORMAT.matcher(new String(content, StandardCharsets.ISO_8859_1));
+        int valid = fields.lookingAt() ? fields.end() : 0;
+        if (valid < content.length) {
+            throw new DamagedFileException(vote, valid);
+        }
+        long term = Long.parseLong(fields.group(1));
+        if (term < minimum && content.length == Files.size(vote)) {
+            throw new DamagedFileException(vote, fields.start(1));
+        }
+        return term;
+    }
+
+    /** Appends a checksum to the vote file if Ratis has replaced it. */
+    static void addVoteChecksum(Path log) {
+        addChecksum(FileChecksum.TEXT, log.resolve(VOTE));
+    }
+
+    /**
+     * Appends a checksum to the voter configuration that Ratis has just stored. While it installs a snapshot, two of its
+     * threads can write into one file, even after the first checksum. The entry then replaces that mixture.
+     */
+    static void addVotersChecksum(Path log, LogEntryProto entry) throws IOException {
+        Path voters = log.resolve(VOTERS);
+        try {
+            verifyVoters(voters);
+        } catch (DamagedFileException _) {
+            DurableFiles.replace(voters, entry.toByteArray());
+        }
+        addChecksum(FileChecksum.PROTOBUF, voters);
+    }
+
+    /** Never fails, because the file is valid without a checksum, and the next start reports a wrong one. */
+    static void addChecksum(FileChecksum checksum, Path file) {
+        try {
+            checksum.appendTo(file);
+        } catch (IOException e) {
+            LOG.debug("cannot append a checksum to {}", file, e);
+        }
+    }
+
+    /** Restores empty files and missing checksums; {@code lastTerm} is the highest term in the log and snapshots. */
+    static void repair(Path log, long lastTerm) throws IOException {
         Path vote = log.resolve(VOTE);
         if (isEmpty(vote)) {
             // The node must not vote twice in one term, so it skips to a term in which no node has voted yet.
-            long term = lastTerm(log) + TERM_MARGIN;
+            long term = lastTerm + TERM_MARGIN;
             DurableFiles.replace(vote, "term=%d%nvotedFor=%n".formatted(term).getBytes(StandardCharsets.UTF_8));
             LOG.warn(
                     "{} was lost while the disk was full: the node continues in term {}, which ends the current term",
@@ -43,29 +124,12 @@ final class MetaFiles {
         if (isEmpty(log.resolve(VOTERS)) && Files.exists(log.resolve(VOTERS_BACKUP))) {
             DurableFiles.replace(log.resolve(VOTERS), Files.readAllBytes(log.resolve(VOTERS_BACKUP)));
         }
+        addVoteChecksum(log);
+        addChecksum(FileChecksum.PROTOBUF, log.resolve(VOTERS));
     }
 
     private static boolean isEmpty(Path file) throws IOException {
         return Files.exists(file) && Files.size(file) == 0;
-    }
-
-    private static long lastTerm(Path log) throws IOException {
-        long term = 0;
-        for (Path file : LogFiles.paths(log)) {
-            ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
-            term = Math.max(term, SegmentContent.read(bytes).lastTerm(bytes));
-        }
-        Path snapshots = log.resolveSibling("sm");
-        if (Files.isDirectory(snapshots)) {
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(snapshots)) {
-                for (Path file : files) {
-                    Matcher name = SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(
-                            file.getFileName().toString());
-                    term = name.matches() ? Math.max(term, Long.parseLong(name.group(1))) : term;
-                }
-            }
-        }
-        return term;
     }
 
     /**

@@ -5,6 +5,7 @@ import io.quorumlb.consensus.machine.state.ClusterNodes;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
+import io.quorumlb.feature.Feature;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -60,7 +61,8 @@ final class RaftMembership {
     private final PendingProposals submissions;
     private final Executor threads;
     private boolean agrees;
-    private volatile Committed committed = new Committed(ClusterNodes.none(), new TreeMap<>(), System.nanoTime());
+    private volatile Committed committed =
+            new Committed(ClusterNodes.none(), roles(ClusterNodes.none()), new TreeMap<>(), System.nanoTime());
     private volatile RaftMembers members = RaftMembers.AS_COMMITTED;
 
     private long votersAgreedAt = System.nanoTime();
@@ -69,10 +71,11 @@ final class RaftMembership {
     /**
      * The committed nodes.
      *
+     * @param peers their peer IDs
      * @param droppedAt by peer ID, the index of the last entry that removed or replaced the peer
      * @param changedAt the {@link System#nanoTime} of the last membership change
      */
-    private record Committed(ClusterNodes nodes, SortedMap<String, Long> droppedAt, long changedAt) {}
+    private record Committed(ClusterNodes nodes, PeerRoles peers, SortedMap<String, Long> droppedAt, long changedAt) {}
 
     /** The number of failed attempts to add one peer, and the {@link System#nanoTime} at which the next one is due. */
     private record JoinRetry(int failures, long dueAt) {}
@@ -109,15 +112,31 @@ final class RaftMembership {
     synchronized void applied(long index, ClusterNodes nodes) {
         Committed before = committed;
         if (nodes.members().equals(before.nodes().members())) {
-            committed = new Committed(nodes, before.droppedAt(), before.changedAt());
+            committed = new Committed(nodes, before.peers(), before.droppedAt(), before.changedAt());
             return;
         }
         SortedMap<String, Long> droppedAt = new TreeMap<>(before.droppedAt());
         PeerRoles now = roles(nodes);
-        roles(before.nodes()).all().stream()
-                .filter(peer -> !now.contains(peer))
-                .forEach(peer -> droppedAt.put(peer, index));
-        committed = new Committed(nodes, droppedAt, System.nanoTime());
+        before.peers().all().stream().filter(peer -> !now.contains(peer)).forEach(peer -> droppedAt.put(peer, index));
+        committed = new Committed(nodes, now, droppedAt, System.nanoTime());
+    }
+
+    /** Returns the status of a peer ID at the applied feature level. May be called from any thread. */
+    PeerStatus status(RaftServer.Division division, String peer, int featureLevel) {
+        Committed known = committed;
+        if (known.peers().contains(peer)) {
+            return PeerStatus.MEMBER;
+        }
+        RaftPeerId leader = division.getInfo().getLeaderId();
+        RaftConfiguration configuration = division.getRaftConf();
+        if ((leader != null && leader.toString().equals(peer))
+                || ids(configuration.getAllPeers(RaftPeerRole.FOLLOWER)).contains(peer)
+                || ids(configuration.getAllPeers(RaftPeerRole.LISTENER)).contains(peer)) {
+            return PeerStatus.PARTICIPANT;
+        }
+        return known.droppedAt().containsKey(peer) && Feature.ENROLLMENTS.isEnabledAt(featureLevel)
+                ? PeerStatus.REMOVED
+                : PeerStatus.UNKNOWN;
     }
 
     /** Returns the result of the last comparison. */
@@ -140,7 +159,7 @@ final class RaftMembership {
         PeerRoles actual = new PeerRoles(
                 ids(configuration.getCurrentPeers(RaftPeerRole.FOLLOWER)),
                 ids(configuration.getCurrentPeers(RaftPeerRole.LISTENER)));
-        PeerRoles desired = roles(known.nodes());
+        PeerRoles desired = known.peers();
         compare(actual, desired);
         agrees = actual.equals(desired);
         DivisionInfo info = division.getInfo();
@@ -243,7 +262,7 @@ final class RaftMembership {
      * added again.
      */
     private static PeerRoles withoutStalePeers(Committed known, Term term) {
-        PeerRoles desired = roles(known.nodes());
+        PeerRoles desired = known.peers();
         for (String peer : term.inherited) {
             if (known.droppedAt().getOrDefault(peer, -1L) > term.firstIndex) {
                 desired = desired.without(peer);

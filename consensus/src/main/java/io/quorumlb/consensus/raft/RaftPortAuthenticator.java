@@ -8,7 +8,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import javax.net.ssl.SSLSession;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -46,6 +48,9 @@ final class RaftPortAuthenticator implements GrpcServices.Customizer, ServerInte
     private static final Status EMPTY_LOG = Status.UNAVAILABLE.withDescription(
             "this node's Raft log is empty, and the node could not verify that it has never had another");
 
+    private static final Status UNTRUSTED =
+            Status.UNAVAILABLE.withDescription("the connection's CA is no longer trusted");
+
     /** A peer has a few long-lived calls, plus short ones during elections. */
     private static final int CALLS_PER_CONNECTION_MAX = 128;
 
@@ -59,6 +64,7 @@ final class RaftPortAuthenticator implements GrpcServices.Customizer, ServerInte
     private final ByteString group;
     private final ByteString self;
     private final Optional<RaftTls> tls;
+    private final Function<String, PeerStatus> peers;
     private final Predicate<String> respondsTo;
     private final Consumer<RejectedPeer> rejectionListener;
     private final LongAdder rejected = new LongAdder();
@@ -68,18 +74,21 @@ final class RaftPortAuthenticator implements GrpcServices.Customizer, ServerInte
      *
      * @param settings the settings of the Raft group behind the port
      * @param tls the TLS configuration; empty for plain text only
+     * @param peers returns the current status of a peer ID
      * @param respondsTo tells whether the server may process a message from the named node; may block
      * @param rejectionListener receives each rejection
      */
     RaftPortAuthenticator(
             RaftSettings settings,
             Optional<RaftTls> tls,
+            Function<String, PeerStatus> peers,
             Predicate<String> respondsTo,
             Consumer<RejectedPeer> rejectionListener) {
         this.cluster = settings.clusterId();
         this.group = RatisServers.groupId(settings).toByteString();
         this.self = PeerIds.of(settings).toByteString();
         this.tls = tls;
+        this.peers = peers;
         this.respondsTo = respondsTo;
         this.rejectionListener = rejectionListener;
     }
@@ -122,6 +131,11 @@ final class RaftPortAuthenticator implements GrpcServices.Customizer, ServerInte
                 .map(session -> secured.name().apply(session).map(NodeId::value).orElse("")));
     }
 
+    private boolean isTrusted(ServerCall<?, ?> call) {
+        SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+        return session == null || tls.orElseThrow().isTrusted().test(session);
+    }
+
     private void reject(ServerCall<?, ?> call, PeerRejectionReason reason, Status status, String message) {
         reject(new RejectedPeer(
                 reason, "raft", String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)), message));
@@ -135,7 +149,7 @@ final class RaftPortAuthenticator implements GrpcServices.Customizer, ServerInte
 
     /**
      * Passes only messages that are for this cluster's Raft group and from the node named in the connection's
-     * certificate.
+     * certificate. Each message is checked, because a stream can outlive its sender's membership.
      */
     private final class PeerCallListener<Q> extends SimpleForwardingServerCallListener<Q> {
         private final Optional<String> certified;
@@ -155,8 +169,15 @@ final class RaftPortAuthenticator implements GrpcServices.Customizer, ServerInte
             }
             RaftRpcRequestProto request = request(message);
             String sender = PeerIds.nodeName(request.getRequestorId().toStringUtf8());
-            Optional<String> other = certified.filter(node -> node.isEmpty() || !node.equals(sender));
-            if (other.isPresent()) {
+            PeerStatus status = peers.apply(request.getRequestorId().toStringUtf8());
+            // A replaced leader keeps its streams until it has transferred leadership.
+            Optional<String> other = (status == PeerStatus.PARTICIPANT ? certified : certifiedNode(call))
+                    .filter(node -> node.isEmpty() || !node.equals(sender));
+            if (!isTrusted(call)) {
+                // Expected during the replacement of a CA, so it is not reported.
+                ended = true;
+                call.close(UNTRUSTED, new Metadata());
+            } else if (other.isPresent()) {
                 end(
                         PeerRejectionReason.IMPOSTOR,
                         "the caller claims to be node '%s', but its certificate is for %s"
@@ -166,6 +187,8 @@ final class RaftPortAuthenticator implements GrpcServices.Customizer, ServerInte
             } else if (request.hasRaftGroupId()
                     && !request.getRaftGroupId().getId().equals(group)) {
                 end(PeerRejectionReason.OTHER_CLUSTER, RejectedPeer.otherLogMessage(sender, cluster));
+            } else if (hasLeft(status, sender) && !isPreVote(message)) {
+                end(PeerRejectionReason.UNLISTED, "node '%s' was removed or replaced".formatted(sender));
             } else if (!request.getReplyId().isEmpty() && !request.getReplyId().equals(self)) {
                 // Expected while a replacement runs at the address of its predecessor, so it is not reported.
                 ended = true;
@@ -176,6 +199,20 @@ final class RaftPortAuthenticator implements GrpcServices.Customizer, ServerInte
             } else {
                 super.onMessage(message);
             }
+        }
+
+        private boolean hasLeft(PeerStatus status, String sender) {
+            return switch (status) {
+                case MEMBER, PARTICIPANT -> false;
+                case REMOVED -> true;
+                case UNKNOWN ->
+                    certified.isPresent() && !tls.orElseThrow().isListed().test(sender);
+            };
+        }
+
+        /** Ratis denies a removed node's pre-vote without changing any state, and its reply stops that node. */
+        private static boolean isPreVote(Object message) {
+            return message instanceof RequestVoteRequestProto vote && vote.getPreVote();
         }
 
         private void end(PeerRejectionReason reason, String description) {

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
@@ -32,11 +33,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -137,7 +143,11 @@ public final class RatisLog implements ReplicatedLog {
         // The port opens before the start is complete, so the first requests wait; see ListenerTimer.
         var started = new CompletableFuture<Boolean>();
         authenticator = new RaftPortAuthenticator(
-                settings, tls, sender -> started.join() && emptyLog.test(sender), rejectionListener);
+                settings,
+                tls,
+                stateMachine::peerStatus,
+                sender -> started.join() && emptyLog.test(sender),
+                rejectionListener);
         try {
             server = RatisServers.start(settings, tuning, READ_TIMEOUT, stateMachine, tls, authenticator);
             started.complete(true);
@@ -381,6 +391,19 @@ public final class RatisLog implements ReplicatedLog {
         }
     }
 
+    /** Returns the nodes in Raft's own configuration by address, {@code host:port}; empty once the log is closed. */
+    public Map<String, NodeId> configuredPeers() {
+        try {
+            RaftConfiguration configuration = division().getRaftConf();
+            return Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+                    .flatMap(role -> configuration.getAllPeers(role).stream())
+                    .collect(Collectors.toMap(
+                            RaftPeer::getAddress, peer -> PeerIds.node(peer.getId()), (first, _) -> first));
+        } catch (IOException _) {
+            return Map.of();
+        }
+    }
+
     /** Returns how Raft's own configuration differs from the committed nodes. */
     public RaftMembers members() {
         return membership.members();
@@ -413,5 +436,6 @@ public final class RatisLog implements ReplicatedLog {
         disk.close();
         monitor.shutdownNow();
         RatisServers.close(server);
+        MetaFiles.addVoteChecksum(settings.groupDirectory().resolve("current"));
     }
 }

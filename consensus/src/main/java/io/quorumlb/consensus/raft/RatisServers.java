@@ -60,7 +60,7 @@ final class RatisServers {
                 .ifPresent(secured -> GrpcConfigKeys.TLS.setConf(parameters, clientTlsConfig(secured)));
         RaftServer server;
         try {
-            LogFiles.prepare(settings.directory());
+            LogFiles.prepare(settings);
             server = RaftServer.newBuilder()
                     .setServerId(PeerIds.of(settings))
                     .setGroup(group(settings))

@@ -21,6 +21,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -111,6 +112,12 @@ final class RatisStateMachine extends BaseStateMachine {
                 .filter(started -> started.getInfo().getLifeCycleState().isRunning())
                 .filter(started -> started.getRaftLog().getNextIndex() > SnapshotStore.INITIAL_ENTRY.getIndex() + 1)
                 .isPresent();
+    }
+
+    PeerStatus peerStatus(String peer) {
+        return division()
+                .map(started -> membership.status(started, peer, featureLevel()))
+                .orElse(PeerStatus.UNKNOWN);
     }
 
     private Optional<RaftServer.Division> division() {
@@ -336,6 +343,15 @@ final class RatisStateMachine extends BaseStateMachine {
                 leadership.onLeaderFound(leader, server.getCurrentTerm());
             }
         });
+    }
+
+    @Override
+    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
+        sync().onVotersStored(LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setConfigurationEntry(configuration)
+                .build());
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorumlb.backup.BackupFile;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.disk.DamagedFileException;
 import io.quorumlb.disk.DurableFiles;
 import io.quorumlb.proto.v1.ClusterSnapshot;
 import java.io.File;
@@ -83,7 +84,7 @@ final class SnapshotStore {
 
     /** Opens a server's storage and, for a new log, saves the initial snapshot. */
     void init(RaftStorage raftStorage) throws IOException {
-        open(raftStorage);
+        storage.init(raftStorage);
         if (storage.getLatestSnapshot() == null) {
             save(initialSnapshot());
         } else if (storage.getLatestSnapshot().getIndex() > INITIAL_ENTRY.getIndex()) {
@@ -105,25 +106,26 @@ final class SnapshotStore {
     }
 
     /**
-     * Opens the storage without modifying it.
+     * Returns the newest snapshot file of a group, and changes nothing.
      *
-     * @throws DamagedLogException if entries are missing between the newest snapshot and the log
+     * @throws DamagedFileException if it is corrupt, or entries are missing between it and the log
      */
-    void open(RaftStorage raftStorage) throws IOException {
-        storage.init(raftStorage);
-        Path log = raftStorage.getStorageDir().getCurrentDir().toPath();
-        SingleFileSnapshotInfo newest = storage.getLatestSnapshot();
-        long known = (newest == null ? initialSnapshot().at() : newest.getTermIndex()).getIndex();
+    Optional<SingleFileSnapshotInfo> verify(Path group) throws IOException {
+        Path log = group.resolve("current");
+        Optional<SingleFileSnapshotInfo> newest = SnapshotFiles.newest(StorageSync.snapshotDirectory(group));
+        if (newest.isPresent()) {
+            byte[] _ = verifiedBytes(newest.get());
+        }
+        long known = (newest.isEmpty() ? initialSnapshot().at() : newest.get().getTermIndex()).getIndex();
         OptionalLong first = LogFiles.first(log);
-        boolean stateLost = first.isEmpty()
-                && newest == null
-                && raftStorage.getMetadataFile().getMetadata().getTerm() > 0;
+        boolean stateLost = first.isEmpty() && newest.isEmpty() && MetaFiles.hasTerm(log);
         if (stateLost || first.orElse(0) > known + 1) {
-            throw new DamagedLogException("%s has no snapshot of the state before %s"
+            throw new DamagedFileException("%s has no snapshot of the state before %s"
                     .formatted(
                             log.resolveSibling("sm"),
                             first.isEmpty() ? "the last term" : "entry " + first.getAsLong()));
         }
+        return newest;
     }
 
     /** Returns the state from which a log without snapshots starts. */
@@ -144,19 +146,28 @@ final class SnapshotStore {
      */
     Optional<Snapshot> load() throws IOException {
         SingleFileSnapshotInfo info = storage.loadLatestSnapshot();
-        if (info == null) {
-            return Optional.empty();
-        }
+        return info == null ? Optional.empty() : Optional.of(read(info));
+    }
+
+    private static byte[] verifiedBytes(SingleFileSnapshotInfo info) throws IOException {
         Path file = info.getFile().getPath();
         byte[] bytes = Files.readAllBytes(file);
         MD5Hash expected = info.getFile().getFileDigest();
         if (expected == null || !expected.equals(digest(bytes))) {
-            throw new DamagedLogException("snapshot %s is damaged: checksum mismatch".formatted(file));
+            throw new DamagedFileException(
+                    "snapshot %s is damaged: checksum mismatch between its bytes 0 to %d and %s.md5"
+                            .formatted(file, bytes.length - 1, file));
         }
+        return bytes;
+    }
+
+    /** Decodes a snapshot file. */
+    static Snapshot read(SingleFileSnapshotInfo info) throws IOException {
+        Path file = info.getFile().getPath();
+        byte[] bytes = verifiedBytes(info);
         try {
             var message = ClusterSnapshot.parseFrom(bytes);
-            return Optional.of(
-                    new Snapshot(info.getTermIndex(), message.getIndexOffset(), SnapshotCodec.fromWire(message)));
+            return new Snapshot(info.getTermIndex(), message.getIndexOffset(), SnapshotCodec.fromWire(message));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             throw new IOException(
                     "snapshot %s cannot be read: %s; start a version that supports it".formatted(file, e.getMessage()),

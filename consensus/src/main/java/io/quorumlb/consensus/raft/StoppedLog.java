@@ -3,11 +3,11 @@ package io.quorumlb.consensus.raft;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
-import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.consensus.wire.GroupCodec;
+import io.quorumlb.disk.DamagedFileException;
 import io.quorumlb.disk.DurableFiles;
-import java.io.File;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -23,19 +23,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.segmented.LogSegment;
-import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
-import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.server.storage.RaftStorage.StartupOption;
-import org.apache.ratis.server.storage.StorageImplUtils;
-import org.apache.ratis.util.SizeInBytes;
+import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 
 /** Offline access to the Raft log of a stopped node. */
 public final class StoppedLog {
-    private static final SizeInBytes ENTRY_MAX = SizeInBytes.valueOf(EntryCodec.ENTRY_BYTES_MAX);
-
     private StoppedLog() {}
 
     /**
@@ -48,8 +40,10 @@ public final class StoppedLog {
      * @param last the state after the last entry; a quorum may have stored the additional entries without this node
      *     learning of it
      * @param unconfirmed the number of commands in those additional entries
+     * @param warnings the damage that did not prevent the replay, for operators
      */
-    public record Contents(long term, long index, ClusterState committed, ClusterState last, int unconfirmed) {}
+    public record Contents(
+            long term, long index, ClusterState committed, ClusterState last, int unconfirmed, List<String> warnings) {}
 
     /** Returns true if the directory contains a Raft log of any cluster. */
     public static boolean exists(Path directory) throws IOException {
@@ -68,7 +62,7 @@ public final class StoppedLog {
     }
 
     /**
-     * Replays a Raft log. A torn last entry is truncated, as at startup; nothing else is modified.
+     * Verifies a Raft log as a starting node does, and replays it. Changes no file.
      *
      * @return empty if the node has no log of this cluster
      * @throws IOException if the node is running or the log is unreadable; the message is for operators
@@ -79,11 +73,11 @@ public final class StoppedLog {
             return Optional.empty();
         }
         requireUnlocked(group);
-        LogFiles.prepare(settings.directory());
-        try (RaftStorage storage = StorageImplUtils.newRaftStorage(
-                group.toFile(), SizeInBytes.valueOf(0), StartupOption.RECOVER, CorruptionPolicy.EXCEPTION)) {
-            storage.initialize();
-            return Optional.of(read(storage, settings));
+        try {
+            return Optional.of(replay(settings));
+        } catch (DamagedFileException e) {
+            throw new IOException(
+                    "%s. Recover on another surviving node, or restore a backup".formatted(e.getMessage()), e);
         }
     }
 
@@ -105,8 +99,8 @@ public final class StoppedLog {
         if (!Files.exists(file)) {
             return;
         }
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
-                FileLock lock = channel.tryLock()) {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
+                FileLock lock = channel.tryLock(0, Long.MAX_VALUE, true)) {
             if (lock != null) {
                 return;
             }
@@ -118,16 +112,29 @@ public final class StoppedLog {
                         .formatted(file));
     }
 
-    private static Contents read(RaftStorage storage, RaftSettings settings) throws IOException {
+    private static List<String> warnings(Path log, LogFiles.Verified segments) throws IOException {
+        List<String> warnings = new ArrayList<>();
+        segments.torn()
+                .ifPresent(torn -> warnings.add("%s ends with an incomplete entry at byte %d, which is left out"
+                        .formatted(torn.segment(), torn.from())));
+        try {
+            MetaFiles.verify(log, segments.lastTerm());
+        } catch (DamagedFileException e) {
+            warnings.add("%s; the node cannot start, but a recovery does not need this file".formatted(e.getMessage()));
+        }
+        return warnings;
+    }
+
+    private static Contents replay(RaftSettings settings) throws IOException {
+        Path log = settings.groupDirectory().resolve("current");
+        LogFiles.Verified segments = LogFiles.verify(log);
         var snapshots = new SnapshotStore(settings.directory(), settings.identity());
-        snapshots.open(storage);
-        Optional<SnapshotStore.Snapshot> newest = snapshots.load();
-        SnapshotStore.Snapshot start = newest.isPresent() ? newest.get() : snapshots.initialSnapshot();
+        Optional<SingleFileSnapshotInfo> newest = snapshots.verify(settings.groupDirectory());
+        SnapshotStore.Snapshot start =
+                newest.isPresent() ? SnapshotStore.read(newest.get()) : snapshots.initialSnapshot();
         List<LogEntryProto> entries = new ArrayList<>();
-        for (LogSegmentPath segment : LogSegmentPath.getLogSegmentPaths(storage)) {
-            File file = segment.getPath().toFile();
-            LogSegment.readSegmentFile(
-                    file, segment.getStartEnd(), ENTRY_MAX, CorruptionPolicy.EXCEPTION, null, entries::add);
+        for (ByteBuffer entry : segments.entries()) {
+            entries.add(LogEntryProto.parseFrom(entry));
         }
         entries.removeIf(entry -> entry.getIndex() <= start.at().getIndex());
         entries.sort(Comparator.comparingLong(LogEntryProto::getIndex));
@@ -158,7 +165,8 @@ public final class StoppedLog {
                 ? start.at()
                 : TermIndex.valueOf(
                         entries.getLast().getTerm(), entries.getLast().getIndex());
-        return new Contents(end.getTerm(), end.getIndex() + indexOffset, committed, last, unconfirmed);
+        return new Contents(
+                end.getTerm(), end.getIndex() + indexOffset, committed, last, unconfirmed, warnings(log, segments));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.quorumlb.consensus.raft;
 
 import io.quorumlb.disk.DurableFiles;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +40,19 @@ final class StorageSync {
 
     /** Forces the files with the term, the vote and the voters, which Ratis replaces by renaming. */
     void forceMetadata() throws IOException {
+        MetaFiles.addVoteChecksum(log);
         DurableFiles.forceDirectory(log);
+    }
+
+    /** Runs {@link MetaFiles#addVotersChecksum} for one thread at a time. As in Ratis, a failure is only logged. */
+    synchronized void onVotersStored(LogEntryProto entry) {
+        try {
+            MetaFiles.addVotersChecksum(log, entry);
+        } catch (ClosedByInterruptException e) {
+            LOG.debug("interrupted by a shutdown", e);
+        } catch (IOException e) {
+            LOG.warn("cannot store the voters: {}", LogDisk.describeFailure(log, e));
+        }
     }
 
     /** Forces the log directory if it has changed, so that flushed entries are not in a segment without a name. */
@@ -83,21 +97,26 @@ final class StorageSync {
      */
     static void undoInterruptedInstall(Path group) throws IOException {
         Path snapshots = group.resolve(SNAPSHOTS);
-        if (Files.exists(snapshots)) {
-            return;
-        }
-        List<Path> previous;
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(group, SNAPSHOTS + ".tmp*")) {
-            // The names end with a timestamp.
-            previous = StreamSupport.stream(found.spliterator(), false)
-                    .sorted(Comparator.reverseOrder())
-                    .toList();
-        }
-        if (!previous.isEmpty()) {
-            DurableFiles.move(previous.getFirst(), snapshots);
+        Path found = snapshotDirectory(group);
+        if (!found.equals(snapshots)) {
+            DurableFiles.move(found, snapshots);
             LOG.warn(
                     "the installation of a snapshot was interrupted: continuing with the previous one in {}",
                     snapshots);
+        }
+    }
+
+    /** Returns the directory with the valid snapshots, which an interrupted installation has renamed. It may not exist. */
+    static Path snapshotDirectory(Path group) throws IOException {
+        Path snapshots = group.resolve(SNAPSHOTS);
+        if (Files.exists(snapshots)) {
+            return snapshots;
+        }
+        try (DirectoryStream<Path> found = Files.newDirectoryStream(group, SNAPSHOTS + ".tmp*")) {
+            // The names end with a timestamp.
+            return StreamSupport.stream(found.spliterator(), false)
+                    .max(Comparator.naturalOrder())
+                    .orElse(snapshots);
         }
     }
 }

@@ -72,8 +72,8 @@ class LogFuzzTest extends FuzzTarget {
                         }),
                 FuzzCase.of("segment", () -> List.of(new byte[] {2, 8, 1, 0, 0, 0, 0, 0, 0}), bytes -> {
                             SegmentContent content = SegmentContent.read(ByteBuffer.wrap(bytes));
-                            assertTrue(content.last() <= content.end() && content.end() <= bytes.length);
-                            return content.lastTerm(ByteBuffer.wrap(bytes));
+                            assertTrue(content.end() <= bytes.length);
+                            return content.lastTerm();
                         })
                         .repairing(LogFuzzTest::segment)
                         .rejecting(IOException.class));

@@ -166,8 +166,9 @@ class StartFailureTest {
         log = copy("shorter");
         Path open = files(log, "log_inprogress_.*").getFirst();
         long first = Long.parseLong(open.getFileName().toString().replace("log_inprogress_", ""));
-        int entries =
-                SegmentContent.read(ByteBuffer.wrap(Files.readAllBytes(open))).entries();
+        int entries = SegmentContent.read(ByteBuffer.wrap(Files.readAllBytes(open)))
+                .entries()
+                .size();
         Path closed = Files.move(open, open.resolveSibling("log_%d-%d".formatted(first, first + entries - 1)));
         try (var file = FileChannel.open(closed, StandardOpenOption.WRITE)) {
             file.truncate(file.size() - 1);

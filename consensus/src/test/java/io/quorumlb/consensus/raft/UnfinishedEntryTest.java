@@ -1,17 +1,15 @@
 package io.quorumlb.consensus.raft;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.disk.DamagedFileException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,12 +36,6 @@ class UnfinishedEntryTest {
         return Arrays.copyOf(Files.readAllBytes(log), FILE_BYTES);
     }
 
-    /** Returns where an unfinished entry begins; empty if the file ends well, or is damaged in another way. */
-    private static Optional<Integer> unfinished(byte[] log) {
-        SegmentContent content = SegmentContent.read(ByteBuffer.wrap(log));
-        return content.tail() == SegmentContent.Tail.UNFINISHED ? Optional.of(content.end()) : Optional.empty();
-    }
-
     private static int written(byte[] log) {
         int end = log.length;
         while (log[end - 1] == 0) {
@@ -52,45 +44,11 @@ class UnfinishedEntryTest {
         return end;
     }
 
-    /** Wherever it stops, what was whole before stays, and what is cut begins at the same place. */
-    @Test
-    void partialLastEntryIsTruncated() throws Exception {
-        commitSome();
-        byte[] whole = inUse(logs().getFirst());
-        int end = written(whole);
-        assertEquals(Optional.empty(), unfinished(whole));
-        byte[] half = whole.clone();
-        half[end - 1] = 0;
-        int start = unfinished(half).orElseThrow();
-        assertTrue(end - start > 8, () -> "an entry from " + start + " to " + end);
-        for (int kept = end - 1; kept > start; kept--) {
-            Arrays.fill(half, kept, end, (byte) 0);
-            assertEquals(Optional.of(start), unfinished(half), "cut at " + kept);
-        }
-        half[start] = 0;
-        assertEquals(Optional.empty(), unfinished(half), "nothing of it was written");
-    }
-
-    @Test
-    void otherDamageIsLeftAsItIs() throws Exception {
-        commitSome();
-        Path log = logs().getFirst();
-        byte[] damaged = inUse(log);
-        damaged[40] ^= 0x55;
-        Files.write(log, damaged);
-        Path node = directory.resolve(directory.relativize(log).getName(0));
-        assertThrows(DamagedLogException.class, () -> LogFiles.prepare(node));
-        assertArrayEquals(damaged, Files.readAllBytes(log));
-        damaged[40] ^= 0x55;
-        damaged[written(damaged) - 6] ^= 0x55;
-        assertEquals(Optional.empty(), unfinished(damaged), "the last one, written whole");
-    }
-
     @Test
     void filesThatDoNotFollowEachOtherAreNamed() throws Exception {
         commitSome();
         byte[] entries = Files.readAllBytes(logs().getFirst());
-        int next = SegmentContent.read(ByteBuffer.wrap(entries)).entries();
+        int next = SegmentContent.read(ByteBuffer.wrap(entries)).entries().size();
         Path node = directory.resolve("apart");
         Path log = Files.createDirectories(node.resolve("group/current"));
         Files.write(log.resolve("log_0-" + (next - 1)), entries);
@@ -98,13 +56,13 @@ class UnfinishedEntryTest {
         Path late = Files.write(log.resolve("log_inprogress_" + (next + 2)), entries);
         assertEquals(
                 "%s has no segment with entries %d to %d".formatted(log, next, next + 1),
-                assertThrows(DamagedLogException.class, () -> LogFiles.prepare(node))
+                assertThrows(DamagedFileException.class, () -> LogFiles.verify(log))
                         .getMessage());
 
         Path early = Files.move(late, log.resolve("log_inprogress_1"));
         assertEquals(
                 early + " begins with entry 1, which is also in another segment",
-                assertThrows(DamagedLogException.class, () -> LogFiles.prepare(node))
+                assertThrows(DamagedFileException.class, () -> LogFiles.verify(log))
                         .getMessage());
     }
 

@@ -1,6 +1,8 @@
 package io.quorumlb.node.setup;
 
+import io.quorumlb.disk.DamagedFileException;
 import io.quorumlb.disk.DurableFiles;
+import io.quorumlb.disk.FileChecksum;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.datapath.ConntrackSysctl;
 import io.quorumlb.linux.network.LoopbackVips;
@@ -10,12 +12,14 @@ import io.quorumlb.net.IpFamily;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -98,8 +102,12 @@ public final class LocalVips {
         }
     }
 
-    /** Returns the VIPs that the host gets at its next boot. */
+    /** Returns the VIPs that the host gets at its next boot. Fails if damage may have changed an address. */
     public SortedSet<IpAddress> saved() throws IOException {
+        Optional<String> damage = damage();
+        if (damage.isPresent()) {
+            throw new IOException("%s; start the controller, which writes it again".formatted(damage.get()));
+        }
         return load().vips();
     }
 
@@ -149,6 +157,17 @@ public final class LocalVips {
         return vips.stream().anyMatch(vip -> vip.family() == IpFamily.IPV4);
     }
 
+    private Optional<String> damage() throws IOException {
+        try {
+            byte[] _ = FileChecksum.TEXT.read(file);
+            return Optional.empty();
+        } catch (NoSuchFileException _) {
+            return Optional.empty();
+        } catch (DamagedFileException e) {
+            return Optional.ofNullable(e.getMessage());
+        }
+    }
+
     private Saved load() throws IOException {
         var saved = new Saved(new TreeSet<>(), new EnumMap<>(ArpSetting.class));
         for (String line :
@@ -156,7 +175,7 @@ public final class LocalVips {
             try {
                 parse(line.strip(), saved);
             } catch (IllegalArgumentException _) {
-                // A damaged line must not cost the other VIPs. The controller writes the missing one again.
+                // The checksum, or a damaged line, which the controller writes again.
             }
         }
         return saved;
@@ -178,8 +197,8 @@ public final class LocalVips {
         saved.former().forEach((setting, value) -> text.append(setting.key + "=" + value + "\n"));
         if (text.isEmpty()) {
             Files.deleteIfExists(file);
-        } else if (!saved.equals(load())) {
-            DurableFiles.replace(file, text.toString().getBytes(StandardCharsets.US_ASCII));
+        } else if (!saved.equals(load()) || damage().isPresent()) {
+            DurableFiles.replace(file, FileChecksum.TEXT.add(text.toString().getBytes(StandardCharsets.US_ASCII)));
         }
     }
 }

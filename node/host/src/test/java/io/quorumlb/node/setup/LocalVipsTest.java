@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.linux.network.InterfaceAddresses;
 import io.quorumlb.linux.network.LoopbackVips;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.testing.BitFlips;
 import io.quorumlb.testing.Namespace;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -119,5 +120,23 @@ class LocalVipsTest {
         Stream.of(VIP4, VIP6).forEach(vip -> host.ip("address", "replace", vip.toString(), "dev", "lo"));
 
         set(host, VIP4, VIP6);
+    }
+
+    @Test
+    void flippedBitNeverGivesTheHostAnotherAddress() throws IOException {
+        set(host, VIP4, VIP6);
+        Path file = data.resolve("local-vips");
+
+        BitFlips.forEach(file, _ -> {
+            try {
+                assertEquals(Set.of(VIP4, VIP6), new LocalVips(data).saved());
+            } catch (IOException e) {
+                assertTrue(String.valueOf(e.getMessage()).startsWith(file + " is damaged"), e::toString);
+            }
+        });
+
+        Files.writeString(file, Files.readString(file).replace("db8", "dB8"));
+        set(host, VIP4, VIP6);
+        assertEquals(Set.of(VIP4, VIP6), new LocalVips(data).saved());
     }
 }

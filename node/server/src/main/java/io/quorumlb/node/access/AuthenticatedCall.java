@@ -21,6 +21,7 @@ import io.quorumlb.proto.v1.WriteOptions;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** A call by an authenticated caller. Checks the caller's role, and audits rejections and failed writes. */
@@ -147,14 +148,21 @@ final class AuthenticatedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     }
 
     private Optional<StatusRuntimeException> authorizationError(Role required) {
+        return credentialError(now -> now.role().covers(required)
+                ? Optional.empty()
+                : Optional.of(AccessErrors.denied(now, method.getName(), required)));
+    }
+
+    /** Authenticates the caller again, and applies the check to the result. */
+    private Optional<StatusRuntimeException> credentialError(Function<Caller, Optional<StatusRuntimeException>> check) {
         return switch (authenticate.get()) {
-            case CallerAuthenticator.Result.Unauthenticated(String reason) ->
-                Optional.of(AccessErrors.unauthenticated("the call's credentials are no longer valid: " + reason));
-            case CallerAuthenticator.Result.Authenticated(var now) ->
-                now.role().covers(required)
-                        ? Optional.empty()
-                        : Optional.of(AccessErrors.denied(now, method.getName(), required));
+            case CallerAuthenticator.Result.Unauthenticated(String reason) -> Optional.of(invalid(reason));
+            case CallerAuthenticator.Result.Authenticated(var now) -> check.apply(now);
         };
+    }
+
+    private static StatusRuntimeException invalid(String reason) {
+        return AccessErrors.unauthenticated("the call's credentials are no longer valid: " + reason);
     }
 
     private AuditRecord record(ReceivedRequest details, Status status) {
@@ -208,6 +216,14 @@ final class AuthenticatedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         @Override
         public void onHalfClose() {
             if (!blocked) {
+                // The handler starts now, and the client may have delayed this since its authentication.
+                Optional<StatusRuntimeException> error = credentialError(now -> now.equals(caller)
+                        ? Optional.empty()
+                        : Optional.of(invalid("the caller's name, role or selector has changed")));
+                if (error.isPresent()) {
+                    reject(error.get());
+                    return;
+                }
                 received.ifPresentOrElse(
                         details ->
                                 CallContext.withAuthor(details.author(), work).run(super::onHalfClose),

@@ -70,7 +70,7 @@ final class RecoverCommand implements NodeCommand {
         PrintStream out = environment.out();
         Confirmation confirmation = environment.confirmation();
         NodeConfiguration written = ConfigurationFile.load(file);
-        ClusterBootstrap bootstrap = ClusterBootstrap.read(written.log());
+        ClusterBootstrap bootstrap = ClusterBootstrap.inspect(written.log());
         NodeConfiguration configuration = written.withBootstrapNodes(bootstrap);
         RaftSettings settings = configuration.raft(bootstrap);
         StoppedLog.Contents last = StoppedLog.read(settings)
@@ -124,6 +124,7 @@ final class RecoverCommand implements NodeCommand {
                 last.index(),
                 last.term(),
                 StateSummary.of(last.last()));
+        last.warnings().forEach(warning -> out.printf("  warning: %s%n", warning));
         if (last.unconfirmed() > 0) {
             out.printf(
                     "  the last %d changes are not known to be committed; they are kept, because clients may have"

@@ -5,6 +5,7 @@ import io.grpc.BindableService;
 import io.grpc.ChannelCredentials;
 import io.grpc.Context;
 import io.grpc.Contexts;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
@@ -36,6 +37,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -52,9 +54,12 @@ public final class PeerAccess implements AutoCloseable {
     private static final Context.Key<NodeId> CERTIFIED = Context.key("certified-node");
     private static final Context.Key<String> ADDRESS = Context.key("caller-address");
 
-    private static final Context.Key<X509Certificate> CERTIFICATE = Context.key("caller-certificate");
+    private static final Context.Key<SSLSession> SESSION = Context.key("caller-session");
+
+    private static final Context.Key<List<Runnable>> RESPONSE_CHECKS = Context.key("response-checks");
 
     private volatile Supplier<Map<NodeId, ClusterNode>> committed = Map::of;
+    private volatile Supplier<Map<String, NodeId>> raftPeers = Map::of;
     private final Optional<PeerCredentials> files;
     private final Consumer<RejectedPeer> onRejected;
     private volatile SortedSet<NodeId> nodes;
@@ -116,8 +121,14 @@ public final class PeerAccess implements AutoCloseable {
         return files.map(loaded -> new RaftTls(
                 loaded.tls(),
                 loaded.key(),
-                trust(loaded, engine -> Optional.ofNullable(raftAddresses.get(address(engine))), RAFT),
-                session -> certified(session).filter(node -> isCurrentHost(session, node))));
+                trust(
+                        loaded,
+                        engine -> Optional.ofNullable(raftAddresses.get(address(engine)))
+                                .or(() -> Optional.ofNullable(raftPeers.get().get(address(engine)))),
+                        RAFT),
+                session -> certified(session).filter(node -> isCurrentHost(session, node)),
+                name -> nodes.stream().anyMatch(node -> node.value().equals(name)),
+                TrustedConnections::isTrusted));
     }
 
     /**
@@ -128,6 +139,14 @@ public final class PeerAccess implements AutoCloseable {
         committed = committedNodes;
     }
 
+    /**
+     * Also permits Raft connections to and from these nodes, by address. Raft may need a removed node's vote to take it
+     * out of its configuration.
+     */
+    public void acceptRaftPeers(Supplier<Map<String, NodeId>> configured) {
+        raftPeers = configured;
+    }
+
     private boolean isCurrentHost(SSLSession session, NodeId node) {
         return certificate(session)
                 .flatMap(presented -> ReplacedHosts.rejectionReason(presented, node, committed.get()))
@@ -136,7 +155,13 @@ public final class PeerAccess implements AutoCloseable {
 
     /** Returns the certificate of the current call's connection; empty in plain text. */
     public static Optional<X509Certificate> callerCertificate() {
-        return Optional.ofNullable(CERTIFICATE.get());
+        return Optional.ofNullable(SESSION.get()).flatMap(PeerAccess::certificate);
+    }
+
+    /** Returns false if the CA of the current call's connection is no longer trusted. */
+    static boolean isCallerTrusted() {
+        SSLSession session = SESSION.get();
+        return session == null || TrustedConnections.isTrusted(session);
     }
 
     private static Optional<X509Certificate> certificate(SSLSession session) {
@@ -164,12 +189,14 @@ public final class PeerAccess implements AutoCloseable {
     }
 
     /**
-     * Returns the membership check of a port. The Raft port accepts members only, including this node. The peer port
+     * Returns the membership check of a port. The Raft port accepts only members and Raft peers. The peer port
      * also accepts a node that is not a member yet, which may only query the membership there.
      */
     private Function<NodeId, String> membershipCheck(String port) {
         return port.equals(RAFT)
-                ? node -> nodes.contains(node) ? "" : "which is not among the nodes %s".formatted(nodes)
+                ? node -> nodes.contains(node) || raftPeers.get().containsValue(node)
+                        ? ""
+                        : "which is not among the nodes %s".formatted(nodes)
                 : _ -> "";
     }
 
@@ -197,6 +224,11 @@ public final class PeerAccess implements AutoCloseable {
     /** Wraps the service so that {@link #certifiedCaller} and {@link #callerAddress} work during its calls. */
     public static ServerServiceDefinition withCallerIdentity(BindableService service) {
         return ServerInterceptors.intercept(service, new CallerIdentityInterceptor());
+    }
+
+    /** Runs a check before each response of the current call. The handler's {@code onNext} throws its exception. */
+    static void beforeEachResponse(Runnable check) {
+        RESPONSE_CHECKS.get().add(check);
     }
 
     /** Returns the node named in the current call's client certificate; empty in plain text. */
@@ -234,17 +266,22 @@ public final class PeerAccess implements AutoCloseable {
         public <Q, R> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
             Attributes connection = call.getAttributes();
+            List<Runnable> checks = new CopyOnWriteArrayList<>();
+            var checked = new SimpleForwardingServerCall<>(call) {
+                @Override
+                public void sendMessage(R message) {
+                    checks.forEach(Runnable::run);
+                    super.sendMessage(message);
+                }
+            };
             Context caller = Context.current()
+                    .withValue(RESPONSE_CHECKS, checks)
                     .withValue(ADDRESS, String.valueOf(connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
             Context named = Optional.ofNullable(connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION))
-                    .flatMap(session -> certified(session)
-                            .map(node -> caller.withValues(
-                                    CERTIFIED,
-                                    node,
-                                    CERTIFICATE,
-                                    certificate(session).orElseThrow())))
+                    .flatMap(session ->
+                            certified(session).map(node -> caller.withValues(CERTIFIED, node, SESSION, session)))
                     .orElse(caller);
-            return Contexts.interceptCall(named, call, headers, next);
+            return Contexts.interceptCall(named, checked, headers, next);
         }
     }
 }

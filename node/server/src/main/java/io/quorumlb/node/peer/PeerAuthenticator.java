@@ -70,6 +70,12 @@ final class PeerAuthenticator {
      * @throws StatusRuntimeException PERMISSION_DENIED, naming the settings to compare
      */
     void authenticateNonMember(Caller caller) {
+        if (!PeerAccess.isCallerTrusted()) {
+            // Expected during the replacement of a CA, so it is not reported.
+            throw Status.UNAVAILABLE
+                    .withDescription("the connection's CA is no longer trusted")
+                    .asRuntimeException();
+        }
         NodeSettings settings = currentSettings.get();
         if (!caller.getClusterId().equals(settings.clusterId())) {
             throw reject(

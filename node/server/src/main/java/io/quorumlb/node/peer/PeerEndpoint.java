@@ -346,10 +346,10 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
 
     @Override
     public void listConnections(ListConnectionsRequest request, StreamObserver<ListConnectionsResponse> response) {
-        runAuthenticated(
-                response,
-                () -> authenticate(request.getCaller()),
-                () -> connections.accept(request, (ServerCallStreamObserver<ListConnectionsResponse>) response));
+        runAuthenticated(response, () -> authenticate(request.getCaller()), () -> {
+            PeerAccess.beforeEachResponse(() -> authenticate(request.getCaller()));
+            connections.accept(request, (ServerCallStreamObserver<ListConnectionsResponse>) response);
+        });
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.WeakHashMap;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509TrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,11 +16,21 @@ import org.slf4j.LoggerFactory;
 final class TrustedConnections {
     private static final Logger LOG = LoggerFactory.getLogger(TrustedConnections.class);
 
+    private static final String UNTRUSTED = "quorumlb.untrusted";
+
     /** Weak keys: only its connection keeps an engine alive. */
     private final Map<SSLEngine, X509Certificate[]> open = new WeakHashMap<>();
 
+    /** Records a connection during its handshake. */
     synchronized void add(SSLEngine engine, X509Certificate[] chain) {
+        // A resumed session would skip the trust manager, and with it the checks of the CA and the membership.
+        engine.getHandshakeSession().invalidate();
         open.put(engine, chain.clone());
+    }
+
+    /** Returns false after {@link #closeUntrusted} has closed the connection, on which requests can still arrive. */
+    static boolean isTrusted(SSLSession session) {
+        return session.getValue(UNTRUSTED) == null;
     }
 
     /**
@@ -36,6 +47,7 @@ final class TrustedConnections {
                 LOG.warn(
                         "closed a connection whose CA is no longer trusted peer={}",
                         chain[0].getSubjectX500Principal());
+                connection.getKey().getSession().putValue(UNTRUSTED, true);
                 // The next write closes the connection.
                 connection.getKey().closeOutbound();
                 iterator.remove();

@@ -10,16 +10,21 @@ import io.quorumlb.node.core.state.ClusterMembership;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.peer.PeerAccess;
 import io.quorumlb.node.peer.PeerLinks;
+import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A node's Raft log and its links to the other nodes. The log opens on a thread of its own, because that is the longest
  * part of a start.
  */
 final class ClusterConnection implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger("node");
+
     final PeerLinks links;
 
     private final NodeContext node;
@@ -81,6 +86,12 @@ final class ClusterConnection implements AutoCloseable {
             }
             throw new IllegalStateException("cannot open the Raft log", e);
         }
+        try {
+            LogDirectory.keepCopy(node.raft.groupDirectory());
+        } catch (IOException e) {
+            LOG.warn("cannot copy the ID of the Raft log directory; the next start tries again: {}", e.toString());
+        }
+        peers.acceptRaftPeers(open::configuredPeers);
         open.awaitReplay();
         peers.rejectReplacedHosts(() -> {
             NodeState state = node.controller.state();

@@ -15,6 +15,7 @@ import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.disk.DurableFiles;
+import io.quorumlb.disk.FileChecksum;
 import io.quorumlb.feature.Feature;
 import io.quorumlb.node.core.state.NodeState;
 import java.io.IOException;
@@ -57,7 +58,8 @@ public final class InitialSegment implements AutoCloseable {
         DurableFiles.createDirectories(data);
         DurableFiles.replace(
                 data.resolve(FILE),
-                (JsonFormat.printer().print(ModelCodec.toWire(segment)) + "\n").getBytes(StandardCharsets.UTF_8));
+                FileChecksum.TEXT.add((JsonFormat.printer().print(ModelCodec.toWire(segment)) + "\n")
+                        .getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Returns the segment that a node has yet to see created; empty if there is none. */
@@ -65,7 +67,7 @@ public final class InitialSegment implements AutoCloseable {
         Path file = data.resolve(FILE);
         try {
             var message = io.quorumlb.proto.v1.Segment.newBuilder();
-            JsonFormat.parser().merge(Files.readString(file), message);
+            JsonFormat.parser().merge(new String(FileChecksum.TEXT.read(file), StandardCharsets.UTF_8), message);
             return Optional.of(ModelCodec.fromWire(message.build()));
         } catch (NoSuchFileException _) {
             return Optional.empty();

@@ -5,6 +5,7 @@ import io.quorumlb.consensus.model.Enrollment;
 import io.quorumlb.consensus.raft.LogStart;
 import io.quorumlb.disk.DurableFiles;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import java.util.UUID;
  */
 public record LogDirectory(String id, LogStart start) {
     private static final String FILE = "folder";
+    private static final String COPY = "folder.copy";
     private static final String REMOVED = "removed";
 
     /** Reads the directory's identity; empty if it holds no log, or the log of a removed node. */
@@ -28,6 +30,7 @@ public record LogDirectory(String id, LogStart start) {
         if (!hasLog(log) || isRemoved(log)) {
             return Optional.empty();
         }
+        requireEqualCopy(log);
         if (!Files.exists(log.resolve(FILE))) {
             // An earlier release created this log without the identity file.
             return Optional.of(write(log, new LogDirectory(UUID.randomUUID().toString(), LogStart.FOUND)));
@@ -35,17 +38,42 @@ public record LogDirectory(String id, LogStart start) {
         return Optional.of(stored(log));
     }
 
+    /**
+     * Copies the identity file into the directory of an open Raft group. The file's format has no room for a checksum,
+     * but no release changes the file while the group exists.
+     */
+    static void keepCopy(Path group) throws IOException {
+        if (!Files.exists(group.resolve(COPY))) {
+            DurableFiles.replace(group.resolve(COPY), Files.readAllBytes(group.resolveSibling(FILE)));
+        }
+    }
+
+    private static void requireEqualCopy(Path log) throws IOException {
+        Path file = log.resolve(FILE);
+        try (DirectoryStream<Path> groups = Files.newDirectoryStream(log, group -> Files.exists(group.resolve(COPY)))) {
+            for (Path group : groups) {
+                long offset = Files.exists(file) ? Files.mismatch(file, group.resolve(COPY)) : 0;
+                if (offset >= 0) {
+                    throw damaged("%s or %s is damaged at byte %d".formatted(file, group.resolve(COPY), offset));
+                }
+            }
+        }
+    }
+
     private static LogDirectory stored(Path log) throws IOException {
         Path file = log.resolve(FILE);
-        String[] fields = Files.readString(file).strip().split("\\s+", 2);
         try {
+            String[] fields = Files.readString(file).strip().split("\\s+", 2);
             return new LogDirectory(fields[0], LogStart.valueOf(fields.length < 2 ? "" : fields[1]));
-        } catch (IllegalArgumentException _) {
-            throw new RaftLogFailedException(
-                    LogFault.STORED,
-                    "%s is damaged: run 'lbnode reset' and start the node; it then logs how to rejoin the cluster"
-                            .formatted(file));
+        } catch (IllegalArgumentException | CharacterCodingException _) {
+            throw damaged(file + " is damaged");
         }
+    }
+
+    private static RaftLogFailedException damaged(String finding) {
+        return new RaftLogFailedException(
+                LogFault.STORED,
+                finding + ": run 'lbnode reset' and start the node; it then logs how to rejoin the cluster");
     }
 
     private static boolean hasLog(Path log) throws IOException {

@@ -1,5 +1,6 @@
 package io.quorumlb.node.state;
 
+import io.quorumlb.disk.FileChecksum;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,6 +32,9 @@ public final class ReportedRevision {
     private static final Executor WRITERS = Executors.newCachedThreadPool(
             Thread.ofPlatform().daemon().name("reported-revision").factory());
 
+    /** The file of releases up to 1.1.0, which could not parse a checksum after a rollback. */
+    private static final String UNCHECKED_FILE = "reported-revision";
+
     private final Optional<Path> file;
     private final AtomicLong highest;
     private volatile long stored;
@@ -49,16 +53,20 @@ public final class ReportedRevision {
 
     /** Reads the revision from the Raft group's directory, with which a reset, restore or recovery discards it. */
     public static ReportedRevision load(Path groupDirectory) {
-        Path file = groupDirectory.resolve("reported-revision");
-        long revision = 0;
+        Path file = groupDirectory.resolve("reported-revision.checked");
+        return new ReportedRevision(Optional.of(file), Math.max(read(file), read(file.resolveSibling(UNCHECKED_FILE))));
+    }
+
+    private static long read(Path file) {
         try {
-            revision = Long.parseLong(Files.readString(file).strip());
+            String text = new String(FileChecksum.TEXT.read(file), StandardCharsets.UTF_8);
+            return Long.parseLong(text.lines().findFirst().orElse("").strip());
         } catch (NoSuchFileException | NumberFormatException _) {
             // A power loss can leave a new file without its content.
         } catch (IOException e) {
             LOG.warn("cannot read {}, so reads may be stale until this node has a leader: {}", file, e.toString());
         }
-        return new ReportedRevision(Optional.of(file), revision);
+        return 0;
     }
 
     public long get() {
@@ -89,9 +97,10 @@ public final class ReportedRevision {
                 // Without truncation, a crash cannot leave the file empty. The number never gets shorter.
                 Files.write(
                         path,
-                        (revision + "\n").getBytes(StandardCharsets.UTF_8),
+                        FileChecksum.TEXT.add((revision + "\n").getBytes(StandardCharsets.UTF_8)),
                         StandardOpenOption.CREATE,
                         StandardOpenOption.WRITE);
+                Files.deleteIfExists(path.resolveSibling(UNCHECKED_FILE));
             } catch (IOException e) {
                 LOG.warn("cannot write {}, so reads may be stale after a restart: {}", path, e.toString());
             }

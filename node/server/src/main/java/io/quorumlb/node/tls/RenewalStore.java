@@ -1,9 +1,8 @@
 package io.quorumlb.node.tls;
 
 import io.quorumlb.disk.DurableFiles;
+import io.quorumlb.disk.FileChecksum;
 import io.quorumlb.text.Pem;
-import io.quorumlb.text.TextFile;
-import io.quorumlb.text.UnreadableFileException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -59,12 +58,12 @@ public final class RenewalStore {
             return configured;
         }
         try {
-            List<X509Certificate> renewed = Pem.certificates(TextFile.bytes(file.get(), Pem.FILE_BYTES_MAX));
+            List<X509Certificate> renewed = Pem.certificates(FileChecksum.TEXT.read(file.get()));
             if (!isSameIdentity(renewed.getFirst(), configured.getFirst())) {
                 throw new CertificateException("it is for another key or identity");
             }
             return renewed;
-        } catch (UnreadableFileException | GeneralSecurityException e) {
+        } catch (IOException | GeneralSecurityException e) {
             LOG.error("ignoring the renewed certificate {}: {}; repeat 'lbctl ca renew'", file.get(), e.getMessage());
             return configured;
         }
@@ -74,7 +73,7 @@ public final class RenewalStore {
     void save(X509Certificate configured, List<X509Certificate> renewed) throws IOException, GeneralSecurityException {
         Path file = file(configured).orElseThrow(() -> new IOException("the node has no data directory"));
         DurableFiles.createDirectories(file.resolveSibling(""));
-        DurableFiles.replace(file, Pem.text(renewed).getBytes(StandardCharsets.US_ASCII));
+        DurableFiles.replace(file, FileChecksum.TEXT.add(Pem.text(renewed).getBytes(StandardCharsets.US_ASCII)));
     }
 
     private Optional<Path> file(X509Certificate configured) throws GeneralSecurityException {

@@ -1,5 +1,6 @@
 package io.quorumlb.node.access;
 
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.quorumlb.node.tls.ReloadingKeyManager;
@@ -92,6 +93,20 @@ public final class TlsCaller {
         }
     }
 
+    /** Connects twice, and returns true if the second handshake has skipped the certificates. */
+    public static boolean resumes(InetSocketAddress port, TestCa ca, String alias, String protocol) throws Exception {
+        var trust = new Trusting();
+        SSLContext context = SSLContext.getInstance(protocol);
+        context.init(new KeyManager[] {key(ca, alias)}, new TrustManager[] {trust}, new SecureRandom());
+        for (int i = 0; i < 2; i++) {
+            try (SSLSocket socket = socket(port, context)) {
+                // A session ticket precedes the server's first frame.
+                assertNotEquals(-1, socket.getInputStream().read());
+            }
+        }
+        return trust.checks < 2;
+    }
+
     private static void exhaust(Socket socket) throws IOException {
         socket.getOutputStream().write(PREFACE);
         var _ = socket.getInputStream().readAllBytes();
@@ -105,6 +120,10 @@ public final class TlsCaller {
     private static SSLSocket socket(InetSocketAddress port, KeyManager[] keys, TrustManager[] trust) throws Exception {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(keys, trust, new SecureRandom());
+        return socket(port, context);
+    }
+
+    private static SSLSocket socket(InetSocketAddress port, SSLContext context) throws IOException {
         var socket = (SSLSocket) context.getSocketFactory().createSocket(port.getAddress(), port.getPort());
         socket.setSoTimeout(TIMEOUT_MILLIS);
         SSLParameters parameters = socket.getSSLParameters();
@@ -121,11 +140,15 @@ public final class TlsCaller {
     }
 
     private static final class Trusting extends X509ExtendedTrustManager {
+        int checks;
+
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {}
 
         @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {}
+        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {
+            checks++;
+        }
 
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}

@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.grpc.ManagedChannel;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
@@ -12,13 +13,17 @@ import io.grpc.TlsChannelCredentials;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.quorumlb.node.access.AccessSettings;
 import io.quorumlb.node.access.TestCa;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
+import io.quorumlb.proto.v1.CreateSegmentRequest;
+import io.quorumlb.proto.v1.CreateSegmentResponse;
 import io.quorumlb.proto.v1.ListChangesRequest;
 import io.quorumlb.proto.v1.ListChangesResponse;
 import io.quorumlb.proto.v1.ListSegmentsRequest;
+import io.quorumlb.proto.v1.Segment;
 import io.quorumlb.proto.v1.WaitForGenerationRequest;
 import io.quorumlb.proto.v1.WaitForGenerationResponse;
 import io.quorumlb.proto.v1.WatchRequest;
@@ -32,8 +37,11 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -126,7 +134,7 @@ class CallerIsolationTest {
         }
     }
 
-    private static Status reflected(ManagedChannel channel) throws Exception {
+    private static Status reflected(Channel channel) throws Exception {
         var end = new End<ServerReflectionResponse>();
         StreamObserver<ServerReflectionRequest> questions =
                 ServerReflectionGrpc.newStub(channel).serverReflectionInfo(end);
@@ -207,6 +215,36 @@ class CallerIsolationTest {
                             .startsWith("the call's credentials are no longer valid: "
                                     + "the token is not known to this node; authenticate with"),
                     ended::toString);
+        }
+    }
+
+    @Test
+    void writeThatWasOpenedBeforeARevocationOrDemotionIsRejected() throws Exception {
+        tokens("a operator %s\nb operator %s".formatted(sha256("revoked"), sha256("demoted")));
+        var revoked = node.api(anonymous(), "revoked").getChannel();
+        Map<End<CreateSegmentResponse>, StreamObserver<CreateSegmentRequest>> writes = new LinkedHashMap<>();
+        for (var channel : List.of(revoked, node.api(anonymous(), "demoted").getChannel())) {
+            Await.until("the token is valid", () -> reflected(channel).isOk());
+            var end = new End<CreateSegmentResponse>();
+            writes.put(
+                    end,
+                    ClientCalls.asyncClientStreamingCall(
+                            channel.newCall(ControlServiceGrpc.getCreateSegmentMethod(), CallOptions.DEFAULT), end));
+            // This call follows the headers of the write on the same connection.
+            assertTrue(reflected(channel).isOk());
+        }
+
+        tokens("b viewer " + sha256("demoted"));
+        Await.until("the token is revoked", () -> !reflected(revoked).isOk());
+
+        for (var write : writes.entrySet()) {
+            write.getValue()
+                    .onNext(CreateSegmentRequest.newBuilder()
+                            .setSegment(Segment.newBuilder().setName("late").setPrefix("10.20.0.0/24"))
+                            .build());
+            write.getValue().onCompleted();
+            Status ended = write.getKey().status.get(Await.HANG.toSeconds(), TimeUnit.SECONDS);
+            assertTrue(Set.of(Code.UNAUTHENTICATED, Code.PERMISSION_DENIED).contains(ended.getCode()), ended::toString);
         }
     }
 }

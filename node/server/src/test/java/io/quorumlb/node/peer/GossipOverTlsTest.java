@@ -4,8 +4,14 @@ import static io.quorumlb.node.peer.LoopbackPeer.N1;
 import static io.quorumlb.node.peer.LoopbackPeer.N2;
 import static io.quorumlb.node.peer.LoopbackPeer.N3;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.PeerRejectionReason;
 import io.quorumlb.consensus.model.PeerTls;
@@ -13,12 +19,16 @@ import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.node.access.TestCa;
 import io.quorumlb.node.tls.RenewalStore;
 import io.quorumlb.node.wire.GossipMessages;
+import io.quorumlb.proto.v1.ListConnectionsRequest;
+import io.quorumlb.proto.v1.ListConnectionsResponse;
+import io.quorumlb.proto.v1.PeerServiceGrpc;
 import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -26,9 +36,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -169,6 +181,97 @@ class GossipOverTlsTest {
             });
             assertTrue(refusedByN1.getFirst().message().contains("is not trusted"), refusedByN1::toString);
             assertTrue(links.connected().isEmpty());
+        }
+    }
+
+    @Test
+    void openStreamsOfARemovedNodeEnd() throws Exception {
+        try (PeerAccess n1 = access(N1, PeerTls.REQUIRE, refusedByN1);
+                PeerAccess n2 = access(N2, PeerTls.REQUIRE, refusedByN2);
+                LoopbackPeer peer = LoopbackPeer.n2(n2.serverCredentials());
+                PeerLinks links = links(n1, peer.address())) {
+            links.send(N2, GossipMessages.of(GossipMessages.beat(N1, 7, 1)));
+            assertEquals(1, peer.awaitHeartbeat().sequence());
+            peer.connections = (_, response) -> {
+                response.onNext(ListConnectionsResponse.getDefaultInstance());
+                peer.settings = LoopbackPeer.settings("site", N2, List.of(N2, N3));
+                response.onNext(ListConnectionsResponse.getDefaultInstance());
+                response.onCompleted();
+            };
+            ManagedChannel channel = NettyChannelBuilder.forAddress(peer.address(), n1.channelCredentials(N2))
+                    .build();
+            try {
+                var table = listConnections(channel);
+                var _ = table.next();
+                assertEquals(
+                        Status.Code.PERMISSION_DENIED,
+                        assertThrows(StatusRuntimeException.class, table::next)
+                                .getStatus()
+                                .getCode());
+            } finally {
+                channel.shutdownNow();
+            }
+
+            links.send(N2, GossipMessages.of(GossipMessages.beat(N1, 7, 2)));
+            await(() -> links.connected().isEmpty());
+            assertTrue(peer.heardNothing());
+        }
+    }
+
+    private static Iterator<ListConnectionsResponse> listConnections(ManagedChannel channel) {
+        return PeerServiceGrpc.newBlockingStub(channel)
+                .listConnections(ListConnectionsRequest.newBuilder()
+                        .setCaller(PeerAuthenticator.caller(LoopbackPeer.settings(N1)))
+                        .build());
+    }
+
+    @Test
+    @Tag("slow")
+    void clientOfARemovedCaCanNeitherUseItsConnectionNorResumeItsSession(@TempDir Path own) throws Exception {
+        TestCa former = TestCa.ofNodes(own, List.of("n1"));
+        String current = Files.readString(ca.certificate("ca"));
+        Path both = Files.writeString(own.resolve("both.crt"), current + Files.readString(former.certificate("ca")));
+        Path trusted = Files.copy(both, own.resolve("trusted.crt"));
+        var nodes = new TreeSet<>(List.of(N1, N2));
+        var polls = new AtomicInteger();
+        var served = new AtomicInteger();
+        try (PeerAccess n1 = PeerAccess.open(
+                        Optional.of(
+                                new PeerSettings(former.certificate("n1"), former.key("n1"), both, PeerTls.REQUIRE)),
+                        N1,
+                        nodes,
+                        _ -> {},
+                        _ -> {},
+                        RenewalStore.NONE);
+                PeerAccess n2 = PeerAccess.open(
+                        Optional.of(new PeerSettings(ca.certificate("n2"), ca.key("n2"), trusted, PeerTls.REQUIRE)),
+                        N2,
+                        nodes,
+                        _ -> polls.incrementAndGet(),
+                        refusedByN2::add,
+                        RenewalStore.NONE);
+                LoopbackPeer peer = LoopbackPeer.n2(n2.serverCredentials())) {
+            peer.connections = (_, response) -> {
+                served.incrementAndGet();
+                response.onCompleted();
+            };
+            ManagedChannel channel = NettyChannelBuilder.forAddress(peer.address(), n1.channelCredentials(N2))
+                    .build();
+            try {
+                assertFalse(listConnections(channel).hasNext());
+
+                Files.writeString(trusted, current);
+                int reloaded = polls.get() + 2;
+                await(() -> polls.get() >= reloaded);
+
+                await(() -> {
+                    assertThrows(StatusRuntimeException.class, listConnections(channel)::hasNext);
+                    return !refusedByN2.isEmpty();
+                });
+                assertEquals(1, served.get());
+            } finally {
+                channel.shutdownNow();
+            }
         }
     }
 }

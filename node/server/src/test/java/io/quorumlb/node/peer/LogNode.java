@@ -34,8 +34,10 @@ final class LogNode implements AutoCloseable {
 
     final List<RejectedPeer> refused = new CopyOnWriteArrayList<>();
     private final AtomicInteger checks = new AtomicInteger();
-    private final PeerAccess peers;
-    private final RatisLog log;
+    final PeerAccess peers;
+    final RatisLog log;
+    private final String port;
+    private volatile boolean stopped;
     private volatile long revision;
     private volatile Leadership leadership = new Leadership.Searching(0);
 
@@ -52,6 +54,12 @@ final class LogNode implements AutoCloseable {
             Path directory,
             Optional<PeerSettings> settings)
             throws Exception {
+        this(settings(self, addresses, directory), certified, settings);
+    }
+
+    LogNode(RaftSettings raft, NodeId certified, Optional<PeerSettings> settings) throws Exception {
+        SortedMap<NodeId, String> addresses = raft.peers();
+        port = addresses.firstEntry().getValue().replaceFirst(".*:", "");
         peers = PeerAccess.open(
                 settings,
                 certified,
@@ -59,20 +67,20 @@ final class LogNode implements AutoCloseable {
                 _ -> checks.incrementAndGet(),
                 refused::add,
                 RenewalStore.NONE);
-        log = RatisLog.open(
-                new RaftSettings(
-                        self,
-                        addresses,
-                        "test",
-                        directory.resolve(self.value()),
-                        "",
-                        Duration.ofMillis(300),
-                        Duration.ofMillis(600),
-                        LogStart.FOUND),
-                peers.raftTls(addresses),
-                _ -> true,
-                refused::add,
-                this::heard);
+        log = RatisLog.open(raft, peers.raftTls(addresses), _ -> true, refused::add, this::heard);
+        peers.acceptRaftPeers(log::configuredPeers);
+    }
+
+    static RaftSettings settings(NodeId self, SortedMap<NodeId, String> addresses, Path directory) {
+        return new RaftSettings(
+                self,
+                addresses,
+                "test",
+                directory.resolve(self.value()),
+                "",
+                Duration.ofMillis(300),
+                Duration.ofMillis(600),
+                LogStart.FOUND);
     }
 
     /** Returns n1 to n3 with ports that nobody listens at. */
@@ -86,12 +94,19 @@ final class LogNode implements AutoCloseable {
 
     private void heard(LogEvent event) {
         switch (event) {
-            case LogEvent.Advanced(long _, var state) -> revision = state.revision();
+            case LogEvent.Advanced(long _, var state) -> {
+                revision = state.revision();
+                SortedMap<NodeId, String> members = new TreeMap<>();
+                state.nodes().members().forEach((id, node) -> members.put(id, node.address() + ":" + port));
+                if (!members.isEmpty()) {
+                    peers.setNodes(members);
+                }
+            }
             case LogEvent.LeadershipChanged(var now) -> leadership = now;
             case LogEvent.DiskLatencyChanged _ -> {
                 // A busy machine.
             }
-            case LogEvent.Failed failed -> throw new IllegalStateException(failed.toString());
+            case LogEvent.Failed _ -> stopped = true;
         }
     }
 
@@ -134,7 +149,11 @@ final class LogNode implements AutoCloseable {
         return commits(new Command.DeletePool("none"));
     }
 
-    private boolean commits(Command command) throws Exception {
+    boolean hasStopped() {
+        return stopped;
+    }
+
+    boolean commits(Command command) throws Exception {
         return log.propose(command).get(LIMIT.toSeconds(), TimeUnit.SECONDS) instanceof ProposeOutcome.Committed;
     }
 

@@ -183,4 +183,13 @@ class LogOverTlsTest {
     private static boolean impostor(RejectedPeer refused) {
         return refused.reason() == PeerRejectionReason.IMPOSTOR;
     }
+
+    @Test
+    void removedVoterConnectsUntilItHasLeftTheRaftConfiguration() throws Exception {
+        for (NodeId node : List.of(N1, N2)) {
+            start(node, PeerTls.REQUIRE);
+            nodes.values().forEach(started -> started.peers.setNodes(addresses.headMap(N2)));
+        }
+        commit(1);
+    }
 }

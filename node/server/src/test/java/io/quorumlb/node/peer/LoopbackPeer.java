@@ -76,13 +76,16 @@ final class LoopbackPeer implements AutoCloseable {
 
     final FakeSourceNatTable sourceNat = new FakeSourceNatTable();
 
+    volatile NodeSettings settings;
+
     private final Server server;
     private final int boundPort;
 
     private LoopbackPeer(int port, ServerCredentials credentials, NodeSettings settings, Consumer<GossipMessage> first)
             throws IOException {
+        this.settings = settings;
         PeerEndpoint endpoint = new PeerEndpoint(
-                () -> settings,
+                () -> this.settings,
                 (_, message) -> {
                     first.accept(message);
                     heard.add(message);

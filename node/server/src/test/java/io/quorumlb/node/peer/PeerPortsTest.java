@@ -1,6 +1,7 @@
 package io.quorumlb.node.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -212,5 +213,12 @@ class PeerPortsTest {
                                 RenewalStore.NONE))
                 .getMessage());
         assertTrue(output.contains(reason) && output.contains(alias + ".crt"), output);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    void everyConnectionNeedsAFullHandshake(String protocol) throws Exception {
+        assertFalse(TlsCaller.resumes(address("raft"), ca, "n2", protocol));
+        assertFalse(TlsCaller.resumes(address("peer"), ca, "n2", protocol));
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.util.JsonFormat;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.command.Command;
@@ -15,7 +16,9 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.testing.BitFlips;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -85,5 +88,21 @@ class InitialSegmentTest {
     void rejectedSegmentIsReported() {
         var loopback = new Segment(0, "lan", IpPrefix.parse("127.0.0.0/24"), new TreeMap<>());
         assertThrows(IOException.class, () -> InitialSegment.step(data, loopback, cluster, true, this::commit));
+    }
+
+    @Test
+    void everyFlippedBitIsReportedOrHarmless() throws IOException {
+        InitialSegment.write(data, LAN);
+        Path file = data.resolve("initial-segment.json");
+        // Earlier releases parse the whole file.
+        JsonFormat.parser().merge(Files.readString(file), io.quorumlb.proto.v1.Segment.newBuilder());
+
+        BitFlips.forEach(file, _ -> {
+            try {
+                assertEquals(Optional.of(LAN), InitialSegment.pending(data));
+            } catch (IOException e) {
+                assertTrue(String.valueOf(e.getMessage()).contains(file + " is damaged"), e::toString);
+            }
+        });
     }
 }

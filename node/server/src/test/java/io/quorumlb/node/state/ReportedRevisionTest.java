@@ -1,12 +1,15 @@
 package io.quorumlb.node.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.testing.Await;
+import io.quorumlb.testing.BitFlips;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,7 +24,7 @@ class ReportedRevisionTest {
 
     ReportedRevisionTest(@TempDir Path directory) {
         this.directory = directory;
-        this.file = directory.resolve("reported-revision");
+        this.file = directory.resolve("reported-revision.checked");
     }
 
     /** On a busy host, {@code raise} stops waiting before the file is written. */
@@ -64,7 +67,30 @@ class ReportedRevisionTest {
         LongStream.rangeClosed(1, 1000).forEach(reported::raise);
         try (var fifo = new RandomAccessFile(file.toFile(), "rw")) {
             String first = fifo.readLine();
+            assertTrue(fifo.readLine().startsWith("#crc32c="));
             assertEquals("1000", first.equals("1000") ? first : fifo.readLine());
         }
+    }
+
+    @Test
+    void flippedBitNeverGivesAnotherRevision() throws IOException {
+        ReportedRevision.load(directory).raise(539);
+        awaitStored(539);
+
+        BitFlips.forEach(
+                file,
+                _ -> assertTrue(Set.of(0L, 539L)
+                        .contains(ReportedRevision.load(directory).get())));
+    }
+
+    @Test
+    void fileOfAnEarlierReleaseCountsUntilTheNextRevision() throws IOException {
+        Path earlier = Files.writeString(directory.resolve("reported-revision"), "12\n");
+        var reported = ReportedRevision.load(directory);
+        assertEquals(12, reported.get());
+
+        reported.raise(13);
+        Await.until("the earlier file is deleted", () -> !Files.exists(earlier));
+        awaitStored(13);
     }
 }

@@ -8,6 +8,7 @@ import io.quorumlb.ca.CertificateUse;
 import io.quorumlb.ca.Subject;
 import io.quorumlb.ca.Validity;
 import io.quorumlb.proto.v1.NodeCertificates;
+import io.quorumlb.testing.BitFlips;
 import io.quorumlb.text.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -161,6 +162,21 @@ class CertificateInstallerTest {
                 Files.writeString(stored.findFirst().orElseThrow(), damage);
             }
             assertStartsWith(configured);
+        }
+    }
+
+    @Test
+    void renewalWithAFlippedBitInItsSignatureIsIgnored() throws Exception {
+        assertInstalls(start(), renewed);
+        try (Stream<Path> files = Files.list(directory.resolve("certificates"))) {
+            Path file = files.findFirst().orElseThrow();
+            byte[] stored = Files.readAllBytes(file);
+            assertEquals(renewed, Pem.text(Pem.certificates(stored)), "earlier releases parse the whole file");
+            int offset = renewed.indexOf("-----END") - 10;
+            for (int bit = 0; bit < 2 * Byte.SIZE; bit++) {
+                Files.write(file, BitFlips.flipped(stored, offset * Byte.SIZE + bit));
+                assertStartsWith(configured);
+            }
         }
     }
 }

@@ -324,7 +324,7 @@ final class PackageTable {
                 "net");
         shell("node.traffic", "node.core", "consensus.machine", "ovs.connection", "net", "proto.v1")
                 .with(PROTOBUF);
-        shell("node.state", "node.core", "consensus.machine").with(SLF4J);
+        shell("node.state", "disk", "node.core", "consensus.machine").with(SLF4J);
         shell(
                         "node.wire",
                         "node.core",
