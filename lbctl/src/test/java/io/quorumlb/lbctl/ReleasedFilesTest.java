@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that files from released versions are still read with the same meaning. */
 class ReleasedFilesTest {
@@ -86,9 +87,10 @@ class ReleasedFilesTest {
                 ContextCodec.parse(Files.readString(file)).byName());
     }
 
-    @Test
-    void contextOfFormat4KeepsItsQuotedValues() throws IOException {
-        Path file = ReleasedFiles.ALL.resolve("format-4/contexts.yaml");
+    @ParameterizedTest
+    @ValueSource(strings = {"format-4", "format-5"})
+    void contextKeepsItsQuotedValues(String format) throws IOException {
+        Path file = ReleasedFiles.ALL.resolve(format + "/contexts.yaml");
         assertEquals(
                 Map.of(
                         "prod",

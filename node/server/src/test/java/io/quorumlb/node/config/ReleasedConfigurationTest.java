@@ -177,9 +177,10 @@ class ReleasedConfigurationTest {
         assertEquals(Path.of("/etc/quorumlb/probe-certificates"), written.probeCertificates());
     }
 
-    @Test
-    void forwarderOfFormat4() throws Exception {
-        NodeConfiguration written = read(4, "init.yaml");
+    @ParameterizedTest(name = "format {0}")
+    @ValueSource(ints = {4, 5})
+    void forwarderFromInit(int format) throws Exception {
+        NodeConfiguration written = read(format, "init.yaml");
         assertEquals(List.of(new NodeId("witness")), List.copyOf(written.witnesses()));
         assertFalse(written.isWitness());
         assertEquals(DatapathType.NETDEV, written.dataplane().datapathType());
@@ -188,9 +189,10 @@ class ReleasedConfigurationTest {
         assertEquals(Map.of("servers", new Attachment("eno3", "servers")), written.segments());
     }
 
-    @Test
-    void witnessOfFormat4() throws Exception {
-        NodeConfiguration written = read(4, "witness.yaml");
+    @ParameterizedTest(name = "format {0}")
+    @ValueSource(ints = {4, 5})
+    void witnessFromInit(int format) throws Exception {
+        NodeConfiguration written = read(format, "witness.yaml");
         assertTrue(written.isWitness());
         assertEquals(Ipv4Address.parse("198.51.100.5"), written.nodes().get(written.self()));
         assertEquals(Map.of(), written.segments());
@@ -198,7 +200,7 @@ class ReleasedConfigurationTest {
     }
 
     @ParameterizedTest(name = "format {0}")
-    @ValueSource(ints = {2, 3, 4})
+    @ValueSource(ints = {2, 3, 4, 5})
     void labKeepsItsLinks(int format) throws Exception {
         NodeConfiguration lab = read(format, "site.yaml");
         assertEquals(new Attachment("x-uplink", "uplink"), lab.uplink().attachment());
