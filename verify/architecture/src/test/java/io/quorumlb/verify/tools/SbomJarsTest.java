@@ -32,8 +32,9 @@ class SbomJarsTest {
         Prerequisites.program("python3");
         Path lib = Repository.path(program + "/lib");
         Prerequisites.require(Files.isDirectory(lib), "the output of 'make build'");
+        // HOME does not lead to Maven's repository, as in the container of a GitHub job.
         return new Checkout(directory)
-                .run("cp -r '%s' . && %s && '%s' archive.tar <<< {}"
+                .run("cp -r '%s' . && %s && HOME=$PWD '%s' archive.tar <<< {}"
                         .formatted(lib, commands, Repository.path("packaging/sbom-jars")));
     }
 
