@@ -38,7 +38,9 @@ jobs:
     # The tests install Debian's packages, and start their own Docker engine, whose data cannot be on an overlay file system.
     container:
       image: debian:12
-      options: --privileged --init
+      # Some tests use ::1, which older Docker engines disable on a network without IPv6.
+      options: --privileged --init --sysctl net.ipv6.conf.all.disable_ipv6=0
+      env: {LANG: C.UTF-8}
       volumes: [/var/lib/quorumlb-docker]
     steps:
       - name: Install make, git and curl
