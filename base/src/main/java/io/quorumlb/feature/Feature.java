@@ -88,7 +88,7 @@ public enum Feature {
     /** A backup for a client that does not choose its secrets has them packed into one header. */
     PACKED_SECRETS(3),
 
-    // Release 1.1.
+    // Release 1.1.0.
 
     /** The state lists the leases that may outlast a change, and a pool may set its lease's length. */
     FORMER_LEASES(4),
@@ -96,16 +96,10 @@ public enum Feature {
     DIRECT_NODE_MEMBERS(4),
     /** Least connections may give a member no slots. */
     SKIPPED_MEMBERS(4),
-
     /** A run keeps the members that an empty pool needs, and starts no panic mode. */
     RUN_OUTAGE_GUARD(4),
-    /** Every node's watchdog demotes the routes of a dead controller after 5 s instead of 10 s. */
-    SHORT_ROUTE_LEASE(4),
-
     /** A listener that begins to remember its UDP flows learns the existing ones in a handover. */
     AFFINITY_HANDOVER(4),
-    /** Every forwarder probes a deleted member at its pool's VIPs. */
-    DELETED_VIP_PROBES(4),
     /** A listener may limit the connection rate of each client. */
     CLIENT_RATE_LIMIT(4);
 

@@ -124,8 +124,7 @@ public final class RetentionRules {
                 String name = current.member(id)
                         .map(member -> member.key().toString())
                         .orElse("with ID " + id);
-                // Older nodes probe a deleted member at its own address, where a server for VIPs need not listen.
-                boolean stopped = failsCheck(id) && (!pool.probesVips() || state.supports(Feature.DELETED_VIP_PROBES));
+                boolean stopped = failsCheck(id);
                 Optional<String> reason = releaseReason(id, stopped);
                 if (reason.isPresent()) {
                     release(id, "deleted member " + name, reason.get());

@@ -32,6 +32,7 @@ import io.quorumlb.consensus.webhook.WebhookCommand;
 import io.quorumlb.consensus.webhook.WebhookEvent;
 import io.quorumlb.consensus.webhook.WebhookQueue;
 import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.net.EmptyPolicy;
@@ -180,8 +181,8 @@ class SinglePrimaryPlanTest {
     }
 
     @Test
-    void thePreviousReleaseLevelRecordsNoFormerLease() {
-        web.state = web.state.withFeatureLevel(FeatureLevel.PREVIOUS_RELEASE);
+    void aLowerFeatureLevelRecordsNoFormerLease() {
+        web.state = web.state.withFeatureLevel(Feature.FORMER_LEASES.level() - 1);
         web.apply(new Command.CreateListener("web", listener()));
         web.apply(new Command.DeleteListener("db"));
         assertEquals(List.of(), web.state.formerLeases());

@@ -72,7 +72,7 @@ final class World {
         this.log = new SimLog(this, dice.fork("log"));
         this.checks = new InvariantChecker(this);
         for (NodeId id : SimTopology.nodes(settings.nodes())) {
-            int level = settings.upgrading() ? FeatureLevel.PREVIOUS_RELEASE : FeatureLevel.known();
+            int level = settings.upgrading() ? FeatureLevel.known() - 1 : FeatureLevel.known();
             nodes.put(id, new SimNode(this, id, level, dice.fork("node " + id)));
         }
         new StatusChecks(this).watch();

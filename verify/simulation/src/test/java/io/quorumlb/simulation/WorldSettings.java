@@ -39,7 +39,7 @@ import java.util.OptionalInt;
  * @param kind the scenario
  * @param whenEmpty the listener's policy for an empty pool
  * @param minEligible the number of eligible members that ends the empty state
- * @param upgrading true if the nodes start at the previous release's level and are upgraded during the faults
+ * @param upgrading true if the nodes start at the previous feature level and are upgraded during the faults
  * @param load the target of the writes in a run of kind {@link Kind#WRITE_LOAD}
  * @param network the links, the announcement of the VIP and the forwarding modes
  * @param voters the number of nodes that vote, from n1 on

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.monitor.ProbeAddress;
 import io.quorumlb.consensus.pool.Health;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
@@ -168,8 +168,8 @@ class DirectProbesTest {
         cluster.until(() -> !n1.logged("the switch has no port lb-probe").isEmpty(), Duration.ofMinutes(1));
     }
 
-    private void serveTcpAndUdp(Forwarding mode, int featureLevel) {
-        cluster.log.operator(new Command.SetFeatureLevel(featureLevel));
+    private void serveTcpAndUdp(Forwarding mode) {
+        cluster.log.operator(new Command.SetFeatureLevel(FeatureLevel.known()));
         cluster.log.operator(new Command.SetConnectionTag(42));
         cluster.log.operator(new Command.SetSlotFunction(SlotFunction.DP_HASH));
         cluster.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(mode)));
@@ -192,7 +192,7 @@ class DirectProbesTest {
     @ParameterizedTest
     @CsvSource({"DIRECT, false", "TUNNEL, false", "DIRECT, true", "TUNNEL, true"})
     void aDeletedMemberLosesItsUdpFlowsWhenItFailsAtTheVip(Forwarding mode, boolean restart) {
-        serveTcpAndUdp(mode, Feature.DELETED_VIP_PROBES.level());
+        serveTcpAndUdp(mode);
 
         cluster.log.operator(new Command.DeleteMember("web", "be1"));
         cluster.run(Duration.ofSeconds(1));
@@ -206,24 +206,6 @@ class DirectProbesTest {
 
         cluster.answers(ClusterFixture.BE1, false);
         cluster.until(() -> !n1.logged("UDP flows of deleted member").isEmpty(), SOON);
-    }
-
-    @Test
-    void aDeletedMemberKeepsItsUdpFlowsWhileOlderNodesMayVote() {
-        int level = Feature.DELETED_VIP_PROBES.level() - 1;
-        cluster.featureLevels.put(ClusterFixture.N3, level);
-        cluster.restartControllers(ClusterFixture.N3);
-        serveTcpAndUdp(Forwarding.DIRECT, level);
-        cluster.log.operator(new Command.DeleteMember("web", "be1"));
-        cluster.run(Duration.ofSeconds(1));
-
-        cluster.answers(ClusterFixture.BE1, false);
-        cluster.run(SOON);
-
-        assertEquals(
-                Optional.of(Health.DOWN),
-                n1.state().probes().find(ClusterFixture.BE1).flatMap(MemberProbe::health));
-        assertEquals(List.of(), n1.logged("released"));
     }
 
     @Test

@@ -358,10 +358,9 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
             NatPeers.Request decoded = decodeOrReject(request.getCaller(), () -> SourceNatCodec.fromWire(request));
             try {
                 return SourceNatCodec.toWire(new NatPeers.Done(sourceNat.receive(decoded)));
+            } catch (TableFullException full) {
+                return SourceNatCodec.toWire(full.result());
             } catch (DatapathException e) {
-                if (e instanceof TableFullException full && request.getAcceptsRejections()) {
-                    return SourceNatCodec.toWire(full.result());
-                }
                 throw Status.FAILED_PRECONDITION.withDescription(e.getMessage()).asRuntimeException();
             }
         });

@@ -173,10 +173,8 @@ public record PeerRequest<R, T>(
                 (_, response) -> response.getCertificates(),
                 (_, reason) -> NodeCertificates.newBuilder()
                         .setError(
-                                reason.equals(PeerResponseObserver.NOT_IMPLEMENTED)
-                                        ? "its version cannot receive certificates; upgrade it and repeat the renewal"
-                                        : "it is unreachable (%s); start it and repeat the renewal, or see 'Revive an expired cluster' in the manual"
-                                                .formatted(reason))
+                                "it is unreachable (%s); start it and repeat the renewal, or see 'Revive an expired cluster' in the manual"
+                                        .formatted(reason))
                         .build());
     }
 

@@ -14,7 +14,7 @@ import java.util.function.Function;
  * @param <T> the converted result
  */
 final class PeerResponseObserver<R, T> implements StreamObserver<R> {
-    static final String NOT_IMPLEMENTED = "the node's version does not implement this request";
+    private static final String NOT_IMPLEMENTED = "the node's version does not implement this request";
 
     private final Function<R, T> convert;
     private final Function<String, T> fallback;

@@ -61,8 +61,7 @@ public final class LocalTraffic implements TrafficReporter {
 
     @Override
     public NodeTrafficReport report(NodeTrafficQuery query) {
-        // Release 1.0.0 hides the connections and members of a report without this flag.
-        var report = NodeTrafficReport.newBuilder().setComplete(true);
+        var report = NodeTrafficReport.newBuilder();
         return (query.getHistory() ? withHistory(report, query) : withCurrent(report, query)).build();
     }
 

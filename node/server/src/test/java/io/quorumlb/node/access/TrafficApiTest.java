@@ -72,7 +72,7 @@ class TrafficApiTest {
     }
 
     private static NodeTrafficReport report(NodeTrafficQuery query) {
-        var report = NodeTrafficReport.newBuilder().setComplete(true).setCountsOpenConnections(true);
+        var report = NodeTrafficReport.newBuilder().setCountsOpenConnections(true);
         int summed = 0;
         for (int id = 1; id <= 3; id++) {
             var stats = TrafficStats.newBuilder()

@@ -96,7 +96,7 @@ final class SampleServices implements TrafficReporter {
     @Override
     public NodeTrafficReport report(NodeTrafficQuery query) {
         var model = node.watch.current().cluster().model();
-        var report = NodeTrafficReport.newBuilder().setComplete(true).setCountsOpenConnections(true);
+        var report = NodeTrafficReport.newBuilder().setCountsOpenConnections(true);
         model.listener("www")
                 .ifPresent(www -> report.addListeners(
                         TrafficEntry.newBuilder().setListenerId(www.id()).setTraffic(stats(0, 5e6))));

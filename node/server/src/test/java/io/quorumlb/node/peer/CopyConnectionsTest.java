@@ -21,7 +21,6 @@ import io.quorumlb.node.wire.SourceNatCodec;
 import io.quorumlb.ovs.sourcenat.peer.ClientCopy;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.sourcenat.peer.NatPeers;
-import io.quorumlb.ovs.sourcenat.peer.TableFullException;
 import io.quorumlb.proto.v1.CopyConnectionsRequest;
 import io.quorumlb.proto.v1.PeerServiceGrpc;
 import io.quorumlb.proto.v1.SourceNatConnection;
@@ -118,21 +117,12 @@ class CopyConnectionsTest {
     }
 
     @Test
-    void fullTableNamesTheRejectedCopiesOrFailsTheCallOfAnOlderNode() {
+    void fullTableNamesTheRejectedCopies() {
         peer.sourceNat.full = true;
         assertEquals(new NatPeers.Done(List.of(), List.of(COPIES.getFirst().request())), await(send(ONE)));
 
         PeerLink link = Objects.requireNonNull(links.link(N2));
-        var older = SourceNatCodec.toWire(link.caller(), ONE).toBuilder().clearAcceptsRejections();
-        ManagedChannel channel = link.newChannel();
-        try {
-            var failure = assertThrows(
-                    StatusRuntimeException.class,
-                    () -> PeerServiceGrpc.newBlockingStub(channel).copyConnections(older.build()));
-            assertEquals(TableFullException.REASON, failure.getStatus().getDescription());
-        } finally {
-            channel.shutdownNow();
-        }
+        assertTrue(SourceNatCodec.toWire(link.caller(), ONE).getAcceptsRejections(), "release 1.1.0 needs the flag");
     }
 
     @Test

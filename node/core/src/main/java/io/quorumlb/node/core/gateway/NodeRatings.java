@@ -4,7 +4,6 @@ import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.node.core.gateway.state.NodeStability;
 import io.quorumlb.node.core.gateway.state.PeerPathState;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
@@ -93,7 +92,7 @@ public final class NodeRatings {
                 Optional.ofNullable(step.gossip().peers().get(node))
                         .flatMap(held -> held.age(step.now))
                         .ifPresent(age -> timer.accept(step.now.plus(HEARD_LIMIT.minus(age))));
-                for (Duration limit : List.of(VIP_SILENCE_LIMIT, gatewaySilenceLimit(step))) {
+                for (Duration limit : List.of(VIP_SILENCE_LIMIT, GATEWAY_SILENCE_LIMIT)) {
                     timer.accept(step.now.plus(limit.plusNanos(1).minus(PeerPathProbe.silence(step, node))));
                 }
             }
@@ -188,11 +187,7 @@ public final class NodeRatings {
 
     /** Returns the reason why the node must own neither gateways nor VIPs; empty if it may. */
     public static Optional<NodeFailure> failure(StepContext step, NodeId node) {
-        return failure(step, node, gatewaySilenceLimit(step));
-    }
-
-    private static Duration gatewaySilenceLimit(StepContext step) {
-        return step.log().cluster().supports(Feature.SHORT_ROUTE_LEASE) ? GATEWAY_SILENCE_LIMIT : SILENCE_MAX;
+        return failure(step, node, GATEWAY_SILENCE_LIMIT);
     }
 
     private static Optional<NodeFailure> failure(StepContext step, NodeId node, Duration silenceLimit) {

@@ -23,7 +23,6 @@ class NodeReportsTest {
     private static final NodeTrafficReport UNREACHABLE =
             NodeTrafficReport.newBuilder().setError("unreachable").build();
     private static final NodeTrafficReport CURRENT = NodeTrafficReport.newBuilder()
-            .setComplete(true)
             .setCountsOpenConnections(true)
             .addListeners(TrafficEntry.newBuilder()
                     .setListenerId(1)
@@ -77,7 +76,7 @@ class NodeReportsTest {
 
     @Test
     void nodeWithoutACountIsNamedAndMakesNoZero() {
-        var unknown = NodeTrafficReport.newBuilder().setComplete(true).build();
+        var unknown = NodeTrafficReport.newBuilder().build();
         var idle = unknown.toBuilder().setCountsOpenConnections(true).build();
 
         assertEquals(7, total(of(CURRENT, unknown)).getOpenConnections());
