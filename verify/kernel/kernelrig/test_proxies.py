@@ -153,6 +153,23 @@ class NodeServers(Scenario):
             run.result()
         self.assertEqual(set(PROXIES), serving())
 
+    def test_proxy_on_the_owner_is_served_after_its_interface_gets_another_mac_address(self) -> None:
+        self.start_pair()
+        cluster.move(N2, *VIPS)
+        self.addCleanup(N2.ip, f"link set eth0 address {N2.mac}")
+        # The kernel then announces the host's addresses, as it does in a bond failover.
+        notify = "sysctl net.ipv4.conf.eth0.arp_notify={0} net.ipv6.conf.eth0.ndisc_notify={0}"
+        N2.shell(notify.format(1))
+        self.addCleanup(N2.shell, notify.format(0))
+        for mac in "02:00:00:00:b0:0d", N2.mac:
+            N2.ip(f"link set eth0 address {mac}")
+            changed = time.monotonic()
+            await_proxies(*PROXIES)
+            print(f"[both proxies serve after {time.monotonic() - changed:.1f} s] ", end="")
+            self.assertEqual([N2, N2], [cluster.owner(vip) for vip in VIPS])
+            self.await_pair()
+        self.assertNotIn("event=flows-outdated", N2.log("quorumlb-node"), "only the audit noticed the change")
+
     def lose_and_boot_owner(self, lose: Callable[[], None]) -> None:
         self.start_pair()
         cluster.move(N2, *VIPS)

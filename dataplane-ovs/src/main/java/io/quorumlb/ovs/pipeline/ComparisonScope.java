@@ -1,5 +1,9 @@
 package io.quorumlb.ovs.pipeline;
 
+import java.util.TreeMap;
+import io.quorumlb.ovs.pipeline.intent.SourceFilters;
+import java.util.SortedMap;
+import java.util.List;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowPatch;
 import io.quorumlb.ovs.flow.FlowSet;
@@ -73,22 +77,16 @@ public record ComparisonScope(SortedSet<Integer> pools, Optional<FlowPatch> patc
         return new ComparisonScope(whole, Optional.of(FlowPatch.between(before, after, patched)));
     }
 
-    /** Compares the inputs on which the flows of every VIP may depend. */
+    /** Compares all inputs but those of single VIPs and pools, so that a new component of the intent is included. */
     private static boolean hasSameEnvironment(SwitchIntent before, SwitchIntent after) {
-        return before.uplink().equals(after.uplink())
-                && before.nextHops().equals(after.nextHops())
-                && before.segments().keySet().equals(after.segments().keySet())
-                && before.segments().entrySet().stream()
-                        .allMatch(
-                                segment -> Optional.ofNullable(after.segments().get(segment.getKey()))
-                                        .map(ComparisonScope::withoutVips)
-                                        .equals(Optional.of(withoutVips(segment.getValue()))))
-                && before.routers().equals(after.routers())
-                && before.slotFunction() == after.slotFunction()
-                && before.zones().equals(after.zones())
-                && before.tunnels().equals(after.tunnels())
-                && before.replication().equals(after.replication())
-                && before.links().equals(after.links());
+        return environment(before).equals(environment(after));
+    }
+
+    private static SwitchIntent environment(SwitchIntent intent) {
+        SortedMap<String, SegmentPort> segments = new TreeMap<>(intent.segments());
+        segments.replaceAll((_, segment) -> withoutVips(segment));
+        return intent.with().segments(segments).listeners(List.of()).pools(List.of()).filters(SourceFilters.NONE)
+                .fragments(Collections.emptySortedSet()).probes(Optional.empty()).build();
     }
 
     private static SegmentPort withoutVips(SegmentPort segment) {

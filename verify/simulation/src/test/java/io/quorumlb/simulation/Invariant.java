@@ -16,6 +16,11 @@ enum Invariant {
     /** {@code CONVERGED} is reported only for the flows in the last dump. The test reads the flows itself. */
     VERIFIED_BY_READ_BACK,
     /**
+     * The flows and neighbours of a node that has verified its switch equal a full rebuild. That also holds for copies of
+     * the node whose MAC addresses, IP addresses, port numbers, routes, routers and links change.
+     */
+    FLOWS_EQUAL_FULL_REBUILD,
+    /**
      * Whenever a node reports a revision as verified, or a wait for it succeeds, the switch holds the listeners, rate
      * limits, tc filters and generation of that revision or a later one. A switch that was just damaged is exempt.
      */

@@ -36,7 +36,8 @@ final class InvariantChecker {
     private final RouteChecks routes;
     private final LeaseChecks leases = new LeaseChecks();
     private final RevisionChecks revisions;
-    private final GatewayChecks gateways;
+    private final RebuildChecks rebuilds;
+private final GatewayChecks gateways;
     private final VerdictChecks verdicts;
     private final RetentionChecks retention;
     private final UpgradeChecks upgrades = new UpgradeChecks();
@@ -51,7 +52,8 @@ final class InvariantChecker {
         this.switches = new SwitchChecks(world, canon);
         this.routes = new RouteChecks(world);
         this.revisions = new RevisionChecks(world, canon);
-        this.vips = new VipChecks(world);
+        this.rebuilds = new RebuildChecks(world);
+this.vips = new VipChecks(world);
         this.load = new LoadChecks(world);
         this.gateways = new GatewayChecks(canon);
         this.verdicts = new VerdictChecks(world, book);
@@ -244,6 +246,7 @@ final class InvariantChecker {
         }
         if (mayClaim || events.stream().anyMatch(InvariantChecker::changesReport)) {
             revisions.stepped(node);
+rebuilds.stepped(node);
         }
     }
 

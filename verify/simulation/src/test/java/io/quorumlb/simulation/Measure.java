@@ -21,6 +21,8 @@ enum Measure {
     /** Proposed changes of a member's eligibility, each compared with the real probe results. */
     VERDICTS("verdicts"),
     GENERATIONS("generations"),
+REBUILDS("full rebuilds"),
+INPUT_CHANGES("local changes that altered flows"),
     /** Commits that moved gateway addresses away from their node. */
     FAILOVERS("failovers"),
     WRITES("acknowledged writes"),

@@ -139,7 +139,8 @@ final class SimEffectPerformer {
             case NodeEffect.TakeFingerprint take -> node.ovs.fingerprint(take, answer());
             case NodeEffect.SendWebhook send -> world.webhooks.send(send, answer());
             case NodeEffect.ObserveStatus(var state) -> later(Duration.ofMillis(5), StatusEvents.observe(state));
-            case NodeEffect.PullTable pull -> new SimTableTransfer(world, node, dice, pull).start();
+            case NodeEffect.RebuildFlows(var state) -> RebuildChecks.require(state, "its audit");
+case NodeEffect.PullTable pull -> new SimTableTransfer(world, node, dice, pull).start();
             case NodeEffect.ResolveName query -> {
                 Consumer<NodeEvent> result = answer();
                 world.scheduler.after(

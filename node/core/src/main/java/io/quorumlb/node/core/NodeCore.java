@@ -1,5 +1,6 @@
 package io.quorumlb.node.core;
 
+import io.quorumlb.node.core.install.RebuildAudit;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.node.core.discovery.DnsDiscovery;
@@ -155,7 +156,8 @@ public final class NodeCore {
                 PrimaryLease.onSwitchUnknown(step);
                 HashFingerprint.invalidate(step);
             }
-            case NodeEvent.FlowsModified _ -> FlowRepair.onFlowsModified(step);
+            case NodeEvent.RebuildDiffers(String difference) -> RebuildAudit.onDifference(step, difference);
+case NodeEvent.FlowsModified _ -> FlowRepair.onFlowsModified(step);
             case NodeEvent.SwitchLost(String reason) -> {
                 FlowReconciler.onConnectionLost(step, reason);
                 PrimaryLease.onSwitchUnknown(step);

@@ -1,5 +1,8 @@
 package io.quorumlb.node.core;
 
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.install.RebuildAudit;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.webhook.DeliveryResult;
 import io.quorumlb.consensus.wire.StateDigest;
@@ -152,7 +155,12 @@ public final class NodeDriver {
         return state;
     }
 
-    public void deliver(NodeEvent event) {
+    /** Alters the state, as a bug would. */
+void corrupt(Consumer<StepContext> bug) {
+var step = new StepContext(state, state.steppedAt()); bug.accept(step); state = step.state(); expectsDefects = true;
+}
+
+public void deliver(NodeEvent event) {
         inbox.add(event);
     }
 
@@ -240,7 +248,11 @@ public final class NodeDriver {
                 deliver(new NodeEvent.StateDigestComputed(new CommittedDigest(index, StateDigest.of(committed))));
             case NodeEffect.SendWebhook send -> receiver.apply(send).ifPresent(this::deliver);
             case NodeEffect.ObserveStatus(var observed) -> deliver(StatusEvents.observe(observed));
-            case NodeEffect.PullTable pull -> deliver(transfers.apply(pull));
+            case NodeEffect.RebuildFlows(var audited) -> RebuildAudit.compare(audited).ifPresent(difference -> {
+assertTrue(expectsDefects, difference::toString);
+deliver(difference);
+});
+case NodeEffect.PullTable pull -> deliver(transfers.apply(pull));
             case NodeEffect.TakeFingerprint(long number, var _, var _) ->
                 deliver(new NodeEvent.FingerprintTaken(number, ovs.fingerprint));
             case NodeEffect.SendFrames _, NodeEffect.ResolveName _, NodeEffect.ConnectNodes _ -> {

@@ -1,5 +1,6 @@
 package io.quorumlb.node.shell;
 
+import io.quorumlb.node.core.install.RebuildAudit;
 import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
@@ -67,7 +68,7 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
 
     private final ExecutorService threads = new Workers("effect-");
     private final ExecutorService platformThreads = Executors.newCachedThreadPool(
-            Thread.ofPlatform().daemon().name("webhook-", 0).factory());
+            Thread.ofPlatform().daemon().name("computation-", 0).factory());
 
     /** Keeps the writes in order, and independent of busy virtual threads. */
     private final ExecutorService leaseThread = Executors.newSingleThreadExecutor(
@@ -203,8 +204,8 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
     }
 
     /** Virtual threads are not preempted, so work such as loading CAs would delay probes and flow changes on them. */
-    private void spawnComputation(NodeEffect effect, Supplier<NodeEvent> work) {
-        platformThreads.execute(() -> guarded(effect, () -> results.accept(work.get())));
+    private void spawnComputation(NodeEffect effect, Runnable work) {
+        platformThreads.execute(() -> guarded(effect, work));
     }
 
     private <T> void await(NodeEffect effect, CompletableFuture<T> result, Consumer<T> then) {
@@ -248,9 +249,10 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
                                 new NodeEvent.StateDigestComputed(new CommittedDigest(index, StateDigest.of(state)))));
             case NodeEffect.TakeFingerprint take -> spawn(effect, () -> takeFingerprint(take));
             case NodeEffect.SendWebhook send ->
-                spawnComputation(effect, () -> WebhookSender.system().send(send));
-            case NodeEffect.ObserveStatus(var state) -> spawnComputation(effect, () -> StatusEvents.observe(state));
-            case NodeEffect.PullTable pull -> pullTable(pull);
+                spawnComputation(effect, () -> results.accept(WebhookSender.system().send(send)));
+            case NodeEffect.ObserveStatus(var state) -> spawnComputation(effect, () -> results.accept(StatusEvents.observe(state)));
+            case NodeEffect.RebuildFlows(var state) -> spawnComputation(effect, () -> RebuildAudit.compare(state).ifPresent(results));
+case NodeEffect.PullTable pull -> pullTable(pull);
             case NodeEffect.ResolveName query ->
                 spawn(
                         effect,

@@ -312,7 +312,7 @@ final class StandaloneNode implements AutoCloseable {
                     NodeEffect.SendFrames _,
                     NodeEffect.ResolveName _,
                     NodeEffect.SendWebhook _,
-                    NodeEffect.ObserveStatus _,
+                    NodeEffect.ObserveStatus _, NodeEffect.RebuildFlows _,
                     NodeEffect.ConnectNodes _,
                     NodeEffect.ProbePeerPath _,
                     NodeEffect.ResolveNeighbours _,

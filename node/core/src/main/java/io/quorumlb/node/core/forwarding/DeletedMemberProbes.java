@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Member;
@@ -17,7 +18,7 @@ public final class DeletedMemberProbes {
     public static IdMap<Member> members(StepContext step) {
         IdMap<Member> members = IdMap.empty();
         for (BuiltTable table : BuiltTable.WITH_DELETED.values(step.datapath().built())) {
-            for (Member member : members(step, table)) {
+            for (Member member : members(step.log().cluster().model(), table)) {
                 members = members.with(member.id(), member);
             }
         }
@@ -25,14 +26,14 @@ public final class DeletedMemberProbes {
     }
 
     /** Returns those of one pool. */
-    static List<Member> members(StepContext step, BuiltTable table) {
+    static List<Member> members(Model model, BuiltTable table) {
         return table.deleted().values().stream()
-                .flatMap(deleted -> member(step, table.generation().poolId(), deleted).stream())
+                .flatMap(deleted -> member(model, table.generation().poolId(), deleted).stream())
                 .toList();
     }
 
-    private static Optional<Member> member(StepContext step, int poolId, TableMember deleted) {
-        return SwitchIntents.segment(step, deleted)
+    private static Optional<Member> member(Model model, int poolId, TableMember deleted) {
+        return ServedPools.segment(model, deleted)
                 .map(segment -> new Member(
                         deleted.id(), poolId, segment.id(), "deleted", deleted.key(), 0, AdminState.RETIRED));
     }

@@ -92,7 +92,7 @@ public final class LeaseIntent {
 
     private static List<LeaseUpdate.Grant> grants(StepContext step, Pool pool, TableMember primary) {
         ClusterState cluster = step.log().cluster();
-        Optional<Attachment> link = SwitchIntents.segment(step, primary)
+        Optional<Attachment> link = ServedPools.segment(cluster.model(), primary)
                 .map(segment -> step.settings().segments().get(segment.name()));
         Optional<MacAddress> source = link.flatMap(known ->
                         step.network().view().map(view -> view.interfaces().get(known.interfaceName())))

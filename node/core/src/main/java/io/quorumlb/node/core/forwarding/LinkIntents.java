@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.node.core.install.state.ReconcileInputs;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
@@ -31,30 +32,30 @@ import java.util.stream.Stream;
 
 /** Computes the {@link Links} of a node's intent. */
 final class LinkIntents {
-    private final StepContext step;
+    private final ReconcileInputs inputs;
     private final SwitchSnapshot snapshot;
     private final SortedMap<IpFamily, MacAddress> nextHops;
 
-    private LinkIntents(StepContext step, SwitchSnapshot snapshot, SortedMap<IpFamily, MacAddress> nextHops) {
-        this.step = step;
+    private LinkIntents(ReconcileInputs inputs, SwitchSnapshot snapshot, SortedMap<IpFamily, MacAddress> nextHops) {
+        this.inputs = inputs;
         this.snapshot = snapshot;
         this.nextHops = nextHops;
     }
 
-    static Links desired(StepContext step, SwitchSnapshot snapshot, SortedMap<IpFamily, MacAddress> nextHops) {
-        var intents = new LinkIntents(step, snapshot, nextHops);
-        Set<Attachment> used = new LinkedHashSet<>(List.of(step.settings().uplink()));
-        step.log().cluster().model().segments().values().stream()
-                .flatMap(segment -> Stream.ofNullable(step.settings().segments().get(segment.name())))
+    static Links desired(ReconcileInputs inputs, SwitchSnapshot snapshot, SortedMap<IpFamily, MacAddress> nextHops) {
+        var intents = new LinkIntents(inputs, snapshot, nextHops);
+        Set<Attachment> used = new LinkedHashSet<>(List.of(inputs.settings().uplink()));
+        inputs.cluster().model().segments().values().stream()
+                .flatMap(segment -> Stream.ofNullable(inputs.settings().segments().get(segment.name())))
                 .forEach(used::add);
         return new Links(
-                step.settings().segments().values().stream()
+                inputs.settings().segments().values().stream()
                         .filter(link -> !link.shared() && !used.contains(link))
                         .distinct()
-                        .flatMap(link -> SwitchIntents.port(step, snapshot, link).stream())
+                        .flatMap(link -> SwitchIntents.port(inputs.network(), snapshot, link).stream())
                         .toList(),
                 used.stream()
-                        .flatMap(link -> SwitchIntents.port(step, snapshot, link).stream()
+                        .flatMap(link -> SwitchIntents.port(inputs.network(), snapshot, link).stream()
                                 .flatMap(port -> intents.routes(link, port).stream()))
                         .toList(),
                 ClientRatePorts.in(snapshot.ports()),
@@ -64,8 +65,8 @@ final class LinkIntents {
 
     /** Returns a link's routes through another router than its default one, and the more specific routes inside them. */
     private List<ClientRoute> routes(Attachment link, Port port) {
-        Model model = step.log().cluster().model();
-        HostRoutes host = step.network().view().map(NetworkView::hostRoutes).orElse(HostRoutes.NONE);
+        Model model = inputs.cluster().model();
+        HostRoutes host = inputs.network().map(NetworkView::hostRoutes).orElse(HostRoutes.NONE);
         SortedMap<InterfacePrefix, Optional<IpAddress>> all = new TreeMap<>(host.on(link.interfaceName()));
         // A route through the cluster's own address would send a reply in a circle.
         all.values()
@@ -77,8 +78,8 @@ final class LinkIntents {
         if (all.values().stream().allMatch(Optional::isEmpty)) {
             return List.of();
         }
-        Collection<IpAddress> defaults = link.equals(step.settings().uplink())
-                ? AttachmentCheck.nextHops(step.settings(), model).values()
+        Collection<IpAddress> defaults = link.equals(inputs.settings().uplink())
+                ? inputs.settings().routers().values()
                 : List.of();
         SortedMap<InterfacePrefix, MacAddress> installed =
                 ReadBack.routeMacs(snapshot.sharedFlows(PipelineTable.RETURN_EGRESS.id()), port.number());
@@ -100,7 +101,7 @@ final class LinkIntents {
                         prefix,
                         gateway.flatMap(address -> defaults.contains(address)
                                 ? nextHop
-                                : step.neighbours()
+                                : inputs.neighbours()
                                         .mac(link.interfaceName(), address)
                                         .or(() -> Optional.ofNullable(installed.get(prefix))
                                                 .filter(mac -> !nextHop.equals(Optional.of(mac)))))));

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Member;
@@ -46,7 +47,7 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
         SortedSet<IpAddress> vips = vips(step, member);
         Optional<Segment> segment = model.segments().find(member.segmentId());
         Optional<MacAddress> mac =
-                vips.isEmpty() ? Optional.empty() : segment.flatMap(found -> VipProbePaths.mac(step, found, member));
+                vips.isEmpty() ? Optional.empty() : segment.flatMap(found -> mac(step, found, member));
         if (segment.isEmpty() || mac.isEmpty()) {
             return Optional.of(new ProbeRoute(source, List.of()));
         }
@@ -70,7 +71,7 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
                 .flatMap(member -> model.segments()
                         .find(member.segmentId())
                         .filter(segment ->
-                                VipProbePaths.mac(step, segment, member).isEmpty()))
+                                mac(step, segment, member).isEmpty()))
                 .isPresent();
     }
 
@@ -108,7 +109,7 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
         }
         List<ProbeTarget.Vip> found = new ArrayList<>();
         for (IpAddress vip : vips) {
-            Optional<IpAddress> source = VipProbePaths.source(step, segment, port.get(), vip.family());
+            Optional<IpAddress> source = VipProbePaths.source(step.settings().self(), segment, port.get(), vip.family());
             if (source.isEmpty() && onlyKeepsConnections(step.log().cluster(), member)) {
                 // A deleted member does not oblige its segment to keep a gateway address.
                 return Optional.of(List.of());
@@ -157,4 +158,8 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
         }
         return Optional.empty();
     }
+
+private static Optional<MacAddress> mac(StepContext step, Segment segment, Member member) {
+return VipProbePaths.mac(NeighbourResolution.memberMacs(step), step.datapath().serving(), segment, member);
+}
 }

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.node.core.install.state.ReconcileInputs;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
@@ -35,8 +36,8 @@ public final class ReplicationPaths {
      * listeners need one, and exchanges no copies.
      */
     static Optional<Replication> desired(
-            StepContext step, SortedMap<String, SegmentPort> ports, List<ServedListener> listeners) {
-        ClusterState cluster = step.log().cluster();
+            ReconcileInputs inputs, SortedMap<String, SegmentPort> ports, List<ServedListener> listeners) {
+        ClusterState cluster = inputs.cluster();
         if (cluster.connectionTag().isEmpty()) {
             return Optional.of(LOCAL_ONLY).filter(_ -> mayNeedTable(listeners));
         }
@@ -44,10 +45,10 @@ public final class ReplicationPaths {
         List<Replication.Peer> receivers = new ArrayList<>();
         List<Replication.Peer> senders = new ArrayList<>();
         for (NodeId node : cluster.nodeLinks().keySet()) {
-            if (!node.equals(step.settings().self())) {
+            if (!node.equals(inputs.settings().self())) {
                 List<Replication.Peer> paths = paths(cluster, node, segments, ports);
                 senders.addAll(paths);
-                if (!step.datapath().table().deadReceivers().contains(node)) {
+                if (!inputs.deadReceivers().contains(node)) {
                     paths.stream().findFirst().ifPresent(receivers::add);
                 }
             }
@@ -56,10 +57,9 @@ public final class ReplicationPaths {
                 cluster.connectionTag().getAsLong(),
                 receivers,
                 senders.stream().distinct().toList(),
-                step.datapath().table().filling(),
-                step.settings().datapath() == DatapathType.SYSTEM
-                        && step.network()
-                                .view()
+                inputs.filling(),
+                inputs.settings().datapath() == DatapathType.SYSTEM
+                        && inputs.network()
                                 .filter(NetworkView::conntrackCrowded)
                                 .isPresent()));
     }

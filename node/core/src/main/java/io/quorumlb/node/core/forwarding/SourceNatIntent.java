@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.node.core.install.state.ReconcileInputs;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpFamily;
@@ -23,7 +24,7 @@ final class SourceNatIntent {
      * switch, so that a restarted controller changes no flow.
      */
     static SegmentPort fill(
-            StepContext step, SwitchSnapshot snapshot, Segment segment, Attachment attachment, SegmentPort port) {
+            ReconcileInputs inputs, SwitchSnapshot snapshot, Segment segment, Attachment attachment, SegmentPort port) {
         SortedMap<IpFamily, InterfacePrefix> prefixes = new TreeMap<>();
         SortedMap<IpFamily, MacAddress> routers = new TreeMap<>();
         for (Segment.Network network : segment.networks()) {
@@ -33,7 +34,7 @@ final class SourceNatIntent {
                     new InterfacePrefix(
                             network.prefix().network(), network.prefix().length()));
             network.router()
-                    .flatMap(router -> step.neighbours()
+                    .flatMap(router -> inputs.neighbours()
                             .mac(attachment.interfaceName(), router)
                             .or(() -> Optional.ofNullable(ReadBack.replyRouterMacs(
                                             snapshot.sharedFlows(PipelineTable.CLIENT_HOP.id()),

@@ -1,5 +1,12 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.node.core.state.NodeSettings;
+import io.quorumlb.node.core.install.state.SwitchComparison;
+import io.quorumlb.node.core.install.state.ReconcileInputs;
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.node.core.network.state.MemberMacs;
+import io.quorumlb.node.core.network.state.NeighbourMacs;
+import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.consensus.model.Affinity;
 import io.quorumlb.consensus.model.Frontends;
 import io.quorumlb.consensus.model.IdMap;
@@ -74,7 +81,8 @@ public final class SwitchIntents {
         SortedSet<Integer> outdated = new TreeSet<>(step.datapath().parts().outdatedPools());
         outdated.removeAll(scope);
         SortedSet<Integer> awaitingGrant = LeaseIntent.awaitingGrant(step.log().cluster(), step.datapath());
-        for (int poolId : scope) {
+        MemberMacs macs = NeighbourResolution.memberMacs(step);
+for (int poolId : scope) {
             Optional<PoolGeneration> generation = step.log().cluster().generation(poolId);
             Pool pool = step.log().cluster().model().pools().get(poolId);
             Optional<BuiltTable> old = built.find(poolId);
@@ -90,8 +98,8 @@ public final class SwitchIntents {
                             .withUpgrade(pool.upgrade())
                             .withDeleted(step.log().cluster());
                     Optional<ServedPool> before = Optional.ofNullable(serving.get(poolId));
-                    ServedPool now = served(step, table, before, installedMacs);
-                    if (!table.asExpected() || !withoutMac(now, table).isEmpty() || awaitingGrant.contains(poolId)) {
+                    ServedPool now = ServedPools.of(step.log().cluster(), macs, table, before, installedMacs);
+                    if (!table.asExpected() || !ServedPools.withoutMac(now, table).isEmpty() || awaitingGrant.contains(poolId)) {
                         outdated.add(poolId);
                     } else if (!before.equals(Optional.of(now))) {
                         serving = serving.with(poolId, now);
@@ -121,169 +129,99 @@ public final class SwitchIntents {
         step.setUnbuilt(unbuilt);
     }
 
-    /** Returns the eligible members that have no MAC address. */
-    public static List<ServedMember> withoutMac(ServedPool pool, BuiltTable table) {
-        return pool.members().stream()
-                .filter(member -> member.mac().isEmpty())
-                .filter(member -> table.generation()
-                        .member(member.id())
-                        .filter(configured -> configured.effectiveWeight() > 0)
-                        .isPresent())
-                .toList();
-    }
-
-    /** Returns the pool as it would be served with the built table. */
-    public static ServedPool served(
-            StepContext step,
-            BuiltTable table,
-            Optional<ServedPool> before,
-            SortedMap<Integer, MacAddress> installedMacs) {
-        PoolGeneration generation = table.generation();
-        SortedMap<Integer, TableMember> deleted = table.deleted();
-
-        List<ServedMember> members = Stream.concat(
-                        generation.members().stream()
-                                .filter(member -> !deleted.containsKey(member.id()) && !isRetired(step, member)),
-                        deleted.values().stream())
-                .map(member -> member(step, member, before, installedMacs))
-                .toList();
-
-        return new ServedPool(
-                generation.poolId(),
-                generation.number(),
-                table.digest(),
-                table.table(),
-                members,
-                FailOpenTable.table(step.log().cluster(), generation, before),
-                step.log().cluster().empty(generation.poolId()) ? PoolStatus.EMPTY : PoolStatus.SERVING,
-                step.log().cluster().model().forwardingOf(generation.poolId()),
-                TrackingIntents.pool(step.log().cluster(), generation),
-                generation.primacy().isPresent());
-    }
-
-    /**
-     * A retired member without connections only keeps its position in the base table. Its address may be in use
-     * elsewhere.
-     */
-    private static boolean isRetired(StepContext step, TableMember member) {
-        Member configured = step.log().cluster().model().members().get(member.id());
-        return configured != null && configured.retired() && member.effectiveWeight() == 0;
-    }
-
-    /** Falls back to the MAC address read from the switch until neighbour resolution provides one. */
-    private static ServedMember member(
-            StepContext step,
-            TableMember member,
-            Optional<ServedPool> before,
-            SortedMap<Integer, MacAddress> installedMacs) {
-        IpAddress address = member.key().address();
-        Optional<Segment> located = segment(step, member);
-        String segment = located.map(Segment::name).orElse("");
-        IpAddress nextHop = located.map(known -> known.nextHop(address)).orElse(address);
-        // Without an attachment to the segment no flow can reach the member, even if its MAC address is known.
-        Optional<MacAddress> mac = Optional.ofNullable(
-                        step.settings().segments().get(segment))
-                .flatMap(attachment -> NeighbourResolution.localMac(step, attachment, nextHop)
-                        .or(() -> step.neighbours().mac(attachment.interfaceName(), nextHop))
-                        .or(() -> before.flatMap(pool -> pool.members().stream()
-                                .filter(known -> known.id() == member.id())
-                                .findFirst()
-                                .flatMap(ServedMember::mac)))
-                        .or(() -> Optional.ofNullable(installedMacs.get(member.id()))));
-        return new ServedMember(member.id(), address, member.key().port(), segment, mac);
-    }
-
-    /**
-     * Returns the member's segment. A member deleted since its generation is found by its address, or else it was behind
-     * a router.
-     */
-    public static Optional<Segment> segment(StepContext step, TableMember member) {
-        Model model = step.log().cluster().model();
-        return model.members()
-                .find(member.id())
-                .flatMap(configured -> model.segments().find(configured.segmentId()))
-                .or(() -> model.segmentOf(member.key().address()))
-                .or(() -> model.segments().values().stream()
-                        .filter(segment ->
-                                segment.router(member.key().address().family()).isPresent())
-                        .findFirst());
+    /** Returns the node's current inputs. */
+    public static ReconcileInputs inputs(StepContext step) {
+        NodeSettings settings = step.settings();
+        ClusterState cluster = step.log().cluster();
+        return new ReconcileInputs(
+                new ReconcileInputs.Settings(settings.self(), settings.uplink(), AttachmentCheck.nextHops(settings, cluster.model()), settings.segments(), settings.datapath(), settings.conntrackZones()),
+                cluster,
+                new NeighbourMacs(step.neighbours()),
+                step.network().view(),
+                step.datapath().dump().version(),
+                step.datapath().table().filling(),
+                step.datapath().table().deadReceivers(),
+                LeaseIntent.awaitingGrant(cluster, step.datapath()));
     }
 
     /** Returns the desired switch state; empty while a required port or interface is missing. */
     public static Optional<SwitchIntent> intent(StepContext step, SwitchSnapshot snapshot) {
-        Optional<Port> uplink = port(step, snapshot, step.settings().uplink());
+        updateListeners(step);
+        SwitchState state = step.datapath();
+        return intent(inputs(step), snapshot, state.built(), state.serving(), state.parts(), state.comparison());
+    }
+
+    private static Optional<SwitchIntent> intent(ReconcileInputs inputs, SwitchSnapshot snapshot, IdMap<BuiltTable> built, IdMap<ServedPool> serving, IntentParts parts, SwitchComparison earlier) {
+Optional<Port> uplink = port(inputs.network(), snapshot, inputs.settings().uplink());
         if (uplink.isEmpty()) {
             return Optional.empty();
         }
         SortedMap<String, SegmentPort> segments = new TreeMap<>();
-        for (Segment segment : step.log().cluster().model().segments().values()) {
-            Attachment attachment = step.settings().segments().get(segment.name());
+        for (Segment segment : inputs.cluster().model().segments().values()) {
+            Attachment attachment = inputs.settings().segments().get(segment.name());
             if (attachment != null) {
-                Optional<Port> port = port(step, snapshot, attachment);
+                Optional<Port> port = port(inputs.network(), snapshot, attachment);
                 if (port.isEmpty()) {
                     return Optional.empty();
                 }
                 segments.put(
                         segment.name(),
                         SourceNatIntent.fill(
-                                step,
+                                inputs,
                                 snapshot,
                                 segment,
                                 attachment,
                                 OwnershipIntents.segmentPort(
                                         port.get(),
-                                        step.log().cluster(),
+                                        inputs.cluster(),
                                         segment,
-                                        step.settings().self())));
+                                        inputs.settings().self())));
             }
         }
         // The switch has learned these flows by itself. As part of the intent they are not repaired.
         segments.replaceAll((_, segment) -> segment.withYielded(YieldFlows.yielded(segment.vips(), snapshot)));
         SortedMap<IpFamily, IpAddress> routers =
-                AttachmentCheck.nextHops(step.settings(), step.log().cluster().model());
+                inputs.settings().routers();
         SortedMap<IpFamily, MacAddress> nextHops = new TreeMap<>();
-        routers.forEach((family, router) -> step.neighbours()
-                .mac(step.settings().uplink().interfaceName(), router)
-                .or(() -> step.datapath().compared().flatMap(intent -> intent.nextHop(family)))
-                .or(() -> step.datapath().verified().flatMap(intent -> intent.nextHop(family)))
+        routers.forEach((family, router) -> inputs.neighbours()
+                .mac(inputs.settings().uplink().interfaceName(), router)
+                .or(() -> earlier.compared().flatMap(intent -> intent.nextHop(family)))
+                .or(() -> earlier.verified().flatMap(intent -> intent.nextHop(family)))
                 .or(() ->
                         Optional.ofNullable(ReadBack.nextHopMacs(snapshot.sharedFlows(PipelineTable.RETURN_EGRESS.id()))
                                 .get(family)))
                 .ifPresent(mac -> nextHops.put(family, mac)));
-        List<ServedListener> listeners = updateListeners(step);
+        List<ServedListener> listeners = parts.listeners();
         return Optional.of(new SwitchIntent(
                 uplink.get(),
                 nextHops,
                 segments,
                 listeners,
                 DeletedMembers.withoutConflicts(
-                        step.log().cluster(),
-                        step.datapath().serving(),
-                        step.datapath().parts().poolsWithDeleted()),
+                        inputs.cluster(),
+                        serving,
+                        parts.poolsWithDeleted()),
                 new TreeSet<>(routers.values()),
-                step.log().cluster().slotFunction(),
-                step.settings().datapath(),
-                step.settings().conntrackZones(),
-                step.datapath().parts().filters(),
-                step.datapath().parts().fragments(),
-                VipProbePaths.desired(step, snapshot, segments),
-                TunnelIntents.desired(step, snapshot, segments),
-                ReplicationPaths.desired(step, segments, listeners),
-                LinkIntents.desired(step, snapshot, nextHops)));
+                inputs.cluster().slotFunction(),
+                inputs.settings().datapath(),
+                inputs.settings().conntrackZones(),
+                parts.filters(),
+                parts.fragments(),
+                VipProbePaths.desired(inputs, built, serving, snapshot, segments),
+                TunnelIntents.desired(inputs, built, serving, snapshot, segments),
+                ReplicationPaths.desired(inputs, segments, listeners),
+                LinkIntents.desired(inputs, snapshot, nextHops)));
     }
 
     /** Includes listeners whose pool cannot be served yet: it may still forward with the flows found in the switch. */
-    private static List<ServedListener> updateListeners(StepContext step) {
+    private static void updateListeners(StepContext step) {
         Model model = step.log().cluster().model();
         var moving = step.log().cluster().handovers().listeners();
-        // Only a listener in a handover depends on which pools are served.
+        // Only a listener in a handover depends on the served pools, and on more than the configuration.
         var inputs = moving.isEmpty()
                 ? DecisionInputs.of(model.listeners(), model.pools(), model.prefixLists())
                 : DecisionInputs.of(
-                        model.listeners(),
-                        model.pools(),
-                        model.prefixLists(),
-                        moving,
+                        step.log().cluster(),
                         step.datapath().serving());
         IntentParts parts = step.datapath().parts();
         if (!inputs.isSameAs(parts.listenerInputs())) {
@@ -297,7 +235,7 @@ public final class SwitchIntents {
                             .map(listener -> served(step, listener))
                             .toList()));
         }
-        return step.datapath().parts().listeners();
+        
     }
 
     private static SourceFilters filters(Model model) {

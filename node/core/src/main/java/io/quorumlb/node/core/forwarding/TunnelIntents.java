@@ -1,5 +1,10 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.consensus.model.IdMap;
+import io.quorumlb.node.core.install.state.BuiltTable;
+import io.quorumlb.node.core.install.state.ReconcileInputs;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
+import io.quorumlb.node.core.network.state.MemberMacs;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Member;
@@ -28,15 +33,17 @@ import java.util.TreeSet;
 
 /** Computes the tunnels to the members of {@code tunnel} pools, and those from other clusters. */
 public final class TunnelIntents {
-    private final StepContext step;
-    private final Model model;
+    private final ReconcileInputs inputs;
+    private final IdMap<BuiltTable> built;
+private final IdMap<ServedPool> serving;
+private final Model model;
     private final SortedMap<String, SegmentPort> segments;
     private final SortedMap<Integer, Tunnels.Endpoint> endpoints = new TreeMap<>();
     private final List<Tunnels.Probe> probes = new ArrayList<>();
 
-    private TunnelIntents(StepContext step, SortedMap<String, SegmentPort> segments) {
-        this.step = step;
-        this.model = step.log().cluster().model();
+    private TunnelIntents(ReconcileInputs inputs, IdMap<BuiltTable> built, IdMap<ServedPool> serving, SortedMap<String, SegmentPort> segments) {
+        this.inputs = inputs; this.built = built; this.serving = serving;
+        this.model = inputs.cluster().model();
         this.segments = segments;
     }
 
@@ -93,8 +100,8 @@ public final class TunnelIntents {
 
     /** Returns all desired tunnels; empty if there are none, or the switch has no probe port. */
     static Optional<Tunnels> desired(
-            StepContext step, SwitchSnapshot snapshot, SortedMap<String, SegmentPort> segments) {
-        SortedSet<TunnelType> types = requiredTypes(step.log().cluster().model());
+            ReconcileInputs inputs, IdMap<BuiltTable> built, IdMap<ServedPool> serving, SwitchSnapshot snapshot, SortedMap<String, SegmentPort> segments) {
+        SortedSet<TunnelType> types = requiredTypes(inputs.cluster().model());
         SwitchPort host = snapshot.ports().get(ProbeNetwork.INTERFACE);
         if (types.isEmpty() || host == null) {
             return Optional.empty();
@@ -102,7 +109,7 @@ public final class TunnelIntents {
         SortedMap<TunnelType, Integer> ports = new TreeMap<>();
         types.forEach(type -> Optional.ofNullable(snapshot.ports().get(type.port()))
                 .ifPresent(port -> ports.put(type, port.number())));
-        return Optional.of(new TunnelIntents(step, segments).build(host, ports));
+        return Optional.of(new TunnelIntents(inputs, built, serving, segments).build(host, ports));
     }
 
     private Tunnels build(SwitchPort host, SortedMap<TunnelType, Integer> ports) {
@@ -127,15 +134,16 @@ public final class TunnelIntents {
 
     private void addPool(Pool pool) {
         // These include the deleted members that keep their connections.
-        step.datapath().serving().find(pool.id()).stream()
+        serving.find(pool.id()).stream()
                 .flatMap(served -> served.members().stream())
                 .forEach(member -> model.segment(member.segment())
                         .ifPresent(segment -> member.mac()
                                 .ifPresent(mac -> addEndpoint(pool, member.id(), member.address(), segment, mac))));
-        SortedSet<IpAddress> vips = VipProbePaths.vips(step.log().cluster(), pool);
-        for (Member member : VipProbePaths.members(step, pool, vips)) {
+        MemberMacs macs = inputs.memberMacs();
+SortedSet<IpAddress> vips = VipProbePaths.vips(inputs.cluster(), pool);
+        for (Member member : VipProbePaths.members(inputs.cluster(), built, pool, vips)) {
             model.segments().find(member.segmentId()).ifPresent(segment -> {
-                VipProbePaths.mac(step, segment, member)
+                VipProbePaths.mac(macs, serving, segment, member)
                         .ifPresent(mac ->
                                 addEndpoint(pool, member.id(), member.key().address(), segment, mac));
                 if (endpoints.containsKey(member.id())) {
@@ -158,6 +166,6 @@ public final class TunnelIntents {
 
     private Optional<IpAddress> source(Segment segment, IpFamily family) {
         return Optional.ofNullable(segments.get(segment.name()))
-                .flatMap(attached -> VipProbePaths.source(step, segment, attached.port(), family));
+                .flatMap(attached -> VipProbePaths.source(inputs.settings().self(), segment, attached.port(), family));
     }
 }

@@ -1,5 +1,11 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.IdMap;
+import io.quorumlb.node.core.install.state.BuiltTable;
+import io.quorumlb.node.core.install.state.ReconcileInputs;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
+import io.quorumlb.node.core.network.state.MemberMacs;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Member;
@@ -40,13 +46,13 @@ final class VipProbePaths {
     }
 
     /** Returns the members that need a path to the given VIPs of their pool, in the order of their IDs. */
-    static Collection<Member> members(StepContext step, Pool pool, SortedSet<IpAddress> vips) {
+    static Collection<Member> members(ClusterState cluster, IdMap<BuiltTable> built, Pool pool, SortedSet<IpAddress> vips) {
         SortedMap<Integer, Member> members = new TreeMap<>();
-        step.datapath().built().find(pool.id()).stream()
-                .flatMap(table -> DeletedMemberProbes.members(step, table).stream())
+        built.find(pool.id()).stream()
+                .flatMap(table -> DeletedMemberProbes.members(cluster.model(), table).stream())
                 .filter(member -> fitsFamily(pool.forwarding(), member, vips))
                 .forEach(member -> members.put(member.id(), member));
-        OutgoingMembers.andPresent(step.log().cluster(), pool.id()).forEach(member -> members.put(member.id(), member));
+        OutgoingMembers.andPresent(cluster, pool.id()).forEach(member -> members.put(member.id(), member));
         return members.values();
     }
 
@@ -62,40 +68,39 @@ final class VipProbePaths {
      * Returns all desired paths; empty if there are none, or the switch has no probe port. They do not depend on a
      * generation, because a pool gets its first one only after its members have been probed.
      */
-    static Optional<VipProbes> desired(
-            StepContext step, SwitchSnapshot snapshot, SortedMap<String, SegmentPort> segments) {
-        Model model = step.log().cluster().model();
-        SortedSet<VipProbes.Path> paths = new TreeSet<>();
+    static Optional<VipProbes> desired(ReconcileInputs inputs, IdMap<BuiltTable> built, IdMap<ServedPool> serving, SwitchSnapshot snapshot, SortedMap<String, SegmentPort> segments) {
+        Model model = inputs.cluster().model();
+        MemberMacs macs = inputs.memberMacs();
+SortedSet<VipProbes.Path> paths = new TreeSet<>();
         for (Pool pool : model.pools().values()) {
             if (pool.forwarding() != Forwarding.DIRECT) {
                 continue;
             }
-            SortedSet<IpAddress> vips = vips(step.log().cluster(), pool);
-            for (Member member : vips.isEmpty() ? List.<Member>of() : members(step, pool, vips)) {
+            SortedSet<IpAddress> vips = vips(inputs.cluster(), pool);
+            for (Member member : vips.isEmpty() ? List.<Member>of() : members(inputs.cluster(), built, pool, vips)) {
                 model.segments()
                         .find(member.segmentId())
                         .ifPresent(segment -> Optional.ofNullable(segments.get(segment.name()))
-                                .flatMap(attached -> source(
-                                        step,
+                                .flatMap(attached -> source(inputs.settings().self(),
                                         segment,
                                         attached.port(),
                                         member.key().address().family()))
-                                .ifPresent(source -> mac(step, segment, member)
+                                .ifPresent(source -> mac(macs, serving, segment, member)
                                         .ifPresent(mac -> vips.forEach(vip ->
                                                 paths.add(new VipProbes.Path(segment.name(), mac, vip, source))))));
             }
         }
         return Optional.ofNullable(snapshot.ports().get(ProbeNetwork.INTERFACE))
                 .filter(_ -> !paths.isEmpty())
-                .map(port -> new VipProbes(port, paths, peerGateways(step)));
+                .map(port -> new VipProbes(port, paths, peerGateways(inputs)));
     }
 
-    private static SortedMap<IpAddress, MacAddress> peerGateways(StepContext step) {
-        ClusterState cluster = step.log().cluster();
+    private static SortedMap<IpAddress, MacAddress> peerGateways(ReconcileInputs inputs) {
+        ClusterState cluster = inputs.cluster();
         SortedMap<IpAddress, MacAddress> gateways = new TreeMap<>();
         for (Segment segment : cluster.model().segments().values()) {
             segment.preferredOwners().stream()
-                    .filter(node -> !node.equals(step.settings().self()))
+                    .filter(node -> !node.equals(inputs.settings().self()))
                     .forEach(node -> cluster.ownership()
                             .mac(node, segment.name())
                             .ifPresent(mac -> segment.gateways(node).forEach(address -> gateways.put(address, mac))));
@@ -107,10 +112,10 @@ final class VipProbePaths {
      * Returns the source address on the wire: the node's own gateway address. Without one, a dedicated link uses the
      * host's address; on a shared link the replies to that address would bypass the switch.
      */
-    static Optional<IpAddress> source(StepContext step, Segment segment, Port port, IpFamily family) {
+    static Optional<IpAddress> source(NodeId self, Segment segment, Port port, IpFamily family) {
         return segment.network(family)
                 .flatMap(network -> Optional.ofNullable(
-                                network.gateways().get(step.settings().self()))
+                                network.gateways().get(self))
                         .or(() -> port.addresses().stream()
                                 .filter(address ->
                                         !port.shared() && network.prefix().contains(address))
@@ -118,12 +123,8 @@ final class VipProbePaths {
     }
 
     /** Returns the MAC address of a member or its router. A restarted controller uses the installed one at first. */
-    static Optional<MacAddress> mac(StepContext step, Segment segment, Member member) {
-        IpAddress nextHop = segment.nextHop(member.key().address());
-        return Optional.ofNullable(step.settings().segments().get(segment.name()))
-                .flatMap(attachment -> NeighbourResolution.localMac(step, attachment, nextHop)
-                        .or(() -> step.neighbours().mac(attachment.interfaceName(), nextHop)))
-                .or(() -> Stream.ofNullable(step.datapath().serving().get(member.poolId()))
+    static Optional<MacAddress> mac(MemberMacs macs, IdMap<ServedPool> serving, Segment segment, Member member) {
+        return macs.mac(segment, member.key().address()).or(() -> Stream.ofNullable(serving.get(member.poolId()))
                         .flatMap(pool -> pool.members().stream())
                         .filter(served -> served.id() == member.id())
                         .flatMap(served -> served.mac().stream())

@@ -67,7 +67,7 @@ record FlowDifference(
                         new FlowDifference(Optional.of(scope), batch, delta, Optional.of(affected), Optional.empty()));
     }
 
-    private static FlowDifference ofAllFlows(StepContext step, SwitchSnapshot snapshot, SwitchIntent intent) {
+    static FlowDifference ofAllFlows(StepContext step, SwitchSnapshot snapshot, SwitchIntent intent) {
         RetainedFlows retained = step.datapath().quarantine().retained();
         FlowSet complete = allFlows(step, intent);
         FlowSet desired = retained.merge(complete, snapshot.own());

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.install;
 
+import io.quorumlb.node.core.install.state.ReconcileInputs;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.node.core.forwarding.ClientRateDemand;
 import io.quorumlb.node.core.forwarding.LeaseIntent;
@@ -94,7 +95,7 @@ public final class FlowReconciler {
         boolean audit = state.phase() == Phase.READING
                 && state.verified().isPresent()
                 && state.comparison().attempt().isEmpty();
-        if (audit && !state.reconciledInputs().equals(Optional.of(inputs(step)))) {
+        if (audit && !state.reconciledInputs().equals(Optional.of(SwitchIntents.inputs(step)))) {
             step.setDatapath(state.withPhase(Phase.IDLE).readAgain(step.now));
             step.markDirty();
         } else {
@@ -250,6 +251,7 @@ public final class FlowReconciler {
                 HashFingerprint.prepare(step, snapshot);
             } else {
                 reconcile(step, snapshot);
+RebuildAudit.tick(step);
             }
         } else if (step.log().frozen(step.now)) {
             TableGaps.stopDropping(step, snapshot);
@@ -266,7 +268,7 @@ public final class FlowReconciler {
 
     /** A witness installs nothing, but its digests decide between two forwarders that build different tables. */
     private static void buildTables(StepContext step) {
-        SwitchState.ReconcileInputs inputs = inputs(step);
+        ReconcileInputs inputs = SwitchIntents.inputs(step);
         if (step.log().caughtUp() && !step.datapath().reconciledInputs().equals(Optional.of(inputs))) {
             SwitchIntents.updateServedPools(step, scope(step, inputs));
             step.setDatapath(step.datapath().withReconciledInputs(Optional.of(inputs)));
@@ -274,13 +276,13 @@ public final class FlowReconciler {
     }
 
     /** Returns the pools whose tables may have changed since the last inputs. */
-    private static SortedSet<Integer> scope(StepContext step, SwitchState.ReconcileInputs inputs) {
+    private static SortedSet<Integer> scope(StepContext step, ReconcileInputs inputs) {
         return step.datapath().reconciledInputs().flatMap(inputs::changedPools).orElseGet(() -> all(step));
     }
 
     /** Brings the switch to the desired state. Nearly every step finds the inputs unchanged and returns at once. */
     private static void reconcile(StepContext step, SwitchSnapshot snapshot) {
-        SwitchState.ReconcileInputs inputs = inputs(step);
+        ReconcileInputs inputs = SwitchIntents.inputs(step);
         if (step.datapath().compared().isPresent()
                 && step.datapath().reconciledInputs().equals(Optional.of(inputs))) {
             return;
@@ -298,20 +300,9 @@ public final class FlowReconciler {
         step.setDatapath(step.datapath().withReconciledInputs(Optional.of(inputs)));
     }
 
-    private static SwitchState.ReconcileInputs inputs(StepContext step) {
-        return new SwitchState.ReconcileInputs(
-                step.log().cluster(),
-                step.neighbours().version(),
-                step.network().view(),
-                step.datapath().dump().version(),
-                step.datapath().table().filling(),
-                step.datapath().table().deadReceivers(),
-                LeaseIntent.awaitingGrant(step.log().cluster(), step.datapath()));
-    }
-
     /** Updates the served pools and returns the desired state; empty while a port or interface is missing. */
     private static Optional<SwitchIntent> intent(
-            StepContext step, SwitchSnapshot snapshot, SwitchState.ReconcileInputs inputs) {
+            StepContext step, SwitchSnapshot snapshot, ReconcileInputs inputs) {
         SortedSet<Integer> scope = scope(step, inputs);
         if (!scope.isEmpty()) {
             SwitchIntents.updateServedPools(step, scope);
@@ -329,7 +320,7 @@ public final class FlowReconciler {
                 && before.revisions().examined() < cluster.revision()
                 && step.log().caughtUp()
                 && before.reconciledInputs()
-                        .map(SwitchState.ReconcileInputs::cluster)
+                        .map(ReconcileInputs::cluster)
                         .filter(last -> last.revision() < cluster.revision()
                                 && cluster.history()
                                         .changedSince(last.history())
@@ -338,7 +329,7 @@ public final class FlowReconciler {
         if (worthComputing) {
             StepContext.Checkpoint checkpoint = step.checkpoint();
             Optional<RevisionState.Source> unchanged = before.snapshot()
-                    .flatMap(snapshot -> intent(step, snapshot, inputs(step)))
+                    .flatMap(snapshot -> intent(step, snapshot, SwitchIntents.inputs(step)))
                     .filter(intent -> before.verified().equals(Optional.of(intent)))
                     .map(intent -> RevisionVerifier.source(step, intent));
             step.rollBack(checkpoint);
@@ -353,7 +344,7 @@ public final class FlowReconciler {
      * of changes would otherwise never leave.
      */
     private static boolean verifiesLastChange(
-            StepContext step, SwitchSnapshot snapshot, SwitchState.ReconcileInputs inputs) {
+            StepContext step, SwitchSnapshot snapshot, ReconcileInputs inputs) {
         Optional<SwitchIntent> sent = step.datapath().comparison().attempt().map(SwitchComparison.Attempt::intent);
         if (sent.isEmpty()
                 || step.datapath().compared().isPresent()
@@ -373,7 +364,7 @@ public final class FlowReconciler {
     }
 
     /** Returns the configured pools and the deleted pools that are still served. */
-    private static SortedSet<Integer> all(StepContext step) {
+    static SortedSet<Integer> all(StepContext step) {
         SortedSet<Integer> all =
                 new TreeSet<>(step.log().cluster().model().pools().keySet());
         step.datapath().dump().installed().keySet().forEach(set -> all.add(SlotSets.poolOf(set)));
@@ -483,8 +474,8 @@ public final class FlowReconciler {
         SwitchOutages.onVerified(step);
     }
 
-    private static String summarize(FlowDelta delta) {
-        List<String> changes = new ArrayList<>();
+    static String summarize(FlowDelta delta) {
+List<String> changes = new ArrayList<>();
         delta.putGroups().forEach(group -> changes.add("restores " + group));
         delta.deleteGroups().forEach(group -> changes.add("removes group " + Integer.toUnsignedString(group)));
         delta.putMeters().forEach(meter -> changes.add("restores " + meter));

@@ -1,5 +1,11 @@
 package io.quorumlb.node.core.network;
 
+import io.quorumlb.node.core.network.state.LocalLinks;
+import io.quorumlb.consensus.machine.state.ClusterState;
+import java.util.Map;
+import io.quorumlb.node.core.network.state.KnownNeighbours;
+import io.quorumlb.node.core.network.state.MemberMacs;
+import io.quorumlb.node.core.network.state.NeighbourMacs;
 import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
@@ -57,19 +63,13 @@ public final class NeighbourResolution {
     }
 
     public static void tick(StepContext step) {
-        Model model = step.log().cluster().model();
-        SortedSet<NeighbourKey> additional = deleted(step);
-        step.network()
-                .view()
-                .ifPresent(view -> additional.addAll(view.hostRoutes().gateways()));
-        if (step.neighbours().coversModel(model)
-                && step.neighbours().additional().equals(additional)) {
-            step.setNeighbours(step.neighbours().at(model));
+        KnownNeighbours.Sources sources = sources(step);
+        if (step.neighbours().covers(sources)) {
+            step.setNeighbours(step.neighbours().withSources(Optional.of(sources)));
         } else {
-            SortedMap<NeighbourKey, Neighbour> required = requiredNeighbours(step);
-            additional.forEach(key -> require(step, required, key, Optional.empty()));
+            SortedMap<NeighbourKey, Neighbour> required = requiredNeighbours(step, sources);
             AddressClaims.applyStaticMacs(step, required);
-            step.setNeighbours(step.neighbours().at(model, additional, required));
+            step.setNeighbours(step.neighbours().at(sources, required));
             step.network().view().ifPresent(view -> AddressClaims.onKernelTable(step, view));
         }
         if (!step.now.reached(step.neighbours().due())
@@ -81,8 +81,43 @@ public final class NeighbourResolution {
         sendRequests(step);
     }
 
+    private static KnownNeighbours.Sources sources(StepContext step) {
+        ClusterState cluster = step.log().cluster();
+        SortedSet<NeighbourKey> additional = deleted(step);
+        step.network().view().ifPresent(view -> additional.addAll(view.hostRoutes().gateways()));
+        List<Integer> outgoing = BuiltTable.WITH_DELETED.ids(step.datapath().built()).stream()
+                .flatMap(pool -> OutgoingMembers.of(cluster, pool).stream())
+                .map(Member::id)
+                .toList();
+        return new KnownNeighbours.Sources(cluster.model(), links(step), additional, outgoing);
+    }
+
+    private static LocalLinks links(StepContext step) {
+        return LocalLinks.of(step.settings().segments(), step.network().view());
+    }
+
+    /** Returns the current MAC addresses of the members. */
+    public static MemberMacs memberMacs(StepContext step) {
+        return new MemberMacs(links(step), new NeighbourMacs(step.neighbours()));
+    }
+
+    /** Returns true if the next step would keep the table's addresses. */
+    public static boolean isSettled(StepContext step) {
+        return step.neighbours().covers(sources(step));
+    }
+
+    /** Returns a required neighbour that the table lacks or has with another static MAC address. Visits all members. */
+    public static Optional<NeighbourKey> findMissing(StepContext step) {
+        return requiredNeighbours(step, sources(step)).entrySet().stream()
+                .filter(required -> !Optional.ofNullable(step.neighbours().byKey().get(required.getKey()))
+                        .map(Neighbour::configured)
+                        .equals(Optional.of(required.getValue().configured())))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
     /** Returns the neighbours that the node sends to, with their current state. */
-    private static SortedMap<NeighbourKey, Neighbour> requiredNeighbours(StepContext step) {
+    private static SortedMap<NeighbourKey, Neighbour> requiredNeighbours(StepContext step, KnownNeighbours.Sources sources) {
         SortedMap<NeighbourKey, Neighbour> required = new TreeMap<>();
         String uplink = step.settings().uplink().interfaceName();
         step.settings()
@@ -105,7 +140,8 @@ public final class NeighbourResolution {
                 .filter(member ->
                         !member.retired() || OutgoingMembers.contains(step.log().cluster(), member))
                 .forEach(
-                        member -> key(step, member).ifPresent(key -> require(step, required, key, member.staticMac())));
+                        member -> key(sources.model(), sources.links(), member).ifPresent(key -> require(step, required, key, member.staticMac())));
+ sources.additional().forEach(key -> require(step, required, key, Optional.empty()));
         return required;
     }
 
@@ -148,24 +184,14 @@ public final class NeighbourResolution {
      * its segment, or is the member itself.
      */
     public static Optional<NeighbourKey> key(StepContext step, Member member) {
-        Model model = step.log().cluster().model();
-        IpAddress nextHop = model.nextHop(member);
-        return model.segments()
-                .find(member.segmentId())
-                .flatMap(segment ->
-                        Optional.ofNullable(step.settings().segments().get(segment.name())))
-                .filter(attachment -> localMac(step, attachment, nextHop).isEmpty())
-                .map(attachment -> new NeighbourKey(attachment.interfaceName(), nextHop));
+        return key(step.log().cluster().model(), links(step), member);
     }
 
-    /** Returns the host's MAC address if it has the address on a shared link. A host does not resolve itself. */
-    public static Optional<MacAddress> localMac(StepContext step, Attachment attachment, IpAddress address) {
-        return step.network()
-                .view()
-                .filter(_ -> attachment.shared())
-                .flatMap(view -> Optional.ofNullable(view.interfaces().get(attachment.interfaceName())))
-                .filter(link -> link.addresses().contains(address))
-                .map(InterfaceAddress::mac);
+    private static Optional<NeighbourKey> key(Model model, LocalLinks links, Member member) {
+        return model.segments()
+                .find(member.segmentId())
+                .flatMap(segment -> links.key(segment.name(), model.nextHop(member)))
+                .filter(key -> !links.hostMacs().containsKey(key));
     }
 
     /** Returns true if a member has responded to ARP or ND since the given time. Its router's responses do not count. */

@@ -1,5 +1,7 @@
 package io.quorumlb.node.core.report;
 
+import io.quorumlb.node.core.forwarding.ServedPools;
+import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.PoolGeneration;
@@ -151,7 +153,7 @@ public final class PoolReportBuilder {
         Optional<ServedPool> before = Optional.ofNullable(
                 state.datapath().serving().get(table.generation().poolId()));
         List<ServedMember> missing =
-                SwitchIntents.withoutMac(SwitchIntents.served(step, table, before, new TreeMap<>()), table);
+                ServedPools.withoutMac(ServedPools.of(state.cluster(), NeighbourResolution.memberMacs(step), table, before, new TreeMap<>()), table);
         Optional<String> unattached = missing.stream()
                 .map(ServedMember::segment)
                 .filter(segment ->

@@ -120,6 +120,14 @@ public sealed interface NodeEffect {
         }
     }
 
+    /** Rebuilds all flows outside the loop. Results in {@link NodeEvent.RebuildDiffers}, or in no event. */
+    record RebuildFlows(NodeState state) implements NodeEffect {
+        @Override
+        public String toString() {
+            return "RebuildFlows";
+        }
+    }
+
     /** Evaluates all services and nodes outside the loop. Results in {@link NodeEvent.StatusObserved}. */
     record ObserveStatus(NodeState state) implements NodeEffect {
         @Override

@@ -142,17 +142,6 @@ public record SwitchComparison(
                 basis.map(known -> known.compared(intent, part, remaining)));
     }
 
-    /** Returns the pools whose flows are verified, by ID. */
-    public SortedMap<Integer, ServedPool> verifiedPools() {
-        SortedMap<Integer, ServedPool> pools = new TreeMap<>();
-        Optional<Basis> known = basis.filter(Basis::current);
-        known.map(Basis::intent)
-                .or(() -> verified)
-                .ifPresent(intent -> intent.pools().forEach(pool -> pools.put(pool.id(), pool)));
-        pools.keySet().removeAll(suspects());
-        return pools;
-    }
-
     /** Returns a pool if its flows are verified. */
     public Optional<ServedPool> verifiedPool(int id) {
         if (!suspects().contains(id)) {

@@ -25,6 +25,7 @@ import java.util.SortedSet;
  * @param phase the call in flight
  * @param dump the last flow dump
  * @param readAgainAt the time of an extra dump ahead of the next audit, if one is needed
+ * @param rebuiltAt the start of the last comparison with a full rebuild
  * @param built the slot tables by pool
  * @param serving the newest installable generation of each pool
  * @param parts the reusable parts of the desired state
@@ -44,7 +45,7 @@ import java.util.SortedSet;
 public record SwitchState(
         Phase phase,
         FlowDumpState dump,
-        Optional<MonotonicTime> readAgainAt,
+        Optional<MonotonicTime> readAgainAt, MonotonicTime rebuiltAt,
         IdMap<BuiltTable> built,
         IdMap<ServedPool> serving,
         IntentParts parts,
@@ -60,44 +61,6 @@ public record SwitchState(
         SourceNatState sourceNat,
         LeaseState lease)
         implements SwitchStateBuilder.With {
-    /**
-     * All inputs of the desired and the observed switch state.
-     *
-     * @param cluster the committed state
-     * @param neighbours the version of the neighbour table
-     * @param network the kernel's interfaces
-     * @param dump the version of the flow dump
-     * @param filling true while the connection table is being filled
-     * @param deadReceivers the nodes that get no copies of connections
-     * @param awaitingGrant the converted pools that wait for the lease gate
-     */
-    public record ReconcileInputs(
-            ClusterState cluster,
-            long neighbours,
-            Optional<NetworkView> network,
-            long dump,
-            boolean filling,
-            SortedSet<NodeId> deadReceivers,
-            SortedSet<Integer> awaitingGrant) {
-        /** Returns true if the desired state is the same as with the earlier inputs. */
-        public boolean differsOnlyInDump(ReconcileInputs earlier) {
-            return earlier.equals(new ReconcileInputs(
-                    cluster, neighbours, network, earlier.dump, filling, deadReceivers, awaitingGrant));
-        }
-
-        /** Returns the pools that may be served differently than with the earlier inputs; empty if any pool may be. */
-        public Optional<SortedSet<Integer>> changedPools(ReconcileInputs earlier) {
-            if (neighbours != earlier.neighbours
-                    || !awaitingGrant.equals(earlier.awaitingGrant)
-                    || !cluster.model()
-                            .segments()
-                            .equals(earlier.cluster.model().segments())) {
-                return Optional.empty();
-            }
-            return Optional.of(cluster.poolsChangedSince(earlier.cluster));
-        }
-    }
-
     /** At most one call to the switch is in flight. */
     public enum Phase {
         IDLE,
@@ -112,8 +75,7 @@ public record SwitchState(
     public static SwitchState initial(MonotonicTime now) {
         return new SwitchState(
                 Phase.IDLE,
-                FlowDumpState.untried(now),
-                Optional.empty(),
+                FlowDumpState.untried(now), Optional.empty(), now,
                 IdMap.empty(),
                 IdMap.empty(),
                 IntentParts.NONE,
@@ -220,6 +182,11 @@ public record SwitchState(
     /** Discards the comparison. A call in flight continues. */
     public SwitchState invalidated() {
         return withComparison(SwitchComparison.none()).withoutRevision();
+    }
+
+    /** Makes the next reconciliation compute every pool and listener again. Slot tables stay: their digests verify them. */
+    public SwitchState withoutCaches() {
+        return with().parts(IntentParts.NONE).reconciledInputs(Optional.empty()).quarantine(quarantine.withExamined(Optional.empty())).build();
     }
 
     public SwitchState unverified() {

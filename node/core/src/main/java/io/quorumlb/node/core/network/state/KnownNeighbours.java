@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.network.state;
 
+import java.util.List;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
@@ -17,8 +18,7 @@ import java.util.TreeSet;
  * The neighbours to which this node sends directly: the members in its segments and its next hops. Packets from other
  * hosts never add an entry.
  *
- * @param model the configuration from which the addresses were taken; empty before the first
- * @param additional the addresses of deleted members that still have connections, and the gateways of the host's routes
+ * @param sources the inputs from which the addresses were taken; empty before the first
  * @param byKey the state of each neighbour
  * @param requestBudget the rate limit for ARP and ND requests
  * @param nextScan the earliest time of the next scan
@@ -28,8 +28,7 @@ import java.util.TreeSet;
  */
 @RecordBuilder
 public record KnownNeighbours(
-        Optional<Model> model,
-        SortedSet<NeighbourKey> additional,
+        Optional<Sources> sources,
         SortedMap<NeighbourKey, Neighbour> byKey,
         TokenBucket requestBudget,
         MonotonicTime nextScan,
@@ -37,14 +36,21 @@ public record KnownNeighbours(
         long changes,
         long version)
         implements KnownNeighboursBuilder.With {
+    /**
+     * The inputs that decide which neighbours a node needs.
+     *
+     * @param additional the addresses of deleted members that still have connections, and the gateways of the host's routes
+     * @param outgoing the IDs of the deleted members that serve until their replacements do
+     */
+    public record Sources(Model model, LocalLinks links, SortedSet<NeighbourKey> additional, List<Integer> outgoing) {}
+
     public KnownNeighbours {
-        additional = Collections.unmodifiableSortedSet(additional);
         byKey = Collections.unmodifiableSortedMap(byKey);
     }
 
     public static KnownNeighbours none(MonotonicTime now) {
         return new KnownNeighbours(
-                Optional.empty(), new TreeSet<>(), new TreeMap<>(), new TokenBucket(now), now, now, 0, 0);
+                Optional.empty(), new TreeMap<>(), new TokenBucket(now), now, now, 0, 0);
     }
 
     /** Returns the MAC address to use for an address. */
@@ -53,27 +59,17 @@ public record KnownNeighbours(
                 .flatMap(Neighbour::mac);
     }
 
-    /** Returns a table with exactly these neighbours, taken from a configuration and the additional addresses. */
-    public KnownNeighbours at(
-            Model other, SortedSet<NeighbourKey> nowAdditional, SortedMap<NeighbourKey, Neighbour> others) {
-        return with().model(Optional.of(other))
-                .additional(nowAdditional)
-                .byKey(others)
-                .due(nextScan)
-                .version(version + 1)
-                .build();
+    /** Returns a table with exactly these neighbours. */
+    public KnownNeighbours at(Sources from, SortedMap<NeighbourKey, Neighbour> others) {
+        return with().sources(Optional.of(from)).byKey(others).due(nextScan).version(version + 1).build();
     }
 
-    /** Returns this table for a configuration that needs the same neighbours. */
-    public KnownNeighbours at(Model other) {
-        return withModel(Optional.of(other));
-    }
-
-    /** Returns true if the configuration needs exactly the neighbours in this table. */
-    public boolean coversModel(Model other) {
-        return model.filter(known -> known.segments().equals(other.segments())
-                        && other.members().changedSince(known.members()).stream()
-                                .allMatch(id -> location(known, id).equals(location(other, id))))
+    /** Returns true if the sources need exactly the neighbours in this table. */
+    public boolean covers(Sources other) {
+        return sources.filter(known -> known.equals(new Sources(known.model, other.links, other.additional, other.outgoing))
+                        && known.model.segments().equals(other.model.segments())
+                        && other.model.members().changedSince(known.model.members()).stream()
+                                .allMatch(id -> location(known.model, id).equals(location(other.model, id))))
                 .isPresent();
     }
 
