@@ -64,6 +64,7 @@ declare namespace Api {
     wanted: number;
     nodes: number;
     reasons: string[];
+    notes: string[];
     sinceMillis: string;
     forwarding: string;
     vipOwned: boolean;

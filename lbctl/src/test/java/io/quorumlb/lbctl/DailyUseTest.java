@@ -11,13 +11,17 @@ import io.quorumlb.proto.v1.ListClientConnectionsRequest;
 import io.quorumlb.proto.v1.ListClientConnectionsResponse;
 import io.quorumlb.proto.v1.ListListenersResponse;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs everyday changes against an {@code lbnode dev} cluster, whose service web-http has the pool web. */
@@ -73,6 +77,9 @@ class DailyUseTest {
         cluster.runUntil(
                 "status out",
                 status -> status.status() == 0 && status.out().contains("out: 1 drained: a\nout: 1 held down: b\n"));
+        ok("service show out").prints("1 drained: a");
+        String json = ok("service show out -o json").out().replaceAll("\\s", "");
+        assertTrue(json.contains("\"notes\":[\"1drained:a\"") && !json.contains("\"reasons\":[\""), json);
     }
 
     @Test
@@ -80,6 +87,58 @@ class DailyUseTest {
         ok("service create team 203.0.113.3:80 a=10.20.0.121 --label team=pay --label rack=1");
         ok("member add team/b 10.20.0.122 --label rack=2");
         assertTrue(ok("member list -l team=pay,rack=2 -o wide").out().contains("10.20.0.122"));
+        assertFalse(ok("member list -l rack=1 -o wide").out().contains("10.20.0.122"));
+        ok("member drain -l team=pay,rack=2").prints("team/b");
+    }
+
+    @Test
+    void inheritedLabelsDeleteNoMember(@TempDir Path directory) throws IOException {
+        ok("service create kept 203.0.113.21:80 a=10.20.0.171 --label team=kept");
+        Path manifest = Files.writeString(
+                directory.resolve("kept.yaml"),
+                ok("export --minimal -l team=kept").out());
+        ok("member create kept/extra 10.20.0.172");
+        ok("member create kept/owned 10.20.0.173 --label team=kept");
+
+        ok("apply --prune -l team=kept --wait none -f " + manifest);
+
+        String members = ok("member list -l team=kept").out();
+        assertTrue(members.contains("extra") && !members.contains("owned"), members);
+        cluster.run("member drain -l team=kept --host 10.20.0.172 --deadline 1h --then delete")
+                .endsWith(ExitCode.FAILURE)
+                .prints("no member matches");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "k.8443, 203.0.113.23, tcp, 8443",
+        "k.2, 203.0.113.22, tcp, 81",
+        "k-udp, 203.0.113.23, udp, 80",
+        "k-udp, 203.0.113.22, udp, 53"
+    })
+    void serviceCommandsLeaveAListenerThatOnlyHasASimilarName(String name, String vip, String protocol, int port) {
+        ok("service create k 203.0.113.22:80 10.20.0.174 --wait committed");
+        ok("listener create %s %s --pool k --protocol %s --port %d".formatted(name, vip, protocol, port));
+
+        ok("service set k --vip 203.0.113.24");
+        ok("listener show " + name).prints(vip);
+        ok("service set k --vip 203.0.113.22");
+        ok("service delete k").prints("pool k and its members stay, in use by listener " + name);
+
+        ok("service delete " + name).prints("delete pool k");
+    }
+
+    @Test
+    void applyDoesNotTakeOverAListenerOnAnotherVip(@TempDir Path directory) throws IOException {
+        ok("service create two 203.0.113.25:80 10.20.0.175:80 --wait committed");
+        ok("listener create two.8443 203.0.113.26 --pool two --protocol tcp --port 8443");
+
+        ok("apply -f "
+                + Files.writeString(
+                        directory.resolve("two.yaml"),
+                        "services: [{name: two, vip: '203.0.113.25:8443', members: ['10.20.0.175:80']}]"));
+
+        ok("listener show two.8443").prints("203.0.113.26");
     }
 
     @ParameterizedTest

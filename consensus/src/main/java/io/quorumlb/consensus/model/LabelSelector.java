@@ -2,6 +2,7 @@ package io.quorumlb.consensus.model;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
@@ -89,6 +90,11 @@ public record LabelSelector(List<Term> terms) {
 
     /** Returns true if the labels match every term. */
     public boolean matches(Labels labels) {
+        return matches(labels.values());
+    }
+
+    /** As {@link #matches(Labels)}, for any number of labels. */
+    public boolean matches(Map<String, String> labels) {
         return terms.stream().allMatch(term -> matchesTerm(term, labels));
     }
 
@@ -105,14 +111,12 @@ public record LabelSelector(List<Term> terms) {
                 .collect(Collectors.joining(","));
     }
 
-    private static boolean matchesTerm(Term term, Labels labels) {
+    private static boolean matchesTerm(Term term, Map<String, String> labels) {
         return switch (term) {
-            case Term.Equal(String key, String value) ->
-                Objects.equals(labels.values().get(key), value);
-            case Term.Unequal(String key, String value) ->
-                !Objects.equals(labels.values().get(key), value);
-            case Term.Present(String key) -> labels.values().containsKey(key);
-            case Term.Absent(String key) -> !labels.values().containsKey(key);
+            case Term.Equal(String key, String value) -> Objects.equals(labels.get(key), value);
+            case Term.Unequal(String key, String value) -> !Objects.equals(labels.get(key), value);
+            case Term.Present(String key) -> labels.containsKey(key);
+            case Term.Absent(String key) -> !labels.containsKey(key);
         };
     }
 }

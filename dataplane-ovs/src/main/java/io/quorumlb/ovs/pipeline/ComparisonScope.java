@@ -1,17 +1,17 @@
 package io.quorumlb.ovs.pipeline;
 
-import java.util.TreeMap;
-import io.quorumlb.ovs.pipeline.intent.SourceFilters;
-import java.util.SortedMap;
-import java.util.List;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.FlowPatch;
 import io.quorumlb.ovs.flow.FlowSet;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
+import io.quorumlb.ovs.pipeline.intent.SourceFilters;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -85,8 +85,14 @@ public record ComparisonScope(SortedSet<Integer> pools, Optional<FlowPatch> patc
     private static SwitchIntent environment(SwitchIntent intent) {
         SortedMap<String, SegmentPort> segments = new TreeMap<>(intent.segments());
         segments.replaceAll((_, segment) -> withoutVips(segment));
-        return intent.with().segments(segments).listeners(List.of()).pools(List.of()).filters(SourceFilters.NONE)
-                .fragments(Collections.emptySortedSet()).probes(Optional.empty()).build();
+        return intent.with()
+                .segments(segments)
+                .listeners(List.of())
+                .pools(List.of())
+                .filters(SourceFilters.NONE)
+                .fragments(Collections.emptySortedSet())
+                .probes(Optional.empty())
+                .build();
     }
 
     private static SegmentPort withoutVips(SegmentPort segment) {

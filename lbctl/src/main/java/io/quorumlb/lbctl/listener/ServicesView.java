@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Shows one row per service, then the reasons for any degradation, then the convergence verdict. */
 public final class ServicesView implements View<ListServicesResponse> {
@@ -86,11 +87,16 @@ public final class ServicesView implements View<ListServicesResponse> {
         return natOverBgp ? table.wideOnly("FORWARDING", "OWNER") : table.wideOnly("NODES", "SINCE");
     }
 
+    /** Returns the lines that explain a service's status. */
+    public static Stream<String> reasonsAndNotes(ServiceStatus service) {
+        return Stream.concat(service.getReasonsList().stream(), service.getNotesList().stream());
+    }
+
     /** Prints each reason once, because a failed member affects every listener of its pool. */
     private static void showReasons(ListServicesResponse response, Page page) {
         Map<String, List<ServiceStatus>> byReason = new LinkedHashMap<>();
         response.getServicesList()
-                .forEach(service -> service.getReasonsList()
+                .forEach(service -> reasonsAndNotes(service)
                         .forEach(reason -> byReason.computeIfAbsent(reason, _ -> new ArrayList<>())
                                 .add(service)));
         if (!byReason.isEmpty()) {

@@ -19,11 +19,8 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.CreateMemberRequest;
 import io.quorumlb.proto.v1.CreateMemberResponse;
-import io.quorumlb.proto.v1.ListPoolsRequest;
 import io.quorumlb.proto.v1.Member;
-import io.quorumlb.proto.v1.Pool;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,7 +29,7 @@ import picocli.CommandLine.Parameters;
 
 /** Creates a member. */
 @Command(
-        description = "Add a member to a pool. It inherits the pool's labels, unless --label overrides them.",
+        description = "Add a member to a pool. Member commands also select it by the pool's labels.",
         footer = {
             "# Add a member and wait until it receives traffic",
             "lbctl member create web/be5 10.20.0.6:8080 --wait serving"
@@ -101,7 +98,6 @@ public final class MemberCreate implements WriteCommand {
         MemberPath path = path();
         String pool = path.pool();
         String name = path.member();
-        Map<String, String> ownLabels = labels.labels();
         String address = withPort(second.orElse(first), pool, session);
         Member.Builder member = Member.newBuilder()
                 .setName(name)
@@ -111,8 +107,7 @@ public final class MemberCreate implements WriteCommand {
                 .setStaticMac(mac)
                 .setPriority(priority)
                 .setAdmin(AdminState.ADMIN_STATE_ENABLED)
-                .putAllLabels(poolLabels(pool, session))
-                .putAllLabels(ownLabels);
+                .putAllLabels(labels.labels());
         weight.ifPresent(member::setWeight);
         maxConnections.ifPresent(member::setMaxConnections);
         var request = CreateMemberRequest.newBuilder().setMember(member).build();
@@ -177,14 +172,5 @@ public final class MemberCreate implements WriteCommand {
     private static String findSegment(Session session, String address) {
         IpAddress member = HostPort.parse("ADDRESS:PORT", address).address();
         return SegmentFinder.read(session).find(member, Optional.empty());
-    }
-
-    /** A service's labels are on all its objects, so that a selector finds the whole service. */
-    private static Map<String, String> poolLabels(String pool, Session session) {
-        var request = ListPoolsRequest.newBuilder().setName(pool).build();
-        return session.query(stub -> stub.listPools(request)).getPoolsList().stream()
-                .findFirst()
-                .map(Pool::getLabelsMap)
-                .orElse(Map.of());
     }
 }

@@ -64,7 +64,7 @@ public final class ServiceShow implements SessionCommand {
                 Cell.of("service %s is ".formatted(name)),
                 state,
                 Cell.of(": %d of %d members".formatted(service.getServing(), service.getWanted())));
-        service.getReasonsList().forEach(reason -> page.line(new Cell("  " + reason, state.tone())));
+        ServicesView.reasonsAndNotes(service).forEach(reason -> page.line(new Cell("  " + reason, state.tone())));
         page.line("address: %s, %s"
                 .formatted(
                         response.getServicesList().stream()

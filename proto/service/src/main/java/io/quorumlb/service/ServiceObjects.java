@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * Finds the existing objects of a service. The service NAME is the pool NAME, its members, and its listeners named NAME,
- * NAME-udp, NAME.PORT or NAME.PORT-udp.
+ * NAME-udp, NAME.PORT or NAME.PORT-udp. Users may have given such names to other listeners, so the VIP, port and
+ * protocol must fit too.
  */
 public final class ServiceObjects {
     static final String UDP_SUFFIX = "-udp";
@@ -37,15 +38,43 @@ public final class ServiceObjects {
                 .filter(listener ->
                         listener.getName().equals(name) && !listener.getPool().equals(name))
                 .findFirst();
-        return all.stream()
-                .filter(listener -> single.map(first -> first.equals(listener) || isTwin(first, listener))
-                        .orElseGet(() -> belongsTo(listener, name)))
+        List<Listener> named = onServiceVip(
+                all.stream().filter(listener -> belongsTo(listener, name)).toList());
+        return single.map(first -> all.stream().filter(listener -> first.equals(listener) || isTwin(first, listener)))
+                .orElseGet(() -> named.stream().filter(listener -> fitsName(listener, named)))
                 .sorted(Comparator.comparingInt(Listener::getPort).thenComparingInt(Listener::getProtocolValue))
                 .toList();
     }
 
     private static boolean belongsTo(Listener listener, String service) {
         return listener.getPool().equals(service) && ServiceNames.isListenerOf(listener.getName(), service);
+    }
+
+    /** Returns the listeners on the VIP of the listener NAME; all if there is none. */
+    private static List<Listener> onServiceVip(List<Listener> named) {
+        Optional<String> vip = named.stream()
+                .filter(listener -> listener.getName().equals(listener.getPool()))
+                .map(Listener::getVip)
+                .findFirst();
+        return named.stream()
+                .filter(listener -> vip.stream().allMatch(listener.getVip()::equals))
+                .toList();
+    }
+
+    /** Returns true if a listener has the port in its name, and one named -udp is the twin of a TCP listener. */
+    private static boolean fitsName(Listener listener, List<Listener> named) {
+        String suffix = listener.getName().substring(listener.getPool().length());
+        if (!suffix.equals(UDP_SUFFIX)) {
+            return suffix.isEmpty()
+                    || suffix.equals(suffix(listener))
+                    || suffix.equals(ServiceNames.PORT_SEPARATOR + ServicePort.of(listener));
+        }
+        List<Integer> tcpPorts = named.stream()
+                .filter(other -> other.getProtocol() == Protocol.PROTOCOL_TCP)
+                .map(Listener::getPort)
+                .toList();
+        return listener.getProtocol() == Protocol.PROTOCOL_UDP
+                && (tcpPorts.isEmpty() || tcpPorts.contains(listener.getPort()));
     }
 
     private static boolean isTwin(Listener tcp, Listener udp) {
@@ -86,7 +115,7 @@ public final class ServiceObjects {
                 .filter(listener ->
                         services.contains(listener.getPool()) && belongsTo(listener.build(), listener.getPool()))
                 .collect(Collectors.groupingBy(Listener.Builder::getPool));
-        listeners.forEach((service, own) -> keepNames(own, existing.getOrDefault(service, List.of())));
+        listeners.forEach((service, own) -> keepNames(own, onServiceVip(existing.getOrDefault(service, List.of()))));
 
         Set<String> portless = Set.copyOf(defaults.getPortlessMembersList());
         Map<String, Integer> ports = current.getMembersList().stream()

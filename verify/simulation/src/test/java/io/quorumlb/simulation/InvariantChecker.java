@@ -37,7 +37,7 @@ final class InvariantChecker {
     private final LeaseChecks leases = new LeaseChecks();
     private final RevisionChecks revisions;
     private final RebuildChecks rebuilds;
-private final GatewayChecks gateways;
+    private final GatewayChecks gateways;
     private final VerdictChecks verdicts;
     private final RetentionChecks retention;
     private final UpgradeChecks upgrades = new UpgradeChecks();
@@ -53,7 +53,7 @@ private final GatewayChecks gateways;
         this.routes = new RouteChecks(world);
         this.revisions = new RevisionChecks(world, canon);
         this.rebuilds = new RebuildChecks(world);
-this.vips = new VipChecks(world);
+        this.vips = new VipChecks(world);
         this.load = new LoadChecks(world);
         this.gateways = new GatewayChecks(canon);
         this.verdicts = new VerdictChecks(world, book);
@@ -246,7 +246,7 @@ this.vips = new VipChecks(world);
         }
         if (mayClaim || events.stream().anyMatch(InvariantChecker::changesReport)) {
             revisions.stepped(node);
-rebuilds.stepped(node);
+            rebuilds.stepped(node);
         }
     }
 

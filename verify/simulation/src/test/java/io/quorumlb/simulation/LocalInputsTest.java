@@ -1,20 +1,22 @@
 package io.quorumlb.simulation;
 
-import org.junit.jupiter.params.provider.EnumSource;
-import io.quorumlb.node.core.state.StepContext;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Tag;
-import java.util.List;
-import io.quorumlb.node.core.state.NodeState;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import java.util.stream.Stream;
+
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.DatapathType;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A change of each local input reaches the flows, which then equal a full rebuild. */
 @Tag("slow")
 @Tag("simulation")
 class LocalInputsTest {
-    private static final List<NodeState> NODES = Stream.of(WorldSettings.withNodeMembers(1, 3), WorldSettings.measured(3, 3))
+    private static final List<NodeState> NODES = Stream.of(
+                    WorldSettings.withNodeMembers(1, 3), WorldSettings.measured(3, 3))
             .map(settings -> Simulation.converged(settings).nodes().getFirst().state())
             .toList();
 

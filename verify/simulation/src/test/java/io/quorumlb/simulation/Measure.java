@@ -21,8 +21,9 @@ enum Measure {
     /** Proposed changes of a member's eligibility, each compared with the real probe results. */
     VERDICTS("verdicts"),
     GENERATIONS("generations"),
-REBUILDS("full rebuilds"),
-INPUT_CHANGES("local changes that altered flows"),
+    REBUILDS("full rebuilds"),
+    FORKS("copies of nodes"),
+    INPUT_CHANGES("local changes that altered flows"),
     /** Commits that moved gateway addresses away from their node. */
     FAILOVERS("failovers"),
     WRITES("acknowledged writes"),

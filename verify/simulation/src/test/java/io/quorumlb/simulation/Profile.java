@@ -49,7 +49,9 @@ enum Profile {
                         new PerRun(Measure.CONNECTIONS, 120),
                         new PerRun(Measure.THROUGH_FAULT, 50),
                         new PerRun(Measure.OUTLIVED_SLOT, 20),
-                        new PerRun(Measure.GENERATIONS, 5), new PerRun(Measure.REBUILDS, 20), new PerRun(Measure.INPUT_CHANGES, 1),
+                        new PerRun(Measure.GENERATIONS, 5),
+                        new PerRun(Measure.REBUILDS, 20),
+                        new PerRun(Measure.INPUT_CHANGES, 1),
                         new PerRun(Measure.WRITES, 15),
                         new PerRun(Measure.FAILOVERS, 0.5));
             case PRIMARY ->

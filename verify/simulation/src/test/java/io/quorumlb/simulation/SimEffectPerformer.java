@@ -140,7 +140,7 @@ final class SimEffectPerformer {
             case NodeEffect.SendWebhook send -> world.webhooks.send(send, answer());
             case NodeEffect.ObserveStatus(var state) -> later(Duration.ofMillis(5), StatusEvents.observe(state));
             case NodeEffect.RebuildFlows(var state) -> RebuildChecks.require(state, "its audit");
-case NodeEffect.PullTable pull -> new SimTableTransfer(world, node, dice, pull).start();
+            case NodeEffect.PullTable pull -> new SimTableTransfer(world, node, dice, pull).start();
             case NodeEffect.ResolveName query -> {
                 Consumer<NodeEvent> result = answer();
                 world.scheduler.after(

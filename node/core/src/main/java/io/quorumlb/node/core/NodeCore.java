@@ -1,6 +1,5 @@
 package io.quorumlb.node.core;
 
-import io.quorumlb.node.core.install.RebuildAudit;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.node.core.discovery.DnsDiscovery;
@@ -13,6 +12,7 @@ import io.quorumlb.node.core.install.FlowReconciler;
 import io.quorumlb.node.core.install.FlowRepair;
 import io.quorumlb.node.core.install.HashFingerprint;
 import io.quorumlb.node.core.install.PrimaryLease;
+import io.quorumlb.node.core.install.RebuildAudit;
 import io.quorumlb.node.core.install.SwitchConfigCheck;
 import io.quorumlb.node.core.install.TableTransfers;
 import io.quorumlb.node.core.install.TrafficCounters;
@@ -157,7 +157,7 @@ public final class NodeCore {
                 HashFingerprint.invalidate(step);
             }
             case NodeEvent.RebuildDiffers(String difference) -> RebuildAudit.onDifference(step, difference);
-case NodeEvent.FlowsModified _ -> FlowRepair.onFlowsModified(step);
+            case NodeEvent.FlowsModified _ -> FlowRepair.onFlowsModified(step);
             case NodeEvent.SwitchLost(String reason) -> {
                 FlowReconciler.onConnectionLost(step, reason);
                 PrimaryLease.onSwitchUnknown(step);

@@ -225,7 +225,7 @@ class LoadBalancingClusterTest {
         assertEquals(0, slots(2));
         assertTrue(cluster.log.state().membersWithConnections(WEB).contains(2));
         assertEquals(ServiceHealth.State.SERVING, service().state());
-        assertEquals(List.of("full: be2"), service().reasons());
+        assertEquals(List.of("full: be2"), service().notes());
 
         count(500, 46, 0, 0);
         assertNoGeneration();
@@ -242,7 +242,7 @@ class LoadBalancingClusterTest {
         assertEquals(ServiceHealth.State.SERVING, service().state());
         assertEquals(
                 List.of("all members are full: new connections exceed their limits"),
-                service().reasons());
+                service().notes());
     }
 
     @Test

@@ -1,8 +1,7 @@
 package io.quorumlb.node.core;
 
-import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.node.core.install.RebuildAudit;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.webhook.DeliveryResult;
 import io.quorumlb.consensus.wire.StateDigest;
@@ -12,6 +11,7 @@ import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
+import io.quorumlb.node.core.install.RebuildAudit;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.network.state.SharedLinkView;
@@ -24,6 +24,7 @@ import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.Step;
+import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.core.webhook.StatusEvents;
 import io.quorumlb.ovs.packet.NeighbourRequest;
@@ -156,11 +157,14 @@ public final class NodeDriver {
     }
 
     /** Alters the state, as a bug would. */
-void corrupt(Consumer<StepContext> bug) {
-var step = new StepContext(state, state.steppedAt()); bug.accept(step); state = step.state(); expectsDefects = true;
-}
+    void corrupt(Consumer<StepContext> bug) {
+        var step = new StepContext(state, state.steppedAt());
+        bug.accept(step);
+        state = step.state();
+        expectsDefects = true;
+    }
 
-public void deliver(NodeEvent event) {
+    public void deliver(NodeEvent event) {
         inbox.add(event);
     }
 
@@ -248,11 +252,12 @@ public void deliver(NodeEvent event) {
                 deliver(new NodeEvent.StateDigestComputed(new CommittedDigest(index, StateDigest.of(committed))));
             case NodeEffect.SendWebhook send -> receiver.apply(send).ifPresent(this::deliver);
             case NodeEffect.ObserveStatus(var observed) -> deliver(StatusEvents.observe(observed));
-            case NodeEffect.RebuildFlows(var audited) -> RebuildAudit.compare(audited).ifPresent(difference -> {
-assertTrue(expectsDefects, difference::toString);
-deliver(difference);
-});
-case NodeEffect.PullTable pull -> deliver(transfers.apply(pull));
+            case NodeEffect.RebuildFlows(var audited) ->
+                RebuildAudit.compare(audited).ifPresent(difference -> {
+                    assertTrue(expectsDefects, difference::toString);
+                    deliver(difference);
+                });
+            case NodeEffect.PullTable pull -> deliver(transfers.apply(pull));
             case NodeEffect.TakeFingerprint(long number, var _, var _) ->
                 deliver(new NodeEvent.FingerprintTaken(number, ovs.fingerprint));
             case NodeEffect.SendFrames _, NodeEffect.ResolveName _, NodeEffect.ConnectNodes _ -> {

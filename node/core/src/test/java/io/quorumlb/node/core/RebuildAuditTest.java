@@ -1,20 +1,23 @@
 package io.quorumlb.node.core;
 
-import java.util.TreeMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import java.util.Optional;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import org.junit.jupiter.api.Test;
+
 import io.quorumlb.node.core.install.state.SwitchState;
-import java.time.Duration;
 import io.quorumlb.node.core.report.state.InstallState;
-import java.util.function.UnaryOperator;
+import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
-import io.quorumlb.node.core.state.NodeEffect;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** The periodic full rebuild repairs an outdated cache, and otherwise changes nothing. */
+@Tag("slow")
 class RebuildAuditTest {
     private static final Duration LIMIT = Duration.ofSeconds(40);
 
@@ -40,9 +43,17 @@ class RebuildAuditTest {
     void outdatedPoolIsRepaired() {
         assertRepairs(state -> {
             ServedPool pool = state.serving().firstEntry().getValue();
-            return state.withServing(state.serving().with(pool.id(), pool.with(pool.members().stream()
-                    .map(member -> new ServedMember(member.id(), member.address(), member.port(), member.segment(), Optional.of(ClusterFixture.ROUTER_MAC)))
-                    .toList())));
+            return state.withServing(state.serving()
+                    .with(
+                            pool.id(),
+                            pool.with(pool.members().stream()
+                                    .map(member -> new ServedMember(
+                                            member.id(),
+                                            member.address(),
+                                            member.port(),
+                                            member.segment(),
+                                            Optional.of(ClusterFixture.ROUTER_MAC)))
+                                    .toList())));
         });
     }
 

@@ -65,16 +65,15 @@ class ServiceHealthEvaluatorTest {
     @Test
     void memberThatARunHasDrainedIsNotedWithoutDegradingTheService() {
         step(new RunAction.Claim("ci", ""));
-        assertEquals(List.of(), web().reasons());
+        assertEquals(List.of(), web().notes());
 
         step(new RunAction.Drain(1));
         assertEquals(
-                List.of("be1 has its turn in run a; see 'lbctl member list web'", "1 drained: be1"), web().reasons());
+                List.of("be1 has its turn in run a; see 'lbctl member list web'", "1 drained: be1"), web().notes());
 
         step(new RunAction.Stop());
         assertEquals(
-                List.of("be1 was left drained by run a; see 'lbctl member list web'", "1 drained: be1"),
-                web().reasons());
+                List.of("be1 was left drained by run a; see 'lbctl member list web'", "1 drained: be1"), web().notes());
         assertEquals(State.SERVING, web().state());
     }
 
@@ -92,7 +91,7 @@ class ServiceHealthEvaluatorTest {
         settle();
         assertEquals(State.SERVING, web().state());
         assertEquals(List.of(3, 3), List.of(web().serving(), web().desired()));
-        assertEquals(List.of("3 healthy expected; not serving: be1"), web().reasons());
+        assertEquals(List.of("3 healthy expected; not serving: be1"), web().notes());
 
         cluster.answers(2, false);
         settle();

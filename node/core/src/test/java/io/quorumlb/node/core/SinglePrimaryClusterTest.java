@@ -123,7 +123,7 @@ class SinglePrimaryClusterTest {
         convert();
         assertEquals(3, lease(N2).granted().grants().size(), "one grant per listener");
         assertEquals(ServiceHealth.State.SERVING, service().state());
-        assertEquals(List.of("primary: app1"), service().reasons());
+        assertEquals(List.of("primary: app1"), service().notes());
         assertTrue(sim.node(N2).state().schedule().idle(), "renewals leave a node idle");
 
         sim.log.operator(new Command.UpdatePool("app", PoolFields.SINGLE_PRIMARY.to(false)));

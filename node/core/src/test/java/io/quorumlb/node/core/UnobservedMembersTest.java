@@ -39,7 +39,8 @@ class UnobservedMembersTest {
         cluster.run(LONG_ENOUGH);
         String reason = "be1, be2, be3: health unknown, no fresh check results from a majority of the nodes";
         assertEquals(ServiceHealth.State.DEGRADED, service().state());
-        assertEquals(List.of(reason, "1 drained: be4"), service().reasons());
+        assertEquals(List.of(reason), service().reasons());
+        assertEquals(List.of("1 drained: be4"), service().notes());
         assertEquals(List.of("pool web: " + reason), findings());
         assertEquals(
                 3,

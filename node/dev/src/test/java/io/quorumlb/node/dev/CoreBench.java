@@ -10,6 +10,7 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.MemberCommands;
+import io.quorumlb.node.core.install.RebuildAudit;
 import io.quorumlb.node.core.query.GenerationVerifications;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -121,6 +122,12 @@ public final class CoreBench {
         System.out.printf(
                 "  write at 50/s     %s, %d generations for %d writes%n",
                 perWrite(steady, idle, 4 * WRITES), steady.generations(), 4 * WRITES);
+        Cost rebuild = measure("rebuild", () -> nodes.values().forEach(this::rebuild));
+        System.out.printf(
+                "  full rebuild      %8.2f ms CPU %8.0f kB outside the loop, %d flows%n",
+                rebuild.cpuMillis(),
+                rebuild.kilobytes(),
+                leader().state.datapath().snapshot().orElseThrow().own().size());
         ManagementFactory.getMemoryMXBean().gc();
         System.out.printf(
                 "  live heap         %8d MB for all nodes and their simulated switches%n",
@@ -128,6 +135,12 @@ public final class CoreBench {
         if (!leader().state.defectsInEffect().isEmpty()) {
             throw new IllegalStateException(leader().state.defectsInEffect().toString());
         }
+    }
+
+    private void rebuild(BenchNode node) {
+        usage.measure(() -> RebuildAudit.compare(node.state)).ifPresent(found -> {
+            throw new IllegalStateException(found.difference());
+        });
     }
 
     /** Subtracts what an idle node uses in the same time. */

@@ -8,6 +8,7 @@ import io.quorumlb.node.api.pool.Listings;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.ListQuery;
 import io.quorumlb.node.api.request.MemberCommands;
+import io.quorumlb.node.api.request.MemberLabels;
 import io.quorumlb.node.api.traffic.CurrentTraffic;
 import io.quorumlb.node.api.traffic.NodeReports;
 import io.quorumlb.node.api.traffic.TrafficCollector;
@@ -78,9 +79,12 @@ record MemberRpcs(
     private WritePlan createMember(CreateMemberRequest request) throws InterruptedException {
         Command.CreateMember given = Commands.of(request);
         boolean restricted = LinkCheck.restrictsMembers(watch.current());
-        NodeState state = restricted || given.segment().isEmpty() ? rpcs.applied() : watch.current();
-        Command.CreateMember command =
-                InferredCreates.withSegment(given, state.cluster().model());
+        NodeState state = restricted || given.segment().isEmpty() || MemberLabels.lacksTenantLabels(given.member())
+                ? rpcs.applied()
+                : watch.current();
+        Command.CreateMember command = InferredCreates.withSegment(
+                MemberLabels.withTenantLabels(given, state.cluster().model()),
+                state.cluster().model());
         return InferredCreates.member(command, state)
                 .orElseGet(() -> WarnedWrites.createMember(
                         restricted ? LinkChecks.require(state, command) : command, state.cluster()));

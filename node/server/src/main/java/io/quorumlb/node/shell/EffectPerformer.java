@@ -1,6 +1,5 @@
 package io.quorumlb.node.shell;
 
-import io.quorumlb.node.core.install.RebuildAudit;
 import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
@@ -11,6 +10,7 @@ import io.quorumlb.node.announce.Announcer;
 import io.quorumlb.node.core.health.state.ProbeAttempt;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
+import io.quorumlb.node.core.install.RebuildAudit;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.report.state.CommittedDigest;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -249,10 +249,13 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
                                 new NodeEvent.StateDigestComputed(new CommittedDigest(index, StateDigest.of(state)))));
             case NodeEffect.TakeFingerprint take -> spawn(effect, () -> takeFingerprint(take));
             case NodeEffect.SendWebhook send ->
-                spawnComputation(effect, () -> results.accept(WebhookSender.system().send(send)));
-            case NodeEffect.ObserveStatus(var state) -> spawnComputation(effect, () -> results.accept(StatusEvents.observe(state)));
-            case NodeEffect.RebuildFlows(var state) -> spawnComputation(effect, () -> RebuildAudit.compare(state).ifPresent(results));
-case NodeEffect.PullTable pull -> pullTable(pull);
+                spawnComputation(
+                        effect, () -> results.accept(WebhookSender.system().send(send)));
+            case NodeEffect.ObserveStatus(var state) ->
+                spawnComputation(effect, () -> results.accept(StatusEvents.observe(state)));
+            case NodeEffect.RebuildFlows(var state) ->
+                spawnComputation(effect, () -> RebuildAudit.compare(state).ifPresent(results));
+            case NodeEffect.PullTable pull -> pullTable(pull);
             case NodeEffect.ResolveName query ->
                 spawn(
                         effect,

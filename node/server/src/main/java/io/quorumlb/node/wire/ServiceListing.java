@@ -50,6 +50,7 @@ public final class ServiceListing {
                         .setWanted(service.desired())
                         .setNodes(service.nodes())
                         .addAllReasons(service.reasons())
+                        .addAllNotes(service.notes())
                         .setSinceMillis(service.sinceMillis())));
         return response.build();
     }

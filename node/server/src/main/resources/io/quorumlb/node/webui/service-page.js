@@ -90,7 +90,7 @@ function serviceFacts(service) {
     ['Members', `${formatInteger(serving)} of ${formatInteger(wanted)} serving${sinceMillis === '0' ? '' : ` since ${formatTime(Number(sinceMillis))}`}`],
     ['Rate limit', listener.maxNewConnectionsPerSecond > 0 && `${formatInteger(listener.maxNewConnectionsPerSecond)} new connections/s per node`],
     ['Limit per client', listener.maxNewConnectionsPerSecondPerClient > 0 && `${formatInteger(listener.maxNewConnectionsPerSecondPerClient)} new connections/s per node`],
-    ['Notes', !isTroubled(service) && service.reasons.join('; ')],
+    ['Notes', [...(isTroubled(service) ? [] : service.reasons), ...service.notes].join('; ')],
     ['Load balancer', listener.loadBalancer],
     ['Labels', labels],
   ];

@@ -12,7 +12,7 @@ export function serviceState({ state }) {
 }
 
 /**
- * Returns true if the reasons of a service are problems. Otherwise they are notes, such as the name of its primary.
+ * Returns true if the reasons of a service are problems. Those of an idle service are not.
  * @param {Api.Service} service
  */
 export function isTroubled({ state }) {

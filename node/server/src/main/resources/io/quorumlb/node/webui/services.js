@@ -71,13 +71,13 @@ function addressCell(service) {
 }
 
 /** @param {Api.ServiceMatch} match */
-function nameCell({ status: { listener, reasons }, matchingMember, matchingMemberAddress }) {
+function nameCell({ status: { listener, reasons, notes }, matchingMember, matchingMemberAddress }) {
   const href = `${pathOf('service', listener.name)}?${new URLSearchParams({ member: matchingMemberAddress })}`;
   return [
     linkTo('service', listener.name),
     ...labelsView(listener.labels),
     matchingMember && h('span', { class: 'note' }, 'member ', h('a', { href }, `${matchingMember} ${matchingMemberAddress}`)),
     // The list of problems has the reasons too, but only for a few services and not during a search.
-    note(reasons[0] ?? ''),
+    note(reasons[0] ?? notes[0] ?? ''),
   ];
 }

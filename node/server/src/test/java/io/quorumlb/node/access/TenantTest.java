@@ -284,4 +284,13 @@ class TenantTest {
                 CaException.class,
                 () -> Subject.of("t", CertificateUse.ADMIN, List.of()).confinedTo("team=a"));
     }
+
+    @Test
+    void tenantOwnsItsNewMemberAndSelectsNoGuest() {
+        write(tenant, "CreatePool", "pool {name: 'mixed' OWN}");
+        write(admin, "CreateMember", "member {pool: 'mixed' name: 'guest' segment: 'lan' address: '10.20.0.41:80'}");
+        write(tenant, "CreateMember", "member {pool: 'mixed' name: 'own' segment: 'lan' address: '10.20.0.42:80'}");
+
+        write(tenant, "ChangeMembers", "selector {pool: 'mixed' label_selector: 'team=a'} drain {}");
+    }
 }

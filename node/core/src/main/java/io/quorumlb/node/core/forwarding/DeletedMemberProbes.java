@@ -1,9 +1,9 @@
 package io.quorumlb.node.core.forwarding;
 
-import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.node.core.install.state.BuiltTable;
 import io.quorumlb.node.core.state.StepContext;

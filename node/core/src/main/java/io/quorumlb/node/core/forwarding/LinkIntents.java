@@ -1,17 +1,15 @@
 package io.quorumlb.node.core.forwarding;
 
-import io.quorumlb.node.core.install.state.ReconcileInputs;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.LeaseUpdate;
 import io.quorumlb.net.MacAddress;
-import io.quorumlb.node.core.network.AttachmentCheck;
+import io.quorumlb.node.core.install.state.ReconcileInputs;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.HostRoutes;
 import io.quorumlb.node.core.network.state.NetworkView;
-import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.ReadBack;
@@ -46,7 +44,8 @@ final class LinkIntents {
         var intents = new LinkIntents(inputs, snapshot, nextHops);
         Set<Attachment> used = new LinkedHashSet<>(List.of(inputs.settings().uplink()));
         inputs.cluster().model().segments().values().stream()
-                .flatMap(segment -> Stream.ofNullable(inputs.settings().segments().get(segment.name())))
+                .flatMap(segment ->
+                        Stream.ofNullable(inputs.settings().segments().get(segment.name())))
                 .forEach(used::add);
         return new Links(
                 inputs.settings().segments().values().stream()

@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.forwarding;
 
-import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Member;
@@ -13,6 +12,7 @@ import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
 import io.quorumlb.node.core.network.AddressRedirects;
+import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.network.NetworkPolling;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.StepContext;
@@ -70,8 +70,7 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
                 .filter(member -> !vips(step, member).isEmpty())
                 .flatMap(member -> model.segments()
                         .find(member.segmentId())
-                        .filter(segment ->
-                                mac(step, segment, member).isEmpty()))
+                        .filter(segment -> mac(step, segment, member).isEmpty()))
                 .isPresent();
     }
 
@@ -109,7 +108,8 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
         }
         List<ProbeTarget.Vip> found = new ArrayList<>();
         for (IpAddress vip : vips) {
-            Optional<IpAddress> source = VipProbePaths.source(step.settings().self(), segment, port.get(), vip.family());
+            Optional<IpAddress> source =
+                    VipProbePaths.source(step.settings().self(), segment, port.get(), vip.family());
             if (source.isEmpty() && onlyKeepsConnections(step.log().cluster(), member)) {
                 // A deleted member does not oblige its segment to keep a gateway address.
                 return Optional.of(List.of());
@@ -159,7 +159,8 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
         return Optional.empty();
     }
 
-private static Optional<MacAddress> mac(StepContext step, Segment segment, Member member) {
-return VipProbePaths.mac(NeighbourResolution.memberMacs(step), step.datapath().serving(), segment, member);
-}
+    private static Optional<MacAddress> mac(StepContext step, Segment segment, Member member) {
+        return VipProbePaths.mac(
+                NeighbourResolution.memberMacs(step), step.datapath().serving(), segment, member);
+    }
 }

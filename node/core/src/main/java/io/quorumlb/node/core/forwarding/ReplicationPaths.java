@@ -1,11 +1,11 @@
 package io.quorumlb.node.core.forwarding;
 
-import io.quorumlb.node.core.install.state.ReconcileInputs;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.Protocol;
+import io.quorumlb.node.core.install.state.ReconcileInputs;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.connection.Replication;

@@ -1,23 +1,23 @@
 package io.quorumlb.node.core.forwarding;
 
-import java.util.Optional;
-import io.quorumlb.node.core.install.state.BuiltTable;
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
-import io.quorumlb.ovs.pipeline.intent.SwitchIntent.PoolStatus;
-import io.quorumlb.net.IpAddress;
 import io.quorumlb.consensus.model.Segment;
-import io.quorumlb.net.MacAddress;
-import java.util.SortedMap;
-import java.util.stream.Stream;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.TableMember;
-import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.install.state.BuiltTable;
+import io.quorumlb.node.core.install.state.ReconcileInputs;
+import io.quorumlb.node.core.network.state.MemberMacs;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.PoolStatus;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
-import io.quorumlb.consensus.model.Member;
-import io.quorumlb.node.core.network.state.MemberMacs;
 import java.util.List;
-import io.quorumlb.node.core.install.state.ReconcileInputs;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /** Computes a pool as the switch must serve it. {@link ReconcileInputs#changedPools} compares the same inputs. */
 public final class ServedPools {
@@ -35,7 +35,9 @@ public final class ServedPools {
     }
 
     /** Returns the pool as it would be served with the built table. */
-    public static ServedPool of(ClusterState cluster, MemberMacs macs,
+    public static ServedPool of(
+            ClusterState cluster,
+            MemberMacs macs,
             BuiltTable table,
             Optional<ServedPool> before,
             SortedMap<Integer, MacAddress> installedMacs) {
@@ -44,7 +46,8 @@ public final class ServedPools {
 
         List<ServedMember> members = Stream.concat(
                         generation.members().stream()
-                                .filter(member -> !deleted.containsKey(member.id()) && !isRetired(cluster.model(), member)),
+                                .filter(member ->
+                                        !deleted.containsKey(member.id()) && !isRetired(cluster.model(), member)),
                         deleted.values().stream())
                 .map(member -> member(cluster.model(), macs, member, before, installedMacs))
                 .toList();
@@ -72,7 +75,9 @@ public final class ServedPools {
     }
 
     /** Falls back to the MAC address read from the switch until neighbour resolution provides one. */
-    private static ServedMember member(Model model, MemberMacs macs,
+    private static ServedMember member(
+            Model model,
+            MemberMacs macs,
             TableMember member,
             Optional<ServedPool> before,
             SortedMap<Integer, MacAddress> installedMacs) {
@@ -80,7 +85,10 @@ public final class ServedPools {
         Optional<Segment> located = segment(model, member);
         String segment = located.map(Segment::name).orElse("");
         // Without an attachment to the segment no flow can reach the member, even if its MAC address is known.
-        Optional<MacAddress> mac = located.filter(_ -> macs.links().attachments().containsKey(segment)).flatMap(attached -> macs.mac(attached, address).or(() -> before.flatMap(pool -> pool.members().stream()
+        Optional<MacAddress> mac = located.filter(
+                        _ -> macs.links().attachments().containsKey(segment))
+                .flatMap(attached -> macs.mac(attached, address)
+                        .or(() -> before.flatMap(pool -> pool.members().stream()
                                 .filter(known -> known.id() == member.id())
                                 .findFirst()
                                 .flatMap(ServedMember::mac)))
@@ -93,7 +101,7 @@ public final class ServedPools {
      * a router.
      */
     public static Optional<Segment> segment(Model model, TableMember member) {
-        
+
         return model.members()
                 .find(member.id())
                 .flatMap(configured -> model.segments().find(configured.segmentId()))
@@ -103,5 +111,4 @@ public final class ServedPools {
                                 segment.router(member.key().address().family()).isPresent())
                         .findFirst());
     }
-
-    }
+}

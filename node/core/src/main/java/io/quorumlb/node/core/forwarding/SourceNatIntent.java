@@ -1,12 +1,11 @@
 package io.quorumlb.node.core.forwarding;
 
-import io.quorumlb.node.core.install.state.ReconcileInputs;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.install.state.ReconcileInputs;
 import io.quorumlb.node.core.network.state.Attachment;
-import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.ReadBack;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;

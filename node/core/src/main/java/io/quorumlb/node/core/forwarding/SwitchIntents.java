@@ -1,38 +1,36 @@
 package io.quorumlb.node.core.forwarding;
 
-import io.quorumlb.node.core.state.NodeSettings;
-import io.quorumlb.node.core.install.state.SwitchComparison;
-import io.quorumlb.node.core.install.state.ReconcileInputs;
 import io.quorumlb.consensus.machine.state.ClusterState;
-import io.quorumlb.node.core.network.state.MemberMacs;
-import io.quorumlb.node.core.network.state.NeighbourMacs;
-import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.consensus.model.Affinity;
 import io.quorumlb.consensus.model.Frontends;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Listener;
-import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.SlotMappingChange.Held;
-import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.PrefixSet;
 import io.quorumlb.node.core.install.state.BuiltTable;
 import io.quorumlb.node.core.install.state.IntentParts;
+import io.quorumlb.node.core.install.state.ReconcileInputs;
+import io.quorumlb.node.core.install.state.SwitchComparison;
+import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.network.AttachmentCheck;
 import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
+import io.quorumlb.node.core.network.state.MemberMacs;
+import io.quorumlb.node.core.network.state.NeighbourMacs;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.report.state.Defect;
 import io.quorumlb.node.core.state.Containment;
+import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
@@ -42,9 +40,7 @@ import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import io.quorumlb.ovs.pipeline.intent.SourceFilters;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
-import io.quorumlb.ovs.pipeline.intent.SwitchIntent.PoolStatus;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
-import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import java.util.List;
@@ -56,7 +52,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Computes the desired switch state from the committed state and this node's network state. */
 public final class SwitchIntents {
@@ -82,7 +77,7 @@ public final class SwitchIntents {
         outdated.removeAll(scope);
         SortedSet<Integer> awaitingGrant = LeaseIntent.awaitingGrant(step.log().cluster(), step.datapath());
         MemberMacs macs = NeighbourResolution.memberMacs(step);
-for (int poolId : scope) {
+        for (int poolId : scope) {
             Optional<PoolGeneration> generation = step.log().cluster().generation(poolId);
             Pool pool = step.log().cluster().model().pools().get(poolId);
             Optional<BuiltTable> old = built.find(poolId);
@@ -99,7 +94,9 @@ for (int poolId : scope) {
                             .withDeleted(step.log().cluster());
                     Optional<ServedPool> before = Optional.ofNullable(serving.get(poolId));
                     ServedPool now = ServedPools.of(step.log().cluster(), macs, table, before, installedMacs);
-                    if (!table.asExpected() || !ServedPools.withoutMac(now, table).isEmpty() || awaitingGrant.contains(poolId)) {
+                    if (!table.asExpected()
+                            || !ServedPools.withoutMac(now, table).isEmpty()
+                            || awaitingGrant.contains(poolId)) {
                         outdated.add(poolId);
                     } else if (!before.equals(Optional.of(now))) {
                         serving = serving.with(poolId, now);
@@ -134,7 +131,13 @@ for (int poolId : scope) {
         NodeSettings settings = step.settings();
         ClusterState cluster = step.log().cluster();
         return new ReconcileInputs(
-                new ReconcileInputs.Settings(settings.self(), settings.uplink(), AttachmentCheck.nextHops(settings, cluster.model()), settings.segments(), settings.datapath(), settings.conntrackZones()),
+                new ReconcileInputs.Settings(
+                        settings.self(),
+                        settings.uplink(),
+                        AttachmentCheck.nextHops(settings, cluster.model()),
+                        settings.segments(),
+                        settings.datapath(),
+                        settings.conntrackZones()),
                 cluster,
                 new NeighbourMacs(step.neighbours()),
                 step.network().view(),
@@ -151,8 +154,15 @@ for (int poolId : scope) {
         return intent(inputs(step), snapshot, state.built(), state.serving(), state.parts(), state.comparison());
     }
 
-    private static Optional<SwitchIntent> intent(ReconcileInputs inputs, SwitchSnapshot snapshot, IdMap<BuiltTable> built, IdMap<ServedPool> serving, IntentParts parts, SwitchComparison earlier) {
-Optional<Port> uplink = port(inputs.network(), snapshot, inputs.settings().uplink());
+    private static Optional<SwitchIntent> intent(
+            ReconcileInputs inputs,
+            SwitchSnapshot snapshot,
+            IdMap<BuiltTable> built,
+            IdMap<ServedPool> serving,
+            IntentParts parts,
+            SwitchComparison earlier) {
+        Optional<Port> uplink =
+                port(inputs.network(), snapshot, inputs.settings().uplink());
         if (uplink.isEmpty()) {
             return Optional.empty();
         }
@@ -180,8 +190,7 @@ Optional<Port> uplink = port(inputs.network(), snapshot, inputs.settings().uplin
         }
         // The switch has learned these flows by itself. As part of the intent they are not repaired.
         segments.replaceAll((_, segment) -> segment.withYielded(YieldFlows.yielded(segment.vips(), snapshot)));
-        SortedMap<IpFamily, IpAddress> routers =
-                inputs.settings().routers();
+        SortedMap<IpFamily, IpAddress> routers = inputs.settings().routers();
         SortedMap<IpFamily, MacAddress> nextHops = new TreeMap<>();
         routers.forEach((family, router) -> inputs.neighbours()
                 .mac(inputs.settings().uplink().interfaceName(), router)
@@ -197,10 +206,7 @@ Optional<Port> uplink = port(inputs.network(), snapshot, inputs.settings().uplin
                 nextHops,
                 segments,
                 listeners,
-                DeletedMembers.withoutConflicts(
-                        inputs.cluster(),
-                        serving,
-                        parts.poolsWithDeleted()),
+                DeletedMembers.withoutConflicts(inputs.cluster(), serving, parts.poolsWithDeleted()),
                 new TreeSet<>(routers.values()),
                 inputs.cluster().slotFunction(),
                 inputs.settings().datapath(),
@@ -220,9 +226,7 @@ Optional<Port> uplink = port(inputs.network(), snapshot, inputs.settings().uplin
         // Only a listener in a handover depends on the served pools, and on more than the configuration.
         var inputs = moving.isEmpty()
                 ? DecisionInputs.of(model.listeners(), model.pools(), model.prefixLists())
-                : DecisionInputs.of(
-                        step.log().cluster(),
-                        step.datapath().serving());
+                : DecisionInputs.of(step.log().cluster(), step.datapath().serving());
         IntentParts parts = step.datapath().parts();
         if (!inputs.isSameAs(parts.listenerInputs())) {
             step.setIntentParts(parts.withListenerInputs(inputs)
@@ -235,7 +239,6 @@ Optional<Port> uplink = port(inputs.network(), snapshot, inputs.settings().uplin
                             .map(listener -> served(step, listener))
                             .toList()));
         }
-        
     }
 
     private static SourceFilters filters(Model model) {

@@ -1,10 +1,6 @@
 package io.quorumlb.node.core.forwarding;
 
 import io.quorumlb.consensus.model.IdMap;
-import io.quorumlb.node.core.install.state.BuiltTable;
-import io.quorumlb.node.core.install.state.ReconcileInputs;
-import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
-import io.quorumlb.node.core.network.state.MemberMacs;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Member;
@@ -17,11 +13,14 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.net.TunnelType;
+import io.quorumlb.node.core.install.state.BuiltTable;
+import io.quorumlb.node.core.install.state.ReconcileInputs;
+import io.quorumlb.node.core.network.state.MemberMacs;
 import io.quorumlb.node.core.state.NodeState;
-import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.intent.Tunnels;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,14 +34,20 @@ import java.util.TreeSet;
 public final class TunnelIntents {
     private final ReconcileInputs inputs;
     private final IdMap<BuiltTable> built;
-private final IdMap<ServedPool> serving;
-private final Model model;
+    private final IdMap<ServedPool> serving;
+    private final Model model;
     private final SortedMap<String, SegmentPort> segments;
     private final SortedMap<Integer, Tunnels.Endpoint> endpoints = new TreeMap<>();
     private final List<Tunnels.Probe> probes = new ArrayList<>();
 
-    private TunnelIntents(ReconcileInputs inputs, IdMap<BuiltTable> built, IdMap<ServedPool> serving, SortedMap<String, SegmentPort> segments) {
-        this.inputs = inputs; this.built = built; this.serving = serving;
+    private TunnelIntents(
+            ReconcileInputs inputs,
+            IdMap<BuiltTable> built,
+            IdMap<ServedPool> serving,
+            SortedMap<String, SegmentPort> segments) {
+        this.inputs = inputs;
+        this.built = built;
+        this.serving = serving;
         this.model = inputs.cluster().model();
         this.segments = segments;
     }
@@ -100,7 +105,11 @@ private final Model model;
 
     /** Returns all desired tunnels; empty if there are none, or the switch has no probe port. */
     static Optional<Tunnels> desired(
-            ReconcileInputs inputs, IdMap<BuiltTable> built, IdMap<ServedPool> serving, SwitchSnapshot snapshot, SortedMap<String, SegmentPort> segments) {
+            ReconcileInputs inputs,
+            IdMap<BuiltTable> built,
+            IdMap<ServedPool> serving,
+            SwitchSnapshot snapshot,
+            SortedMap<String, SegmentPort> segments) {
         SortedSet<TunnelType> types = requiredTypes(inputs.cluster().model());
         SwitchPort host = snapshot.ports().get(ProbeNetwork.INTERFACE);
         if (types.isEmpty() || host == null) {
@@ -140,7 +149,7 @@ private final Model model;
                         .ifPresent(segment -> member.mac()
                                 .ifPresent(mac -> addEndpoint(pool, member.id(), member.address(), segment, mac))));
         MemberMacs macs = inputs.memberMacs();
-SortedSet<IpAddress> vips = VipProbePaths.vips(inputs.cluster(), pool);
+        SortedSet<IpAddress> vips = VipProbePaths.vips(inputs.cluster(), pool);
         for (Member member : VipProbePaths.members(inputs.cluster(), built, pool, vips)) {
             model.segments().find(member.segmentId()).ifPresent(segment -> {
                 VipProbePaths.mac(macs, serving, segment, member)

@@ -1,15 +1,11 @@
 package io.quorumlb.node.core.forwarding;
 
-import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.consensus.model.IdMap;
-import io.quorumlb.node.core.install.state.BuiltTable;
-import io.quorumlb.node.core.install.state.ReconcileInputs;
-import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
-import io.quorumlb.node.core.network.state.MemberMacs;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.OutgoingMembers;
+import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.Forwarding;
@@ -17,11 +13,13 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.ProbeNetwork;
-import io.quorumlb.node.core.network.NeighbourResolution;
-import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.install.state.BuiltTable;
+import io.quorumlb.node.core.install.state.ReconcileInputs;
+import io.quorumlb.node.core.network.state.MemberMacs;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.pipeline.intent.VipProbes;
 import java.util.Collection;
 import java.util.List;
@@ -46,7 +44,8 @@ final class VipProbePaths {
     }
 
     /** Returns the members that need a path to the given VIPs of their pool, in the order of their IDs. */
-    static Collection<Member> members(ClusterState cluster, IdMap<BuiltTable> built, Pool pool, SortedSet<IpAddress> vips) {
+    static Collection<Member> members(
+            ClusterState cluster, IdMap<BuiltTable> built, Pool pool, SortedSet<IpAddress> vips) {
         SortedMap<Integer, Member> members = new TreeMap<>();
         built.find(pool.id()).stream()
                 .flatMap(table -> DeletedMemberProbes.members(cluster.model(), table).stream())
@@ -68,10 +67,15 @@ final class VipProbePaths {
      * Returns all desired paths; empty if there are none, or the switch has no probe port. They do not depend on a
      * generation, because a pool gets its first one only after its members have been probed.
      */
-    static Optional<VipProbes> desired(ReconcileInputs inputs, IdMap<BuiltTable> built, IdMap<ServedPool> serving, SwitchSnapshot snapshot, SortedMap<String, SegmentPort> segments) {
+    static Optional<VipProbes> desired(
+            ReconcileInputs inputs,
+            IdMap<BuiltTable> built,
+            IdMap<ServedPool> serving,
+            SwitchSnapshot snapshot,
+            SortedMap<String, SegmentPort> segments) {
         Model model = inputs.cluster().model();
         MemberMacs macs = inputs.memberMacs();
-SortedSet<VipProbes.Path> paths = new TreeSet<>();
+        SortedSet<VipProbes.Path> paths = new TreeSet<>();
         for (Pool pool : model.pools().values()) {
             if (pool.forwarding() != Forwarding.DIRECT) {
                 continue;
@@ -81,7 +85,8 @@ SortedSet<VipProbes.Path> paths = new TreeSet<>();
                 model.segments()
                         .find(member.segmentId())
                         .ifPresent(segment -> Optional.ofNullable(segments.get(segment.name()))
-                                .flatMap(attached -> source(inputs.settings().self(),
+                                .flatMap(attached -> source(
+                                        inputs.settings().self(),
                                         segment,
                                         attached.port(),
                                         member.key().address().family()))
@@ -114,8 +119,7 @@ SortedSet<VipProbes.Path> paths = new TreeSet<>();
      */
     static Optional<IpAddress> source(NodeId self, Segment segment, Port port, IpFamily family) {
         return segment.network(family)
-                .flatMap(network -> Optional.ofNullable(
-                                network.gateways().get(self))
+                .flatMap(network -> Optional.ofNullable(network.gateways().get(self))
                         .or(() -> port.addresses().stream()
                                 .filter(address ->
                                         !port.shared() && network.prefix().contains(address))
@@ -124,7 +128,8 @@ SortedSet<VipProbes.Path> paths = new TreeSet<>();
 
     /** Returns the MAC address of a member or its router. A restarted controller uses the installed one at first. */
     static Optional<MacAddress> mac(MemberMacs macs, IdMap<ServedPool> serving, Segment segment, Member member) {
-        return macs.mac(segment, member.key().address()).or(() -> Stream.ofNullable(serving.get(member.poolId()))
+        return macs.mac(segment, member.key().address())
+                .or(() -> Stream.ofNullable(serving.get(member.poolId()))
                         .flatMap(pool -> pool.members().stream())
                         .filter(served -> served.id() == member.id())
                         .flatMap(served -> served.mac().stream())

@@ -1,10 +1,10 @@
 package io.quorumlb.node.core.install;
 
-import io.quorumlb.node.core.install.state.ReconcileInputs;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.node.core.forwarding.ClientRateDemand;
 import io.quorumlb.node.core.forwarding.LeaseIntent;
 import io.quorumlb.node.core.forwarding.SwitchIntents;
+import io.quorumlb.node.core.install.state.ReconcileInputs;
 import io.quorumlb.node.core.install.state.RevisionState;
 import io.quorumlb.node.core.install.state.SwitchComparison;
 import io.quorumlb.node.core.install.state.SwitchState;
@@ -251,7 +251,7 @@ public final class FlowReconciler {
                 HashFingerprint.prepare(step, snapshot);
             } else {
                 reconcile(step, snapshot);
-RebuildAudit.tick(step);
+                RebuildAudit.tick(step);
             }
         } else if (step.log().frozen(step.now)) {
             TableGaps.stopDropping(step, snapshot);
@@ -301,8 +301,7 @@ RebuildAudit.tick(step);
     }
 
     /** Updates the served pools and returns the desired state; empty while a port or interface is missing. */
-    private static Optional<SwitchIntent> intent(
-            StepContext step, SwitchSnapshot snapshot, ReconcileInputs inputs) {
+    private static Optional<SwitchIntent> intent(StepContext step, SwitchSnapshot snapshot, ReconcileInputs inputs) {
         SortedSet<Integer> scope = scope(step, inputs);
         if (!scope.isEmpty()) {
             SwitchIntents.updateServedPools(step, scope);
@@ -343,8 +342,7 @@ RebuildAudit.tick(step);
      * change then follows in the next step. Routes, gratuitous ARP and transfers need a verified switch, which a steady stream
      * of changes would otherwise never leave.
      */
-    private static boolean verifiesLastChange(
-            StepContext step, SwitchSnapshot snapshot, ReconcileInputs inputs) {
+    private static boolean verifiesLastChange(StepContext step, SwitchSnapshot snapshot, ReconcileInputs inputs) {
         Optional<SwitchIntent> sent = step.datapath().comparison().attempt().map(SwitchComparison.Attempt::intent);
         if (sent.isEmpty()
                 || step.datapath().compared().isPresent()
@@ -475,7 +473,7 @@ RebuildAudit.tick(step);
     }
 
     static String summarize(FlowDelta delta) {
-List<String> changes = new ArrayList<>();
+        List<String> changes = new ArrayList<>();
         delta.putGroups().forEach(group -> changes.add("restores " + group));
         delta.deleteGroups().forEach(group -> changes.add("removes group " + Integer.toUnsignedString(group)));
         delta.putMeters().forEach(meter -> changes.add("restores " + meter));

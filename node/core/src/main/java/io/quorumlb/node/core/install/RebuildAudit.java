@@ -1,20 +1,20 @@
 package io.quorumlb.node.core.install;
 
-import java.util.Optional;
+import io.quorumlb.node.core.forwarding.SwitchIntents;
+import io.quorumlb.node.core.install.state.SwitchState;
+import io.quorumlb.node.core.network.NeighbourResolution;
+import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
-import java.util.ArrayList;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeState;
-import io.quorumlb.node.core.install.state.SwitchState;
-import java.time.Duration;
-import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.ovs.flow.FlowDelta;
-import io.quorumlb.node.core.forwarding.SwitchIntents;
-import io.quorumlb.ovs.flow.SwitchSnapshot;
-import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.flow.FlowDelta;
+import io.quorumlb.ovs.flow.SwitchSnapshot;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Periodically compares the verified flows with a full rebuild, which uses no incremental result. Flow dumps alone cannot
@@ -30,7 +30,8 @@ public final class RebuildAudit {
     static void tick(StepContext step) {
         MonotonicTime earliest = step.datapath().rebuiltAt().plus(PERIOD_MIN);
         if (step.now.reached(earliest)
-                && step.now.reached(earliest.plus(PERIOD_PER_FLOW.multipliedBy(step.datapath().snapshot().orElseThrow().own().size())))
+                && step.now.reached(earliest.plus(PERIOD_PER_FLOW.multipliedBy(
+                        step.datapath().snapshot().orElseThrow().own().size())))
                 && isSettled(step)) {
             step.setDatapath(step.datapath().withRebuiltAt(step.now));
             step.emit(new NodeEffect.RebuildFlows(step.state()));
@@ -55,18 +56,26 @@ public final class RebuildAudit {
                 .ifPresent(key -> differences.add("neighbour %s on %s".formatted(key.address(), key.interfaceName())));
         step.setDatapath(step.datapath().withoutCaches());
         SwitchIntents.updateServedPools(step, FlowReconciler.all(step));
-        SwitchIntents.intent(step, snapshot).ifPresent(intent -> QuarantineInstaller.install(step, snapshot, intent, rest -> {
-            FlowDelta delta = FlowDifference.ofAllFlows(step, snapshot, rest).delta();
-            if (!delta.isEmpty()) {
-                differences.add("%d flows: %s".formatted(delta.size(), FlowReconciler.summarize(delta)));
-            }
-        }));
-        return differences.isEmpty() ? Optional.empty() : Optional.of(new NodeEvent.RebuildDiffers(String.join("; ", differences)));
+        SwitchIntents.intent(step, snapshot)
+                .ifPresent(intent -> QuarantineInstaller.install(step, snapshot, intent, rest -> {
+                    FlowDelta delta =
+                            FlowDifference.ofAllFlows(step, snapshot, rest).delta();
+                    if (!delta.isEmpty()) {
+                        differences.add("%d flows: %s".formatted(delta.size(), FlowReconciler.summarize(delta)));
+                    }
+                }));
+        return differences.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new NodeEvent.RebuildDiffers(String.join("; ", differences)));
     }
 
     /** Discards the verification and the caches. The repair starts from the current state, which may be newer than the audited one. */
     public static void onDifference(StepContext step, String difference) {
-        step.logEvent(Severity.WARNING, "flows-outdated", "internal error: a full rebuild differs from the verified state; repairing %s", difference);
+        step.logEvent(
+                Severity.WARNING,
+                "flows-outdated",
+                "internal error: a full rebuild differs from the verified state; repairing %s",
+                difference);
         step.setNeighbours(step.neighbours().withSources(Optional.empty()));
         step.setDatapath(step.datapath().withoutCaches().invalidated());
         step.markDirty();

@@ -1,11 +1,6 @@
 package io.quorumlb.node.core.network;
 
-import io.quorumlb.node.core.network.state.LocalLinks;
 import io.quorumlb.consensus.machine.state.ClusterState;
-import java.util.Map;
-import io.quorumlb.node.core.network.state.KnownNeighbours;
-import io.quorumlb.node.core.network.state.MemberMacs;
-import io.quorumlb.node.core.network.state.NeighbourMacs;
 import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
@@ -15,10 +10,13 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.install.state.BuiltTable;
 import io.quorumlb.node.core.network.state.Attachment;
-import io.quorumlb.node.core.network.state.InterfaceAddress;
+import io.quorumlb.node.core.network.state.KnownNeighbours;
+import io.quorumlb.node.core.network.state.LocalLinks;
+import io.quorumlb.node.core.network.state.MemberMacs;
 import io.quorumlb.node.core.network.state.Neighbour;
 import io.quorumlb.node.core.network.state.Neighbour.Polling;
 import io.quorumlb.node.core.network.state.NeighbourKey;
+import io.quorumlb.node.core.network.state.NeighbourMacs;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -29,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -84,9 +83,13 @@ public final class NeighbourResolution {
     private static KnownNeighbours.Sources sources(StepContext step) {
         ClusterState cluster = step.log().cluster();
         SortedSet<NeighbourKey> additional = deleted(step);
-        step.network().view().ifPresent(view -> additional.addAll(view.hostRoutes().gateways()));
-        List<Integer> outgoing = BuiltTable.WITH_DELETED.ids(step.datapath().built()).stream()
-                .flatMap(pool -> OutgoingMembers.of(cluster, pool).stream())
+        step.network()
+                .view()
+                .ifPresent(view -> additional.addAll(view.hostRoutes().gateways()));
+        List<Integer> outgoing = BuiltTable.WITH_DELETED.values(step.datapath().built()).stream()
+                .flatMap(table -> table.deleted().keySet().stream())
+                .flatMap(id -> cluster.model().members().find(id).stream())
+                .filter(member -> OutgoingMembers.contains(cluster, member))
                 .map(Member::id)
                 .toList();
         return new KnownNeighbours.Sources(cluster.model(), links(step), additional, outgoing);
@@ -109,7 +112,8 @@ public final class NeighbourResolution {
     /** Returns a required neighbour that the table lacks or has with another static MAC address. Visits all members. */
     public static Optional<NeighbourKey> findMissing(StepContext step) {
         return requiredNeighbours(step, sources(step)).entrySet().stream()
-                .filter(required -> !Optional.ofNullable(step.neighbours().byKey().get(required.getKey()))
+                .filter(required -> !Optional.ofNullable(
+                                step.neighbours().byKey().get(required.getKey()))
                         .map(Neighbour::configured)
                         .equals(Optional.of(required.getValue().configured())))
                 .map(Map.Entry::getKey)
@@ -117,7 +121,8 @@ public final class NeighbourResolution {
     }
 
     /** Returns the neighbours that the node sends to, with their current state. */
-    private static SortedMap<NeighbourKey, Neighbour> requiredNeighbours(StepContext step, KnownNeighbours.Sources sources) {
+    private static SortedMap<NeighbourKey, Neighbour> requiredNeighbours(
+            StepContext step, KnownNeighbours.Sources sources) {
         SortedMap<NeighbourKey, Neighbour> required = new TreeMap<>();
         String uplink = step.settings().uplink().interfaceName();
         step.settings()
@@ -139,9 +144,9 @@ public final class NeighbourResolution {
         step.log().cluster().model().members().values().stream()
                 .filter(member ->
                         !member.retired() || OutgoingMembers.contains(step.log().cluster(), member))
-                .forEach(
-                        member -> key(sources.model(), sources.links(), member).ifPresent(key -> require(step, required, key, member.staticMac())));
- sources.additional().forEach(key -> require(step, required, key, Optional.empty()));
+                .forEach(member -> key(sources.model(), sources.links(), member)
+                        .ifPresent(key -> require(step, required, key, member.staticMac())));
+        sources.additional().forEach(key -> require(step, required, key, Optional.empty()));
         return required;
     }
 

@@ -1,7 +1,5 @@
 package io.quorumlb.node.core.report;
 
-import io.quorumlb.node.core.forwarding.ServedPools;
-import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.PoolGeneration;
@@ -10,9 +8,10 @@ import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.DigestAgreement;
-import io.quorumlb.node.core.forwarding.SwitchIntents;
+import io.quorumlb.node.core.forwarding.ServedPools;
 import io.quorumlb.node.core.install.state.BuiltTable;
 import io.quorumlb.node.core.install.state.SwitchState;
+import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.report.state.Defect;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.PoolReport;
@@ -152,8 +151,9 @@ public final class PoolReportBuilder {
         var step = new StepContext(state, state.steppedAt());
         Optional<ServedPool> before = Optional.ofNullable(
                 state.datapath().serving().get(table.generation().poolId()));
-        List<ServedMember> missing =
-                ServedPools.withoutMac(ServedPools.of(state.cluster(), NeighbourResolution.memberMacs(step), table, before, new TreeMap<>()), table);
+        List<ServedMember> missing = ServedPools.withoutMac(
+                ServedPools.of(state.cluster(), NeighbourResolution.memberMacs(step), table, before, new TreeMap<>()),
+                table);
         Optional<String> unattached = missing.stream()
                 .map(ServedMember::segment)
                 .filter(segment ->

@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param desired the number of members that should receive traffic
  * @param nodes the number of nodes that export its VIP over an Established BGP session and have its table in their
  *     switch; for an owned VIP, the number that can forward it, or 0 unless its owner does
- * @param reasons one message for each reason why it is not fully serving, followed by notes
+ * @param reasons one message for each reason why it is not fully serving
+ * @param notes facts that do not affect the state
  * @param sinceMillis the last change of the set of eligible members, in milliseconds since the epoch; 0 if unknown
  * @param vip the status of its VIP if that is an owned VIP
  */
@@ -24,6 +25,7 @@ public record ServiceHealth(
         int desired,
         int nodes,
         List<String> reasons,
+        List<String> notes,
         long sinceMillis,
         Optional<VipHealth> vip) {
     /** The status as clients experience it. */
@@ -39,6 +41,7 @@ public record ServiceHealth(
 
     public ServiceHealth {
         reasons = List.copyOf(reasons);
+        notes = List.copyOf(notes);
     }
 
     /** Creates the status of a listener whose VIP is announced by BGP. */
@@ -50,6 +53,6 @@ public record ServiceHealth(
             int nodes,
             List<String> reasons,
             long sinceMillis) {
-        this(listener, state, serving, desired, nodes, reasons, sinceMillis, Optional.empty());
+        this(listener, state, serving, desired, nodes, reasons, List.of(), sinceMillis, Optional.empty());
     }
 }

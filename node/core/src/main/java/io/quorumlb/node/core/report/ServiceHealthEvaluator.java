@@ -88,12 +88,13 @@ public final class ServiceHealthEvaluator {
         List<String> reasons = new ArrayList<>();
         forwarding.defect(listener).ifPresent(reasons::add);
         forwarding.withoutLease(listener).ifPresent(reasons::add);
-        State found = evaluate(listener, pool, nodes, reasons);
-        reasons.addAll(pool.excluded);
-        // The last members keep serving, so this does not change the state.
-        DiscoveryProblems.of(cluster, listener.poolId()).ifPresent(reasons::add);
+        List<String> notes = new ArrayList<>();
+        State found = evaluate(listener, pool, nodes, reasons, notes);
+        notes.addAll(pool.excluded);
+        // The last members keep serving, so this does not change the state. It can explain a missing member.
+        DiscoveryProblems.of(cluster, listener.poolId()).ifPresent(found == State.SERVING ? notes::add : reasons::add);
         return new ServiceHealth(
-                listener, found, pool.serving, pool.desired, nodes.size(), reasons, pool.sinceMillis, vip);
+                listener, found, pool.serving, pool.desired, nodes.size(), reasons, notes, pool.sinceMillis, vip);
     }
 
     private Optional<VipHealth> ownedVip(Listener listener) {
@@ -112,7 +113,8 @@ public final class ServiceHealthEvaluator {
         };
     }
 
-    private State evaluate(Listener listener, PoolSummary pool, SortedSet<NodeId> nodes, List<String> reasons) {
+    private State evaluate(
+            Listener listener, PoolSummary pool, SortedSet<NodeId> nodes, List<String> reasons, List<String> notes) {
         if (cluster.model().disabledVips().contains(listener.vip())) {
             reasons.add("its load balancer is disabled");
             return State.IDLE;
@@ -177,11 +179,10 @@ public final class ServiceHealthEvaluator {
         if (!outdated.isEmpty()) {
             reasons.add("%s may be forwarding with an outdated slot table".formatted(ForwardingNodes.names(outdated)));
         }
-        State found = reasons.isEmpty() ? State.SERVING : State.DEGRADED;
-        reasons.addAll(pool.kept);
+        notes.addAll(pool.kept);
         overflow(listener)
                 .filter(overflow -> !overflow.senders().isEmpty())
-                .ifPresent(overflow -> reasons.add("%s overflow from %s%s"
+                .ifPresent(overflow -> notes.add("%s overflow from %s%s"
                         .formatted(
                                 overflow.only() ? "serves only" : "also serves",
                                 overflow.senders().first(),
@@ -189,7 +190,7 @@ public final class ServiceHealthEvaluator {
                                         ? " and %d more"
                                                 .formatted(overflow.senders().size() - 1)
                                         : "")));
-        return found;
+        return reasons.isEmpty() ? State.SERVING : State.DEGRADED;
     }
 
     private List<String> noForwardingNodeReasons(Listener listener) {

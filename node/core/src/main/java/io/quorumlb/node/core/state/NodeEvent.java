@@ -171,8 +171,8 @@ public sealed interface NodeEvent {
     /** The services and nodes whose status differs from the one recorded for webhooks. */
     record StatusObserved(List<WebhookEvent> changes) implements NodeEvent {}
 
-/** A full rebuild differs from the verified flows or the neighbour table. */
-record RebuildDiffers(String difference) implements NodeEvent {}
+    /** A full rebuild differs from the verified flows or the neighbour table. */
+    record RebuildDiffers(String difference) implements NodeEvent {}
 
     /** OVSDB reported the switch's configuration. */
     record DatabaseRead(SwitchDatabase database) implements NodeEvent {}

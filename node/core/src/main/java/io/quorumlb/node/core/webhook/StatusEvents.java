@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -109,7 +110,8 @@ public final class StatusEvents {
                 listener.name(),
                 pool,
                 listener.vip().toString(),
-                String.join("; ", service.reasons()),
+                Stream.concat(service.reasons().stream(), service.notes().stream())
+                        .collect(Collectors.joining("; ")),
                 0);
     }
 

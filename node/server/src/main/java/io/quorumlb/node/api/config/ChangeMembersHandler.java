@@ -22,7 +22,7 @@ final class ChangeMembersHandler {
     private ChangeMembersHandler() {}
 
     static WritePlan plan(ChangeMembersRequest request, PlanContext context) {
-        List<Selected> selected = MemberSelection.of(request.getSelector(), context.state());
+        List<Selected> selected = MemberSelection.of(request, context.state());
         // Linked pools mirror their source pool's administrative state. If the caller names one, the state machine's
         // rejection points to the source pool.
         boolean skipsLinked = (request.hasDrain() || request.hasEnable())

@@ -9,7 +9,10 @@ import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.pool.Listings;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.ListQuery;
+import io.quorumlb.node.api.request.MemberLabels;
 import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.proto.v1.ChangeMembersRequest;
+import io.quorumlb.proto.v1.DrainAction;
 import io.quorumlb.proto.v1.MemberSelector;
 import java.util.Collection;
 import java.util.Comparator;
@@ -30,11 +33,13 @@ final class MemberSelection {
     }
 
     /**
-     * Returns the matching members, sorted by pool and name.
+     * Returns the matching members, sorted by pool and name. An inherited label never causes a deletion.
      *
      * @throws io.grpc.StatusRuntimeException if the selector is empty or invalid, or nothing matches
      */
-    static List<Selected> of(MemberSelector selector, NodeState state) {
+    static List<Selected> of(ChangeMembersRequest request, NodeState state) {
+        MemberSelector selector = request.getSelector();
+        boolean deletes = request.getDrain().getFinalAction() == DrainAction.DRAIN_ACTION_DELETE;
         LabelSelector labels = ListQuery.selector(selector.getLabelSelector());
         Set<IpAddress> hosts = selector.getHostsList().stream()
                 .map(host -> Commands.validated("selector.hosts", () -> IpAddress.parse(host)))
@@ -50,7 +55,9 @@ final class MemberSelection {
                 : List.of(Listings.pool(state, "selector.pool", selector.getPool()));
         List<Selected> selected = pools.stream()
                 .flatMap(pool -> model.presentMembersOf(pool.id()).stream()
-                        .filter(member -> labels.matches(member.meta().labels()))
+                        .filter(member -> labels.matches(MemberLabels.selectable(member, model)))
+                        .filter(member ->
+                                !deletes || labels.matches(member.meta().labels()))
                         .filter(member ->
                                 hosts.isEmpty() || hosts.contains(member.key().address()))
                         .map(member -> new Selected(pool, member)))

@@ -22,6 +22,7 @@ import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.ListQuery;
 import io.quorumlb.node.api.request.MemberCommands;
+import io.quorumlb.node.api.request.MemberLabels;
 import io.quorumlb.node.core.report.MissingObservations;
 import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.state.NodeState;
@@ -147,7 +148,8 @@ public final class Listings {
                         : cluster.model()
                                 .presentMembersOf(
                                         pool(state, "pool", query.scope()).id()),
-                filter);
+                filter,
+                member -> MemberLabels.selectable(member, cluster.model()));
         Collection<Member> members = page.objects();
         SortedMap<Integer, Integer> slots = new TreeMap<>();
         SortedMap<Integer, Integer> weights = new TreeMap<>();

@@ -10,6 +10,8 @@ import io.quorumlb.proto.v1.ListMembersRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -128,11 +130,12 @@ public record ListQuery(ObjectKind kind, String scope, LabelSelector selector, S
      * @throws io.grpc.StatusRuntimeException with NOT_FOUND if the query names an object that does not exist
      */
     public <T extends ConfigObject> Page<T> page(List<T> objects) {
-        return page(objects, _ -> true);
+        return page(objects, _ -> true, object -> object.meta().labels().values());
     }
 
-    /** Returns the requested page of the objects that pass the filter. */
-    public <T extends ConfigObject> Page<T> page(List<T> objects, Predicate<T> filter) {
+    /** Returns the requested page of the objects that pass the filter, selected by the given labels. */
+    public <T extends ConfigObject> Page<T> page(
+            List<T> objects, Predicate<T> filter, Function<T, Map<String, String>> labels) {
         if (!name.isEmpty()
                 && objects.stream().noneMatch(object -> object.name().equals(name))) {
             throw ApiErrors.notFound(
@@ -141,7 +144,7 @@ public record ListQuery(ObjectKind kind, String scope, LabelSelector selector, S
         Stream<T> matching = objects.stream()
                 .filter(object -> object.id() > after)
                 .filter(object -> name.isEmpty() || object.name().equals(name))
-                .filter(object -> selector.matches(object.meta().labels()))
+                .filter(object -> selector.matches(labels.apply(object)))
                 .filter(filter);
         // Fetching one extra object shows whether there is another page.
         List<T> found = matching.limit(size + 1L).toList();

@@ -1,20 +1,20 @@
 package io.quorumlb.node.core.install.state;
 
-import io.quorumlb.consensus.model.NodeId;
-import java.util.Optional;
-import io.soabase.recordbuilder.core.RecordBuilder;
-import io.quorumlb.net.IpAddress;
-import io.quorumlb.node.core.network.state.Attachment;
-import io.quorumlb.ovs.flow.ConntrackZones;
-import java.util.SortedMap;
-import io.quorumlb.ovs.flow.DatapathType;
-import io.quorumlb.node.core.network.state.LocalLinks;
-import io.quorumlb.node.core.network.state.NetworkView;
-import io.quorumlb.net.IpFamily;
 import io.quorumlb.consensus.machine.state.ClusterState;
-import java.util.SortedSet;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.network.state.LocalLinks;
 import io.quorumlb.node.core.network.state.MemberMacs;
 import io.quorumlb.node.core.network.state.NeighbourMacs;
+import io.quorumlb.node.core.network.state.NetworkView;
+import io.quorumlb.ovs.flow.ConntrackZones;
+import io.quorumlb.ovs.flow.DatapathType;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
 
 /**
  * All inputs of the desired switch state. It is both the key of that cached state and the argument of the functions that
@@ -37,7 +37,8 @@ public record ReconcileInputs(
         long dump,
         boolean filling,
         SortedSet<NodeId> deadReceivers,
-        SortedSet<Integer> awaitingGrant) implements ReconcileInputsBuilder.With {
+        SortedSet<Integer> awaitingGrant)
+        implements ReconcileInputsBuilder.With {
     /**
      * The settings on which flows depend.
      *
@@ -68,6 +69,14 @@ public record ReconcileInputs(
                 || !cluster.model().segments().equals(earlier.cluster.model().segments())) {
             return Optional.empty();
         }
-        return Optional.of(cluster.poolsChangedSince(earlier.cluster));
+        SortedSet<Integer> pools = cluster.poolsChangedSince(earlier.cluster);
+        // A pool's affinity and fail-open table depend on the handovers of its listeners.
+        var before = earlier.cluster.handovers().listeners();
+        var now = cluster.handovers().listeners();
+        for (int listener : now.changedSince(before)) {
+            before.find(listener).ifPresent(handover -> pools.addAll(handover.pools()));
+            now.find(listener).ifPresent(handover -> pools.addAll(handover.pools()));
+        }
+        return Optional.of(pools);
     }
 }

@@ -1,11 +1,8 @@
 package io.quorumlb.node.core.install.state;
 
-import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.IdMap;
-import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.node.core.install.state.SwitchComparison.Attempt;
-import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.report.state.Defect;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.flow.FlowDifference;
@@ -45,7 +42,8 @@ import java.util.SortedSet;
 public record SwitchState(
         Phase phase,
         FlowDumpState dump,
-        Optional<MonotonicTime> readAgainAt, MonotonicTime rebuiltAt,
+        Optional<MonotonicTime> readAgainAt,
+        MonotonicTime rebuiltAt,
         IdMap<BuiltTable> built,
         IdMap<ServedPool> serving,
         IntentParts parts,
@@ -75,7 +73,9 @@ public record SwitchState(
     public static SwitchState initial(MonotonicTime now) {
         return new SwitchState(
                 Phase.IDLE,
-                FlowDumpState.untried(now), Optional.empty(), now,
+                FlowDumpState.untried(now),
+                Optional.empty(),
+                now,
                 IdMap.empty(),
                 IdMap.empty(),
                 IntentParts.NONE,
@@ -186,7 +186,10 @@ public record SwitchState(
 
     /** Makes the next reconciliation compute every pool and listener again. Slot tables stay: their digests verify them. */
     public SwitchState withoutCaches() {
-        return with().parts(IntentParts.NONE).reconciledInputs(Optional.empty()).quarantine(quarantine.withExamined(Optional.empty())).build();
+        return with().parts(IntentParts.NONE)
+                .reconciledInputs(Optional.empty())
+                .quarantine(quarantine.withExamined(Optional.empty()))
+                .build();
     }
 
     public SwitchState unverified() {

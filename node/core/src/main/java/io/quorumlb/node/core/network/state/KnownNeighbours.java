@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.network.state;
 
-import java.util.List;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
@@ -8,11 +7,11 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.core.time.TokenBucket;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * The neighbours to which this node sends directly: the members in its segments and its next hops. Packets from other
@@ -49,8 +48,7 @@ public record KnownNeighbours(
     }
 
     public static KnownNeighbours none(MonotonicTime now) {
-        return new KnownNeighbours(
-                Optional.empty(), new TreeMap<>(), new TokenBucket(now), now, now, 0, 0);
+        return new KnownNeighbours(Optional.empty(), new TreeMap<>(), new TokenBucket(now), now, now, 0, 0);
     }
 
     /** Returns the MAC address to use for an address. */
@@ -61,12 +59,17 @@ public record KnownNeighbours(
 
     /** Returns a table with exactly these neighbours. */
     public KnownNeighbours at(Sources from, SortedMap<NeighbourKey, Neighbour> others) {
-        return with().sources(Optional.of(from)).byKey(others).due(nextScan).version(version + 1).build();
+        return with().sources(Optional.of(from))
+                .byKey(others)
+                .due(nextScan)
+                .version(version + 1)
+                .build();
     }
 
     /** Returns true if the sources need exactly the neighbours in this table. */
     public boolean covers(Sources other) {
-        return sources.filter(known -> known.equals(new Sources(known.model, other.links, other.additional, other.outgoing))
+        return sources.filter(known -> known.equals(
+                                new Sources(known.model, other.links, other.additional, other.outgoing))
                         && known.model.segments().equals(other.model.segments())
                         && other.model.members().changedSince(known.model.members()).stream()
                                 .allMatch(id -> location(known.model, id).equals(location(other.model, id))))

@@ -1,11 +1,11 @@
 package io.quorumlb.node.core.network.state;
 
-import java.util.TreeMap;
-import java.util.Collections;
-import java.util.Optional;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
+import java.util.Collections;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The node's links to the segments. They decide on which interface a member is resolved, and whether it is the host itself.
@@ -20,7 +20,8 @@ public record LocalLinks(SortedMap<String, Attachment> attachments, SortedMap<Ne
             if (link.shared()) {
                 network.map(view -> view.interfaces().get(link.interfaceName()))
                         .ifPresent(own -> own.addresses()
-                                .forEach(address -> macs.put(new NeighbourKey(link.interfaceName(), address), own.mac())));
+                                .forEach(address ->
+                                        macs.put(new NeighbourKey(link.interfaceName(), address), own.mac())));
             }
         }
         return new LocalLinks(attachments, Collections.unmodifiableSortedMap(macs));
@@ -28,6 +29,7 @@ public record LocalLinks(SortedMap<String, Attachment> attachments, SortedMap<Ne
 
     /** Returns the key of an address in a segment; empty if the node has no link to that segment. */
     public Optional<NeighbourKey> key(String segment, IpAddress address) {
-        return Optional.ofNullable(attachments.get(segment)).map(link -> new NeighbourKey(link.interfaceName(), address));
+        return Optional.ofNullable(attachments.get(segment))
+                .map(link -> new NeighbourKey(link.interfaceName(), address));
     }
 }

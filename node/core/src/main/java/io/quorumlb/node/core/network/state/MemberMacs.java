@@ -1,7 +1,7 @@
 package io.quorumlb.node.core.network.state;
 
-import io.quorumlb.net.IpAddress;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import java.util.Optional;
 

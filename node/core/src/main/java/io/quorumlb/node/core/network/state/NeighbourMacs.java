@@ -1,9 +1,9 @@
 package io.quorumlb.node.core.network.state;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The MAC addresses in a node's neighbour table. Two are equal if no MAC address changed between them. */
 public final class NeighbourMacs {
