@@ -46,6 +46,11 @@ class DailyUseTest {
         return cluster.run(line).endsWith(ExitCode.SUCCESS);
     }
 
+    private void assertShows(String line, String text) {
+        CommandResult result = ok(line);
+        assertTrue(result.out().contains(text), result::toString);
+    }
+
     private static boolean namesRevision(CommandResult result) {
         return Pattern.compile("revision \\d")
                 .matcher(result.out() + result.err())
@@ -77,7 +82,7 @@ class DailyUseTest {
         cluster.runUntil(
                 "status out",
                 status -> status.status() == 0 && status.out().contains("out: 1 drained: a\nout: 1 held down: b\n"));
-        ok("service show out").prints("1 drained: a");
+        assertShows("service show out", "1 drained: a");
         String json = ok("service show out -o json").out().replaceAll("\\s", "");
         assertTrue(json.contains("\"notes\":[\"1drained:a\"") && !json.contains("\"reasons\":[\""), json);
     }
@@ -88,7 +93,7 @@ class DailyUseTest {
         ok("member add team/b 10.20.0.122 --label rack=2");
         assertTrue(ok("member list -l team=pay,rack=2 -o wide").out().contains("10.20.0.122"));
         assertFalse(ok("member list -l rack=1 -o wide").out().contains("10.20.0.122"));
-        ok("member drain -l team=pay,rack=2").prints("team/b");
+        assertShows("member drain -l team=pay,rack=2", "team/b");
     }
 
     @Test
@@ -121,11 +126,11 @@ class DailyUseTest {
         ok("listener create %s %s --pool k --protocol %s --port %d".formatted(name, vip, protocol, port));
 
         ok("service set k --vip 203.0.113.24");
-        ok("listener show " + name).prints(vip);
+        assertShows("listener show " + name, vip);
         ok("service set k --vip 203.0.113.22");
         ok("service delete k").prints("pool k and its members stay, in use by listener " + name);
 
-        ok("service delete " + name).prints("delete pool k");
+        assertShows("service delete " + name, "delete pool k");
     }
 
     @Test
@@ -138,7 +143,7 @@ class DailyUseTest {
                         directory.resolve("two.yaml"),
                         "services: [{name: two, vip: '203.0.113.25:8443', members: ['10.20.0.175:80']}]"));
 
-        ok("listener show two.8443").prints("203.0.113.26");
+        assertShows("listener show two.8443", "203.0.113.26");
     }
 
     @ParameterizedTest

@@ -165,6 +165,6 @@ class ServiceHealthEvaluatorTest {
                 List.of(
                         "be4 is drained or held down but still receives traffic; see 'lbctl pool plan web'",
                         "3 drained: be1, be2, be3"),
-                web().reasons());
+                web().notes());
     }
 }
