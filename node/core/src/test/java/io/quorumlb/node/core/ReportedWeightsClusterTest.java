@@ -175,9 +175,10 @@ class ReportedWeightsClusterTest {
         await(LONG, 0, 0, 0, 0);
         assertEquals(Set.of(1, 2, 3, 4), cluster.log.state().membersWithConnections(WEB));
         assertEquals(
-                List.of(
-                        "all members report weight 0: client packets are dropped"), service().reasons());
-assertEquals(List.of("4 reporting weight 0: be1, be2, be3, ..."), service().notes());
+                List.of("all members report weight 0: client packets are dropped"),
+                service().reasons());
+        assertEquals(
+                List.of("4 reporting weight 0: be1, be2, be3, ..."), service().notes());
         report(0, 1, 0, 0);
         await(PROMPT, 0, 100, 0, 0);
     }
