@@ -75,7 +75,8 @@ final class StateOwners {
 
         // The switch.
         owners("NodeSourceNatRules", "SourceNatCounts", "SourceNatProtection").write("setSourceNat");
-        owners("FlowReconciler", "FlowRepair", "QuarantineInstaller").write("setDatapath");
+        owners("FlowReconciler", "FlowRepair", "QuarantineInstaller", "RebuildAudit")
+                .write("setDatapath");
         owners("SwitchIntents").write("setTables", "setIntentParts", "setUnbuilt");
         owners("SwitchOutages").write("setSwitchOutage");
         owners("SwitchConfigCheck").write("setSwitchSetup");

@@ -76,7 +76,7 @@ public final class RebuildAudit {
                 "flows-outdated",
                 "internal error: a full rebuild differs from the verified state; repairing %s",
                 difference);
-        step.setNeighbours(step.neighbours().withSources(Optional.empty()));
+        NeighbourResolution.invalidate(step);
         step.setDatapath(step.datapath().withoutCaches().invalidated());
         step.markDirty();
     }

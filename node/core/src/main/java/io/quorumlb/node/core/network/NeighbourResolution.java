@@ -104,6 +104,11 @@ public final class NeighbourResolution {
         return new MemberMacs(links(step), new NeighbourMacs(step.neighbours()));
     }
 
+    /** Makes the next step derive the table's addresses again. Their MAC addresses stay. */
+    public static void invalidate(StepContext step) {
+        step.setNeighbours(step.neighbours().withSources(Optional.empty()));
+    }
+
     /** Returns true if the next step would keep the table's addresses. */
     public static boolean isSettled(StepContext step) {
         return step.neighbours().covers(sources(step));
