@@ -15,6 +15,7 @@ public final class Errno {
     public static final int EEXIST = 17;
     public static final int ENODEV = 19;
     public static final int EINVAL = 22;
+    public static final int ENFILE = 23;
     public static final int EPROTO = 71;
     public static final int EOPNOTSUPP = 95;
     public static final int EADDRINUSE = 98;
@@ -36,7 +37,7 @@ public final class Errno {
             case EEXIST -> "EEXIST, already exists";
             case ENODEV -> "ENODEV, no such interface";
             case EINVAL -> "EINVAL, invalid argument";
-            case 23 -> "ENFILE, too many open files in the system";
+            case ENFILE -> "ENFILE, too many open files in the system";
             case 24 -> "EMFILE, too many open files in this process";
             case EPROTO -> "EPROTO, malformed response";
             case 93 -> "EPROTONOSUPPORT, protocol not supported";

@@ -33,7 +33,7 @@ public sealed interface LeaseUpdate {
         }
     }
 
-    /** Atomically replaces all grants. */
+    /** Atomically replaces all grants. The nonce must be that of the latest clocks. */
     record Grants(long nonce, List<Grant> grants) implements LeaseUpdate {
         public Grants {
             grants = List.copyOf(grants);

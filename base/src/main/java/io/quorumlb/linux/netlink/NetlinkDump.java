@@ -39,6 +39,15 @@ public final class NetlinkDump {
 
     /** Sends the request on a socket of another netlink family, and closes that socket. */
     public static List<MemorySegment> read(String operation, NetlinkBatch request, int socket) throws LinuxException {
+        try {
+            return query(operation, request, socket);
+        } finally {
+            Libc.close(socket);
+        }
+    }
+
+    /** Sends the request on a socket that stays open. After an error, the socket may hold the rest of the response. */
+    public static List<MemorySegment> query(String operation, NetlinkBatch request, int socket) throws LinuxException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment buffer = arena.allocate(Netlink.RECEIVE_BYTES, 8);
             return read(operation, new Exchange() {
@@ -53,8 +62,6 @@ public final class NetlinkDump {
                             buffer.asSlice(0, Libc.recv(socket, buffer)).toArray(JAVA_BYTE));
                 }
             });
-        } finally {
-            Libc.close(socket);
         }
     }
 

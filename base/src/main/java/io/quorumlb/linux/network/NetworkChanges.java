@@ -9,7 +9,6 @@ import io.quorumlb.linux.Poller;
 import io.quorumlb.linux.netlink.Netlink;
 import io.quorumlb.linux.netlink.NetlinkAttributes;
 import io.quorumlb.linux.netlink.NetlinkBatch;
-import io.quorumlb.net.LeaseUpdate;
 import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 import java.util.Collection;
@@ -59,7 +58,6 @@ public final class NetworkChanges implements AutoCloseable {
     private static final int RTA_OIF = 4;
     private static final int TCM_IFINDEX_MAGIC_BLOCK = -1;
     private static final int NFPROTO_NETDEV = 5;
-    private static final int NFTA_TABLE = 1;
 
     /** A part of the kernel's network state. */
     public enum Part {
@@ -200,12 +198,7 @@ public final class NetworkChanges implements AutoCloseable {
             case FILTERS ->
                 message.get(JAVA_INT_UNALIGNED, SEQUENCE_AT) != NetlinkBatch.VERIFIED_SEQUENCE
                         && (type >= RTM_NEWACTION || index == TCM_IFINDEX_MAGIC_BLOCK || indexes.contains(index));
-            // Every renewal changes the lease's table.
-            case INGRESS_RULES ->
-                family == NFPROTO_NETDEV
-                        && !NetlinkAttributes.of(message, Netlink.NFGENMSG_BYTES)
-                                .text(NFTA_TABLE)
-                                .equals(LeaseUpdate.TABLE);
+            case INGRESS_RULES -> family == NFPROTO_NETDEV;
         };
         if (relevant) {
             changed.add(source);

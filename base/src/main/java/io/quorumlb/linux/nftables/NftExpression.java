@@ -6,8 +6,10 @@ import io.quorumlb.linux.netlink.NetlinkBatch;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -39,6 +41,7 @@ final class NftExpression {
     private static final int NFT_BITWISE_LSHIFT = 1;
     private static final int NFT_DYNSET_OP_ADD = 0;
     private static final int NFT_DYNSET_OP_UPDATE = 1;
+    private static final int NFT_DYNSET_OP_DELETE = 2;
     private static final int NFT_LIMIT_F_INV = 1;
     private static final int NFT_EXTHDR_OP_TCPOPT = 1;
 
@@ -50,8 +53,12 @@ final class NftExpression {
     /** The attributes that are expressions themselves, by attribute type. */
     private final SortedMap<Integer, NftExpression> nested = new TreeMap<>();
 
-    private NftExpression(String name) {
+    /** The types of the attributes that a dump does not return as they were written. */
+    private final Set<Integer> writeOnly;
+
+    private NftExpression(String name, Integer... writeOnly) {
         this.name = name;
+        this.writeOnly = Set.of(writeOnly);
     }
 
     static NftExpression loadMeta(int key, int to) {
@@ -135,7 +142,7 @@ final class NftExpression {
 
     /** Ends the rule unless the transaction's literal with this index has the key that starts in the register. */
     static NftExpression requireInLiteral(int index, int key) {
-        return new NftExpression("lookup")
+        return new NftExpression("lookup", 1, 4)
                 .text(1, NftSet.LITERAL)
                 .register(2, key)
                 .number(4, index);
@@ -144,6 +151,18 @@ final class NftExpression {
     /** Adds the key that starts in the register to the set. Ends the rule if the set is full. */
     static NftExpression add(NftSet set, int key) {
         return dynamicSet(set, NFT_DYNSET_OP_ADD, key);
+    }
+
+    /** Like {@link #add}, but also restarts the timeout of an existing element. */
+    static NftExpression update(NftSet set, int key, Duration timeout) {
+        NftExpression update = dynamicSet(set, NFT_DYNSET_OP_UPDATE, key);
+        update.attributes.put(6, networkOrder(timeout.toMillis()));
+        return update;
+    }
+
+    /** Removes the key that starts in the register, if the set has it. Needs Linux 5.4. */
+    static NftExpression delete(NftSet set, int key) {
+        return dynamicSet(set, NFT_DYNSET_OP_DELETE, key);
     }
 
     /**
@@ -199,6 +218,7 @@ final class NftExpression {
         return dumped.text(NFTA_EXPR_NAME).equals(name)
                 && nested.entrySet().stream().allMatch(inner -> inner.getValue().matches(data.nested(inner.getKey())))
                 && attributes.entrySet().stream()
+.filter(attribute -> !writeOnly.contains(attribute.getKey()))
                         .allMatch(attribute -> Arrays.equals(
                                 attribute.getValue(),
                                 data.find(attribute.getKey()).isPresent()

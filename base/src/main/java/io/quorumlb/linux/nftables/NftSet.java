@@ -1,6 +1,5 @@
 package io.quorumlb.linux.nftables;
 
-import io.quorumlb.linux.netlink.NetlinkAttributes;
 import io.quorumlb.linux.netlink.NetlinkBatch;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -41,6 +40,7 @@ record NftSet(String name, List<KeyPart> key, int size, Duration timeout) {
         TCP_SEQUENCE(4, 1),
         IPV4_ADDRESS(7, 1),
         IPV6_ADDRESS(8, 4),
+        ETHER_TYPE(10, 1),
         PORT(13, 1),
         PRIORITY(23, 1);
 
@@ -101,10 +101,5 @@ record NftSet(String name, List<KeyPart> key, int size, Duration timeout) {
                 .networkAttribute(NFTA_SET_KEY_LEN, MAC_BYTES)
                 .networkAttribute(NFTA_SET_ID, id)
                 .nested(NFTA_SET_DESC, () -> batch.networkAttribute(NFTA_SET_DESC_SIZE, elements));
-    }
-
-    /** Returns true if a dumped set has this one's name. */
-    boolean matches(NetlinkAttributes dumped) {
-        return dumped.text(NFTA_SET_NAME).equals(name);
     }
 }

@@ -2,17 +2,15 @@ package io.quorumlb.linux.nftables;
 
 import io.quorumlb.linux.Errno;
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.netlink.Netlink;
 import io.quorumlb.linux.netlink.NetlinkAttributes;
 import io.quorumlb.linux.netlink.NetlinkBatch;
-import io.quorumlb.linux.netlink.NetlinkDump;
 import java.util.List;
 import java.util.stream.Gatherers;
 
 /** One of our nftables tables in the netdev family. Each change is one transaction. */
 record NftTable(String name) {
     private static final int NFPROTO_NETDEV = 5;
-    private static final int NFNL_SUBSYS_NFTABLES = 10;
+    static final int NFNL_SUBSYS_NFTABLES = 10;
     private static final int NFNL_MSG_BATCH_BEGIN = 0x10;
     private static final int NFNL_MSG_BATCH_END = 0x11;
     private static final int NFT_MSG_NEWTABLE = 0;
@@ -24,7 +22,6 @@ record NftTable(String name) {
     private static final int NFT_MSG_GETRULE = 7;
     private static final int NFT_MSG_DELRULE = 8;
     private static final int NFT_MSG_NEWSET = 9;
-    private static final int NFT_MSG_GETSET = 10;
     private static final int NFT_MSG_NEWSETELEM = 12;
     private static final int NFTA_TABLE_FLAGS = 2;
     private static final int NFT_TABLE_F_DORMANT = 1;
@@ -70,20 +67,26 @@ record NftTable(String name) {
         return end(batch);
     }
 
-    /** Adds elements to a set. */
+    /**
+     * Adds elements to a set, which it creates if necessary.
+     *
+     * @throws LinuxException with EEXIST if the set has another type, or ENFILE if it is full
+     */
     void add(NftSet set, List<NftElement> elements) throws LinuxException {
         NetlinkBatch batch = begin();
+        set.write(message(batch, NFT_MSG_NEWSET, CREATE), 0);
         writeElements(batch, set.name(), 0, elements);
         end(batch).executeNetfilter("adding to set %s of nftables table %s".formatted(set.name(), name));
     }
 
     /**
-     * Atomically replaces the rules of one chain.
+     * Atomically replaces the rules of one chain, and adds an element to a set.
      *
      * @param literals the sets of MAC addresses to which the rules refer by index
      */
-    void replaceRules(NftChain chain, List<List<NftElement>> literals) throws LinuxException {
+    void replaceRules(NftChain chain, List<List<NftElement>> literals, NftSet set, NftElement element) throws LinuxException {
         NetlinkBatch batch = begin();
+        writeElements(batch, set.name(), 0, List.of(element));
         chain.writeFlush(message(batch, NFT_MSG_DELRULE, NetlinkBatch.NLM_F_ACK));
         for (int id = 0; id < literals.size(); id++) {
             NftSet.writeLiteral(
@@ -111,8 +114,8 @@ record NftTable(String name) {
 
     /** Returns whether the table exists; false on a kernel without nftables. */
     boolean exists() throws LinuxException {
-        try {
-            return !read(NFT_MSG_GETTABLE, NetlinkBatch.NLM_F_ACK).isEmpty();
+        try (var reader = new NftReader()) {
+            return !read(reader, NFT_MSG_GETTABLE, NetlinkBatch.NLM_F_ACK).isEmpty();
         } catch (LinuxException error) {
             if (!meansNoTable(error)) {
                 throw error;
@@ -128,11 +131,17 @@ record NftTable(String name) {
 
     /** Reads the table back and describes its difference from these chains; empty if there is none. */
     String drift(List<NftChain> chains) throws LinuxException {
-        String drift = chainDrift(chains);
+        try (var reader = new NftReader()) {
+            return drift(reader, chains);
+        }
+    }
+
+    String drift(NftReader reader, List<NftChain> chains) throws LinuxException {
+        String drift = chainDrift(reader, chains);
         if (!drift.isEmpty()) {
             return drift;
         }
-        List<NetlinkAttributes> dumped = read(NFT_MSG_GETRULE, NetlinkBatch.NLM_F_DUMP);
+        List<NetlinkAttributes> dumped = read(reader, NFT_MSG_GETRULE, NetlinkBatch.NLM_F_DUMP);
         return chains.stream()
                 .filter(chain -> !chain.matchesRules(dumped))
                 .map(chain -> "the rules of chain %s are missing or altered".formatted(chain.name()))
@@ -141,24 +150,19 @@ record NftTable(String name) {
     }
 
     /** Returns true if the table is active and has exactly these chains, with any rules. */
-    boolean hasChains(List<NftChain> chains) throws LinuxException {
-        return chainDrift(chains).isEmpty();
+    boolean hasChains(NftReader reader, List<NftChain> chains) throws LinuxException {
+        return chainDrift(reader, chains).isEmpty();
     }
 
-    /** Returns true if the table, which must exist, has the set. */
-    boolean hasSet(NftSet set) throws LinuxException {
-        return read(NFT_MSG_GETSET, NetlinkBatch.NLM_F_DUMP).stream().anyMatch(set::matches);
-    }
-
-    private String chainDrift(List<NftChain> chains) throws LinuxException {
-        List<NetlinkAttributes> table = read(NFT_MSG_GETTABLE, NetlinkBatch.NLM_F_DUMP);
+    private String chainDrift(NftReader reader, List<NftChain> chains) throws LinuxException {
+        List<NetlinkAttributes> table = read(reader, NFT_MSG_GETTABLE, NetlinkBatch.NLM_F_DUMP);
         if (table.isEmpty()) {
             return "the table is missing";
         }
         if ((table.getFirst().networkNumber(NFTA_TABLE_FLAGS) & NFT_TABLE_F_DORMANT) != 0) {
             return "the table is dormant";
         }
-        List<NetlinkAttributes> found = read(NFT_MSG_GETCHAIN, NetlinkBatch.NLM_F_DUMP);
+        List<NetlinkAttributes> found = read(reader, NFT_MSG_GETCHAIN, NetlinkBatch.NLM_F_DUMP);
         for (NftChain chain : chains) {
             if (found.stream().noneMatch(chain::matches)) {
                 return "chain %s is missing or altered".formatted(chain.name());
@@ -167,10 +171,8 @@ record NftTable(String name) {
         return found.size() == chains.size() ? "" : "the table has an extra chain";
     }
 
-    private List<NetlinkAttributes> read(int type, int flags) throws LinuxException {
-        NetlinkBatch request = message(new NetlinkBatch(), type, flags);
-        return NetlinkDump.read("reading nftables table " + name, request, Netlink.openNetfilter()).stream()
-                .map(message -> NetlinkAttributes.of(message, Netlink.NFGENMSG_BYTES))
+    private List<NetlinkAttributes> read(NftReader reader, int type, int flags) throws LinuxException {
+        return reader.read("reading nftables table " + name, message(new NetlinkBatch(), type, flags)).stream()
                 .filter(object -> object.text(TABLE_NAME).equals(name))
                 .toList();
     }

@@ -20,12 +20,15 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * A packet socket for Ethernet frames of one kind on one interface (packet(7)). Only the thread that opened it may
+ * A packet socket for Ethernet frames of one kind on one interface (packet(7)). Only one thread at a time may
  * read; any thread may send.
  */
 public final class PacketSocket implements Pollable, AutoCloseable {
     /** The first two bytes of a mark probe's destination MAC address. Other loopback frames have zeros there. */
     public static final int MARK_PROBE_PREFIX = 0x0251;
+
+    /** The first of IEEE 802's local experimental EtherTypes. */
+    public static final int LEASE_ETHER_TYPE = 0x88b5;
 
     private static final int AF_PACKET = 17;
     private static final int SOCK_RAW = 3;
@@ -55,8 +58,7 @@ public final class PacketSocket implements Pollable, AutoCloseable {
     private final int socket;
     private final int interfaceIndex;
     private final Kind kind;
-    private final Arena arena = Arena.ofConfined();
-    private final MemorySegment buffer = arena.allocate(FRAME_BYTES_MAX, 8);
+    private final MemorySegment buffer = Arena.ofAuto().allocate(FRAME_BYTES_MAX, 8);
 
     /** The kind of frame to receive. */
     public enum Kind {
@@ -77,7 +79,9 @@ public final class PacketSocket implements Pollable, AutoCloseable {
         /** The same for IPv6. */
         MARK_PROBE_V6(0x86dd),
         /** IPv4 SYN-ACKs and ICMP parameter problems, without IP options. */
-        WINDOW_PROBE(0x0800);
+        WINDOW_PROBE(0x0800),
+        /** The frames that renew a lease. */
+        LEASE(LEASE_ETHER_TYPE);
 
         private final int etherType;
 
@@ -154,6 +158,7 @@ public final class PacketSocket implements Pollable, AutoCloseable {
             case ECHO_REPLY_V6 -> List.of(unless(20, 58), unless(54, 129));
             case MARK_PROBE, MARK_PROBE_V6 ->
                 List.of(unless(0, MARK_PROBE_PREFIX >>> 8), unless(1, MARK_PROBE_PREFIX & 0xff));
+            case LEASE -> List.of();
             case WINDOW_PROBE ->
                 List.of(
                         List.of(unless(23, 1).getFirst(), unless(47, 0x12).getFirst()),
@@ -251,7 +256,6 @@ public final class PacketSocket implements Pollable, AutoCloseable {
 
     @Override
     public void close() throws LinuxException {
-        arena.close();
         Libc.close(socket);
     }
 }

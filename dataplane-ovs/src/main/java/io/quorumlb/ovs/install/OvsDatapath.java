@@ -2,7 +2,7 @@ package io.quorumlb.ovs.install;
 
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.conntrack.ConntrackSockets;
-import io.quorumlb.linux.nftables.LeaseTable;
+import io.quorumlb.linux.nftables.LeaseGate;
 import io.quorumlb.net.LeaseUpdate;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.ConntrackZones;
@@ -65,6 +65,7 @@ public final class OvsDatapath implements Datapath {
     private final OvsNatSwitch sourceNat;
     private final SourcePortSwitch sourcePorts;
     private final PrefetchedFingerprint prefetched = new PrefetchedFingerprint();
+    private final LeaseGate leaseGate = new LeaseGate();
     private final ReentrantLock callLock = new ReentrantLock(true);
     private volatile @Nullable OpenFlowConnection connection;
     private volatile @Nullable UnixControl control;
@@ -247,7 +248,7 @@ public final class OvsDatapath implements Datapath {
     @Override
     public void writeLease(LeaseUpdate update) throws DatapathException {
         try {
-            LeaseTable.write(update);
+            leaseGate.write(update);
         } catch (LinuxException failed) {
             throw new DatapathException(DatapathException.Outcome.REFUSED, String.valueOf(failed.getMessage()), failed);
         }
@@ -500,6 +501,7 @@ public final class OvsDatapath implements Datapath {
         }
         closeControl();
         conntrack.close();
+        leaseGate.close();
         client.close();
     }
 }

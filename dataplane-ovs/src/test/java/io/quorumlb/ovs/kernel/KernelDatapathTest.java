@@ -1,6 +1,7 @@
 package io.quorumlb.ovs.kernel;
 
 import io.quorumlb.ovs.install.KernelSlotMarksTest;
+import io.quorumlb.ovs.install.LeaseGateTest;
 import io.quorumlb.ovs.neighbour.AnnouncementPacketsTest;
 import io.quorumlb.ovs.pipeline.RealPacketsTest;
 import io.quorumlb.ovs.pipeline.SwitchLifecycleTest;
@@ -76,7 +77,7 @@ class KernelDatapathTest {
         SOCKETS(SourceNatSocketsPacketsTest.class),
         RANDOM_SOCKETS(RandomSocketsPacketsTest.class),
         HOSTS(ProbedHostsPacketsTest.class, RandomHostsPacketsTest.class),
-        SLOT_MARK(KernelSlotMarksTest.class, SlotMarkPacketsTest.class),
+        NFTABLES(KernelSlotMarksTest.class, SlotMarkPacketsTest.class, LeaseGateTest.class),
         ADMISSION(
                 SourceFilterPacketsTest.class,
                 FragmentPacketsTest.class,
