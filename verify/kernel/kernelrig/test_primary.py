@@ -12,9 +12,10 @@ from kernelrig.network import FAR, LAN, NEAR, Host
 from kernelrig.nodes import N1, N2, NODES
 from kernelrig.scenario import Scenario
 from kernelrig.servers import REDIS
-from kernelrig.system import until
+from kernelrig.system import namespace, until
 from kernelrig.traffic import TCP
 
+NETLINK_NETFILTER, NFT_NEWGEN, NFT_GETGEN = 12, 0xa0f, 0xa10
 MONITOR = {"type": "MONITOR_TYPE_TCP", "steps": [r"send INFO replication\r\nQUIT\r\n", "expect role:master"]}
 
 
@@ -25,6 +26,15 @@ def writes(server: Host) -> int:
 def retransmissions(connection: socket.socket) -> int:
     """Returns tcpi_total_retrans."""
     return int(struct.unpack("100xI", connection.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 104))[0])
+
+
+def ruleset_generation(host: Host) -> int:
+    """Returns the number that every nftables transaction changes."""
+    with namespace(host.name), socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER) as kernel:
+        kernel.send(struct.pack("IHH12x", 20, NFT_GETGEN, 1))
+        response = kernel.recv(4096)
+    assert struct.unpack_from("4xH", response) == (NFT_NEWGEN,), response
+    return int.from_bytes(response[24:28], "big")
 
 
 @contextmanager
@@ -109,15 +119,20 @@ class SinglePrimary(Scenario):
         self.assert_fenced(stopped("quorumlb-node"), "ovs-ofctl -O OpenFlow15 --bundle add-flows br-lb /run/flows"
                            " && nft delete table netdev quorumlb_lease && nft -f /run/gate")
 
-    def test_renewals_change_no_flow_and_repair_the_gate(self) -> None:
-        def revalidations() -> str:
-            return N2.shell("ovs-appctl coverage/read-counter rev_flow_table")
+    def test_firewall_restored_over_the_running_one(self) -> None:
+        N2.shell("nft list table netdev quorumlb_lease > /run/gate")
+        self.assert_fenced(stopped("quorumlb-node"), "nft -f /run/gate")
+
+    def test_renewals_change_no_flow_or_ruleset_and_repair_the_gate(self) -> None:
+        def changes() -> tuple[str, list[int]]:
+            return N2.shell("ovs-appctl coverage/read-counter rev_flow_table"), [ruleset_generation(node) for node in NODES]
 
         connection = self.enterContext(traffic.connect(NEAR, self.targets[0], TCP))
         time.sleep(10)
-        before = revalidations()
-        time.sleep(10)
-        self.assertEqual(before, revalidations())
+        before = changes()
+        # A node reads all its settings again every 30 s.
+        time.sleep(35)
+        self.assertEqual(before, changes())
 
         connection.settimeout(30)
         for damage in "nft flush ruleset", "ip link delete qlb-lease-tx":

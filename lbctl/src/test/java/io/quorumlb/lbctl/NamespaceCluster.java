@@ -126,6 +126,10 @@ final class NamespaceCluster implements AutoCloseable {
         return ovs;
     }
 
+    long controllerPid() {
+        return controller.pid();
+    }
+
     /** Kills the controller and starts it again. */
     void restartController() throws IOException {
         stopController();

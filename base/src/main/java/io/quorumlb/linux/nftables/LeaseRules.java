@@ -35,7 +35,8 @@ import java.util.TreeSet;
  */
 record LeaseRules(Clocks clocks, long secret, Map<Exit, List<MacAddress>> tags) {
     /** The clocks and confirmations. Each has its own timeout, which the kernel compares for every packet. */
-    static final NftSet BANKS = new NftSet("banks", List.of(KeyPart.PRIORITY, KeyPart.PRIORITY, KeyPart.ETHER_TYPE), 16_384, Duration.ofSeconds(1));
+    static final NftSet BANKS = new NftSet(
+            "banks", List.of(KeyPart.PRIORITY, KeyPart.PRIORITY, KeyPart.ETHER_TYPE), 16_384, Duration.ofSeconds(1));
 
     /**
      * The end of every key. {@code nft list} saves an element with its remaining time, so loading a listing would restart
@@ -157,7 +158,13 @@ record LeaseRules(Clocks clocks, long secret, Map<Exit, List<MacAddress>> tags) 
     }
 
     private List<NftExpression> restartRule(Bank bank, Duration length) {
-        return commandRule(restartCommand(bank, length), List.of(loadKey(confirmationKey(bank)), NftExpression.delete(BANKS, KEY), loadKey(clockKey(clocks, bank, length)), NftExpression.update(BANKS, KEY, length)));
+        return commandRule(
+                restartCommand(bank, length),
+                List.of(
+                        loadKey(confirmationKey(bank)),
+                        NftExpression.delete(BANKS, KEY),
+                        loadKey(clockKey(clocks, bank, length)),
+                        NftExpression.update(BANKS, KEY, length)));
     }
 
     private static List<NftExpression> commandRule(byte[] command, List<NftExpression> actions) {
@@ -166,7 +173,8 @@ record LeaseRules(Clocks clocks, long secret, Map<Exit, List<MacAddress>> tags) 
         rule.add(NftExpression.loadPayload(
                 LINK_HEADER, LeaseFrames.COMMAND_AT - Integer.BYTES, Integer.BYTES + KEY_BYTES, REGISTER));
         for (int at = 0; at < KEY_BYTES; at += Integer.BYTES) {
-            rule.add(NftExpression.require(KEY + at / Integer.BYTES, Arrays.copyOfRange(command, at, at + Integer.BYTES)));
+            rule.add(NftExpression.require(
+                    KEY + at / Integer.BYTES, Arrays.copyOfRange(command, at, at + Integer.BYTES)));
         }
         rule.addAll(listedLoads(META_PROTOCOL));
         rule.addAll(actions);
@@ -206,7 +214,11 @@ record LeaseRules(Clocks clocks, long secret, Map<Exit, List<MacAddress>> tags) 
     }
 
     private static NftExpression loadKey(byte[] key) {
-        return loadConstant(ByteBuffer.allocate(Integer.BYTES + KEY_BYTES).put(Integer.BYTES, key).array(), REGISTER);
+        return loadConstant(
+                ByteBuffer.allocate(Integer.BYTES + KEY_BYTES)
+                        .put(Integer.BYTES, key)
+                        .array(),
+                REGISTER);
     }
 
     /** The last rule returns all other frames to the switch. */
@@ -246,7 +258,9 @@ record LeaseRules(Clocks clocks, long secret, Map<Exit, List<MacAddress>> tags) 
     private static byte[] key(long name, Bank bank, int number) {
         return ByteBuffer.allocate(KEY_BYTES)
                 .putLong(name)
-                .put((byte) (bank == Bank.FIRST ? 0 : 1)).put((byte) number).putShort(UNLISTED)
+                .put((byte) (bank == Bank.FIRST ? 0 : 1))
+                .put((byte) number)
+                .putShort(UNLISTED)
                 .array();
     }
 

@@ -218,7 +218,7 @@ final class NftExpression {
         return dumped.text(NFTA_EXPR_NAME).equals(name)
                 && nested.entrySet().stream().allMatch(inner -> inner.getValue().matches(data.nested(inner.getKey())))
                 && attributes.entrySet().stream()
-.filter(attribute -> !writeOnly.contains(attribute.getKey()))
+                        .filter(attribute -> !writeOnly.contains(attribute.getKey()))
                         .allMatch(attribute -> Arrays.equals(
                                 attribute.getValue(),
                                 data.find(attribute.getKey()).isPresent()

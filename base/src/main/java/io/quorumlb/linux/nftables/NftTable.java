@@ -84,7 +84,8 @@ record NftTable(String name) {
      *
      * @param literals the sets of MAC addresses to which the rules refer by index
      */
-    void replaceRules(NftChain chain, List<List<NftElement>> literals, NftSet set, NftElement element) throws LinuxException {
+    void replaceRules(NftChain chain, List<List<NftElement>> literals, NftSet set, NftElement element)
+            throws LinuxException {
         NetlinkBatch batch = begin();
         writeElements(batch, set.name(), 0, List.of(element));
         chain.writeFlush(message(batch, NFT_MSG_DELRULE, NetlinkBatch.NLM_F_ACK));

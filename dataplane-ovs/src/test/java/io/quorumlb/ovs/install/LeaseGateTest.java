@@ -197,10 +197,13 @@ public class LeaseGateTest {
     void commandsNeedTheirEtherTypeAndTheSecret() throws LinuxException {
         List<byte[]> commands = recordRenewal();
         endLease();
-        commands.forEach(command -> send(ByteBuffer.wrap(command.clone()).putShort(ETHER_TYPE_AT, IPV4).array()));
+        commands.forEach(command -> send(
+                ByteBuffer.wrap(command.clone()).putShort(ETHER_TYPE_AT, IPV4).array()));
         assertFalse(passes(), "IP packets");
         for (int at : List.of(14, 21)) {
-            commands.forEach(command -> send(ByteBuffer.wrap(command.clone()).put(at, (byte) ~command[at]).array()));
+            commands.forEach(command -> send(ByteBuffer.wrap(command.clone())
+                    .put(at, (byte) ~command[at])
+                    .array()));
             assertFalse(passes(), "another secret");
         }
         commands.forEach(this::send);
@@ -322,13 +325,19 @@ public class LeaseGateTest {
             new PlainVeth("uplink", "member").repair(SOURCE, 1500);
             return true;
         });
-        Await.until("the links' carriers", () -> host.ip("-oneline", "link", "show", "type", "veth").lines().allMatch(link -> link.contains("state UP")));
+        Await.until(
+                "the links' carriers",
+                () -> host.ip("-oneline", "link", "show", "type", "veth")
+                        .lines()
+                        .allMatch(link -> link.contains("state UP")));
     }
 
     private int generation() {
-        var request = new NetlinkBatch().message(NFT_GETGEN, NetlinkBatch.NLM_F_ACK).bytes(0, 0, 0, 0);
+        var request =
+                new NetlinkBatch().message(NFT_GETGEN, NetlinkBatch.NLM_F_ACK).bytes(0, 0, 0, 0);
         var response = host.call(() -> NetlinkDump.read("generation", request, Netlink.openNetfilter()));
-        int generation = NetlinkAttributes.of(response.getFirst(), Netlink.NFGENMSG_BYTES).networkNumber(1);
+        int generation = NetlinkAttributes.of(response.getFirst(), Netlink.NFGENMSG_BYTES)
+                .networkNumber(1);
         assertTrue(generation > 1);
         return generation;
     }
@@ -338,6 +347,9 @@ public class LeaseGateTest {
     }
 
     private void load(String commands) throws IOException {
-        host.run("nft", "--file", Files.writeString(directory.resolve("commands"), commands).toString());
+        host.run(
+                "nft",
+                "--file",
+                Files.writeString(directory.resolve("commands"), commands).toString());
     }
 }
