@@ -186,9 +186,12 @@ public class LeaseGateTest {
     void fullSetIsReplaced() throws IOException {
         lengths = List.of(LONG);
         renew(LONG);
-        load(IntStream.range(2, 16_384)
-                .mapToObj(number -> "1:1 . 1:1 . " + number + " timeout 1h")
-                .collect(Collectors.joining(",", "add element " + TABLE + " banks {", "}\n")));
+        // The lease has two elements. In a user namespace, nft cannot send all others at once.
+        for (int first = 0; first < 16_384; first += 4096) {
+            load(IntStream.range(Math.max(2, first), first + 4096)
+                    .mapToObj(number -> "1:1 . 1:1 . " + number + " timeout 1h")
+                    .collect(Collectors.joining(",", "add element " + TABLE + " banks {", "}\n")));
+        }
         renew(LONG);
         assertRenewsWithoutTransactions();
     }
