@@ -41,7 +41,7 @@ import java.util.stream.Stream;
  * lease from before the fence has expired.
  */
 public final class Successions {
-    /** Covers different clock rates, and the delay with which the switch of a 1.0.0 node ends its lease. */
+    /** Covers different clock rates, and requests that have already passed a lease gate. */
     public static final Duration MARGIN = Duration.ofMillis(1500);
 
     private static final Duration POLL = Duration.ofMillis(20);
