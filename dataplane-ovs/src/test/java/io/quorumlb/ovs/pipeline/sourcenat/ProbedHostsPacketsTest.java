@@ -64,7 +64,11 @@ public class ProbedHostsPacketsTest extends HostsFixture {
 
         passIdleTimeout();
 
-        awaitSkipping(Duration.ofSeconds(30), () -> {}, () -> counts().equals(List.of(8L, 8L, 8L)), () -> counts().toString());
+        awaitSkipping(
+                Duration.ofSeconds(30),
+                () -> {},
+                () -> counts().equals(List.of(8L, 8L, 8L)),
+                () -> counts().toString());
         assertEquals(0, lost.client().lost());
         // A probe's reset must leave no short timeout, in either zone.
         Conditions.await(() -> lastingEntries() == 2L * kept.size(), ProbedHostsPacketsTest::entries);
