@@ -72,6 +72,7 @@ final class MeteredNode implements AutoCloseable {
                             4,
                             3,
                             List.of("be4: 503, seen by 3 of 3 nodes"),
+                            List.of(),
                             1_700_000_000_000L,
                             Optional.of(new VipHealth(
                                     Ipv4Address.parse("10.99.0.10"),
