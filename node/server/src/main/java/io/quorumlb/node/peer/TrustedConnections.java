@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class TrustedConnections {
     private static final Logger LOG = LoggerFactory.getLogger(TrustedConnections.class);
 
-    private static final String UNTRUSTED = "quorumlb.untrusted";
+    private static final String UNTRUSTED = "untrusted-ca";
 
     /** Weak keys: only its connection keeps an engine alive. */
     private final Map<SSLEngine, X509Certificate[]> open = new WeakHashMap<>();
