@@ -138,7 +138,6 @@ public class RandomSocketsPacketsTest extends SocketsFixture {
                 () -> live.forEach(this::transfer),
                 equal,
                 state);
-        endedSilently = false;
     }
 
     private void take(Step step) throws DatapathException {
