@@ -282,8 +282,12 @@ public class LeaseGateTest {
     }
 
     /** The deadline itself is the subject here. The margin covers the kernel's tick. */
-    private void awaitExpiry() throws InterruptedException {
-        Thread.sleep(SHORT.multipliedBy(2));
+    private void awaitExpiry() {
+        long deadline = System.nanoTime() + SHORT.multipliedBy(2).toNanos();
+        while (System.nanoTime() - deadline < 0) {
+            // Requests must not extend the lease.
+            var _ = passes();
+        }
         assertFalse(passes(), "after the deadline");
     }
 
