@@ -101,7 +101,12 @@ public enum Feature {
     /** A listener that begins to remember its UDP flows learns the existing ones in a handover. */
     AFFINITY_HANDOVER(4),
     /** A listener may limit the connection rate of each client. */
-    CLIENT_RATE_LIMIT(4);
+    CLIENT_RATE_LIMIT(4),
+
+    // Release 1.2.0.
+
+    /** An owned VIP may have preferred nodes. */
+    PREFERRED_NODES(5);
 
     private static final int HIGHEST_LEVEL =
             Arrays.stream(values()).mapToInt(Feature::level).max().orElseThrow();
