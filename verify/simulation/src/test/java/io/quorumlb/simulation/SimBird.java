@@ -68,7 +68,8 @@ final class SimBird {
                 routes,
                 established ? routes : new TreeSet<>(),
                 !routes.isEmpty() && !node.announced(),
-                List.of(new BgpSession("router", established, established ? "Established" : "Active")));
+                List.of(new BgpSession("router", established, established ? "Established" : "Active")),
+                true);
         return new NodeEvent.NetworkRead(view.withRoutes(world.mischief.exports(exports)));
     }
 }

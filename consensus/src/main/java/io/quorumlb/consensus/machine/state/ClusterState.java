@@ -326,6 +326,13 @@ public record ClusterState(
         return !outOfService().containsKey(node);
     }
 
+    /** Returns true if the leader has failed the node's gateways over, or would have if it had any. */
+    public boolean isFailedOver(NodeId node) {
+        return handovers().failedNodes().contains(node)
+                || movedGateways().keySet().stream()
+                        .anyMatch(gateway -> gateway.home().equals(node));
+    }
+
     /** Returns the hash function that maps TCP connections to slots. */
     public SlotFunction slotFunction() {
         return hashing.function();

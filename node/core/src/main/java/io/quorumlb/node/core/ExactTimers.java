@@ -1,9 +1,9 @@
 package io.quorumlb.node.core;
 
-import io.quorumlb.node.core.gateway.NodeRatings;
-import io.quorumlb.node.core.gateway.PeerPathProbe;
 import io.quorumlb.node.core.gossip.GossipExchange;
 import io.quorumlb.node.core.install.PrimaryLease;
+import io.quorumlb.node.core.ranking.NodeHistories;
+import io.quorumlb.node.core.ranking.PeerPathProbe;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.core.vip.VipFailover;
@@ -29,7 +29,7 @@ final class ExactTimers {
         Consumer<MonotonicTime> add = timers::add;
         GossipExchange.timers(step, add);
         PeerPathProbe.timers(step, add);
-        NodeRatings.timers(step, add);
+        NodeHistories.timers(step, add);
         VipFailover.timers(step, add);
         PrimaryLease.timers(step, add);
         step.gateways().nextCheck().dueAt().ifPresent(add);

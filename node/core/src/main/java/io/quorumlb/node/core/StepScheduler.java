@@ -4,12 +4,12 @@ import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.consensus.model.IdSummary;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
-import io.quorumlb.node.core.gateway.PeerPathProbe;
 import io.quorumlb.node.core.gossip.state.GossipState;
 import io.quorumlb.node.core.health.ProbePhases;
 import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.leader.Successions;
 import io.quorumlb.node.core.proposal.Proposals;
+import io.quorumlb.node.core.ranking.PeerPathProbe;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -127,7 +127,7 @@ final class StepScheduler {
         return step.now.reached(changedAt.plus(QUIET_AFTER))
                 && step.log().cluster().timers().members().isEmpty()
                 && step.balance().own().isEmpty()
-                && step.service().faultySince().isEmpty()
+                && step.service().faults().isEmpty()
                 && step.service().wantsOut().isEmpty();
     }
 

@@ -54,7 +54,7 @@ class BgpSessionStatusTest {
             SortedSet<IpAddress> exported = new TreeSet<>(offered);
             exported.removeIf(unexported.getOrDefault(node.self, _ -> false));
             node.network = node.network.withRoutes(
-                    new RouteExports(offered, exported, false, sessions.getOrDefault(node.self, List.of())));
+                    new RouteExports(offered, exported, false, sessions.getOrDefault(node.self, List.of()), false));
         }
         cluster.run(NOTICED);
     }

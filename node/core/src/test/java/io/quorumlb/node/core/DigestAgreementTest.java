@@ -151,6 +151,7 @@ class DigestAgreementTest {
                 1,
                 "",
                 List.of(),
+                List.of(),
                 List.of());
         long version = sequence * 2;
         var beat = new Heartbeat(

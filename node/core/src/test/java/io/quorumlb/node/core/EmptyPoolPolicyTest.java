@@ -291,7 +291,7 @@ class EmptyPoolPolicyTest {
         assertTrue(
                 cluster.node(ClusterFixture.N1).wanted(NodeEffect.Propose.class).stream()
                         .noneMatch(proposal -> proposal.command() instanceof Command.SetService set
-                                && set.reason().equals("no other node is forwarding")),
+                                && set.reason().startsWith("no other node is forwarding")),
                 "that nothing is announced is no reason to bring a node back");
         comesBack(2);
         cluster.until(this::announced, LIMIT);

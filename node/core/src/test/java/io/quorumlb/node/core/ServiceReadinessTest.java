@@ -57,7 +57,7 @@ class ServiceReadinessTest {
                 took.compareTo(Duration.ofSeconds(3)) > 0 && took.compareTo(Duration.ofSeconds(6)) < 0, took::toString);
         assertEquals(before, cluster.generation());
         assertFalse(in(ClusterFixture.N3));
-        assertEquals(InstallState.NOT_SERVING, n3.web().state());
+        cluster.until(() -> n3.web().state() == InstallState.NOT_SERVING, SECOND);
         assertTrue(
                 n3.web().detail().startsWith("cannot reach 4 of the 4 eligible members of pool web"), n3.web()::detail);
         assertEquals("out of service: " + n3.web().detail(), n3.report().notAnnouncedReason());
@@ -128,7 +128,7 @@ class ServiceReadinessTest {
     @Test
     void oneDownMemberIsEnoughToLeaveAndIsNotBlindness() {
         n3.answering.remove(ClusterFixture.BE1);
-        cluster.until(() -> !in(ClusterFixture.N3), Duration.ofSeconds(10));
+        cluster.until(() -> n3.web().state() == InstallState.NOT_SERVING, Duration.ofSeconds(10));
         assertEquals(List.of(), n3.report().problems());
         assertEquals(
                 "cannot reach 1 of the 4 eligible members of pool web: be1",

@@ -517,7 +517,11 @@ class TableCompletenessTest {
     private void bgpSession(boolean established) {
         n3().network = n3().network
                 .withRoutes(new RouteExports(
-                        new TreeSet<>(), new TreeSet<>(), false, List.of(new BgpSession("router", established, ""))));
+                        new TreeSet<>(),
+                        new TreeSet<>(),
+                        false,
+                        List.of(new BgpSession("router", established, "")),
+                        false));
     }
 
     @Test

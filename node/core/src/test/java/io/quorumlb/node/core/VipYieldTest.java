@@ -19,7 +19,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
-import io.quorumlb.node.core.gateway.PeerPathProbe;
+import io.quorumlb.node.core.ranking.PeerPathProbe;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.ovs.flow.Action;

@@ -65,6 +65,7 @@ public final class BirdExports {
         SortedSet<IpAddress> offered = new TreeSet<>();
         SortedSet<IpAddress> exported = new TreeSet<>();
         boolean lastResort = false;
+        boolean demotable = true;
         for (BirdRoutes family : families) {
             Optional<String> source = Stream.of(family.protocol(), family.spare())
                     .filter(name ->
@@ -75,13 +76,15 @@ public final class BirdExports {
                 offered.addAll(vips);
                 exported.addAll(exported(bird, protocols, source.get(), vips));
                 lastResort |= !vips.isEmpty() && source.get().equals(family.spare());
+                demotable &= protocols.stream()
+                        .anyMatch(protocol -> protocol.up() && protocol.name().equals(family.spare()));
             }
         }
         List<BgpSession> sessions = protocols.stream()
                 .filter(protocol -> protocol.type().equals(BGP))
                 .map(protocol -> new BgpSession(protocol.name(), protocol.up(), protocol.info()))
                 .toList();
-        return new RouteExports(offered, exported, lastResort, sessions);
+        return new RouteExports(offered, exported, lastResort, sessions, demotable && !offered.isEmpty());
     }
 
     static List<Protocol> protocols(BirdReply reply) {

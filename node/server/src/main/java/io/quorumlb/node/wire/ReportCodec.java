@@ -97,6 +97,7 @@ public final class ReportCodec {
             case Leadership.Searching _ -> message.setRole(RaftRole.RAFT_ROLE_SEARCHING);
         }
         report.defects().forEach(defect -> message.addDefects(DefectCodec.toWire(defect)));
+        report.faults().forEach(fault -> message.addFaults(FaultCodec.toWire(fault)));
         report.pools().forEach(pool -> message.addPools(toWire(pool)));
         message.addAllPeers(toWire(report.peers()));
         return message.build();
@@ -130,7 +131,8 @@ public final class ReportCodec {
                 WireField.number("report.feature_level", message.getFeatureLevel(), 0, Integer.MAX_VALUE),
                 message.getDisk(),
                 ConditionCodec.fromWire(message),
-                message.getDefectsList().stream().map(DefectCodec::fromWire).toList());
+                message.getDefectsList().stream().map(DefectCodec::fromWire).toList(),
+                message.getFaultsList().stream().map(FaultCodec::fromWire).toList());
     }
 
     private static long seconds(Optional<Instant> time) {

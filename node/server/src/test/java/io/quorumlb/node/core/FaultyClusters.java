@@ -108,7 +108,8 @@ final class FaultyClusters {
                 driver.state().announcement().vips(),
                 new TreeSet<>(),
                 false,
-                List.of(new BgpSession("router", false, "Active"))));
+                List.of(new BgpSession("router", false, "Active")),
+                false));
         cluster.run(Duration.ofSeconds(2));
         return pages.of(cluster);
     }

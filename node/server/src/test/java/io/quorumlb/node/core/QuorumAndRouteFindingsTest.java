@@ -83,7 +83,8 @@ class QuorumAndRouteFindingsTest {
                     node.state().announcement().vips(),
                     new TreeSet<>(),
                     false,
-                    List.of(new BgpSession("router", false, "Active"))));
+                    List.of(new BgpSession("router", false, "Active")),
+                    false));
         }
         cluster.run(Duration.ofSeconds(2));
         assertEquals(List.of("service-down", "n1 vip-not-exported", "n1 bgp-session-down"), codes().subList(0, 3));

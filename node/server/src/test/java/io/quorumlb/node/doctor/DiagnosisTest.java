@@ -110,6 +110,7 @@ class DiagnosisTest {
                 levels.getOrDefault(node, 1),
                 "",
                 List.of(),
+                List.of(),
                 List.of());
         return new NodeView(node, true, Duration.ZERO, Optional.of(new NodeRecord(node, 1, 1, Duration.ZERO, report)));
     }

@@ -122,6 +122,7 @@ class NodeMetersTest {
                 1,
                 "",
                 List.of(),
+                List.of(),
                 List.of())));
         String text = node.meters.scrape();
 

@@ -89,6 +89,7 @@ final class SampleReports {
                 "",
                 List.of(Condition.ofNode("n1", FindingCode.POOL_NOT_FORWARDED, "no gateway")
                         .about(Condition.Kind.POOL, "web")),
+                List.of(),
                 List.of());
     }
 

@@ -262,7 +262,8 @@ public final class GossipMessages {
                         3,
                         "planning",
                         "java.lang.IllegalStateException",
-                        new TreeSet<>(List.of(4)))));
+                        new TreeSet<>(List.of(4)))),
+                List.of());
     }
 
     private static RouteReport routes(RandomGenerator random) {

@@ -201,7 +201,7 @@ final class PackageTable {
         coreData("time");
         coreData("memo", "time");
         coreData("report.state");
-        coreData("health.state", "memo", "time");
+        coreData("health.state", "report.state", "memo", "time");
         coreData("raft.state", "report.state", "memo", "time");
         coreData("gateway.state", "report.state", "memo", "time");
         coreData("forwarding.state", "report.state", "memo", "time");
@@ -215,21 +215,22 @@ final class PackageTable {
         coreData("state", CORE_DATA);
         coreLogic("proposal");
         coreLogic("network");
-        coreLogic("gateway", "proposal", "network");
-        coreLogic("forwarding", "network");
-        coreLogic("vip", "proposal", "forwarding", "gateway", "network");
-        coreLogic("report", "forwarding", "gateway", "network");
+        coreLogic("ranking", "network");
+        coreLogic("gateway", "ranking", "proposal", "network");
+        coreLogic("forwarding", "ranking", "network");
+        coreLogic("vip", "ranking", "proposal", "forwarding", "gateway", "network");
+        coreLogic("report", "ranking", "forwarding", "gateway", "network");
         coreLogic("install", "forwarding", "network", "report");
-        coreLogic("leader", "proposal", "forwarding", "install", "report");
+        coreLogic("leader", "ranking", "proposal", "forwarding", "install", "report");
         coreLogic("health", "forwarding", "install", "network", "report");
         coreLogic("gossip", "health", "report");
         coreLogic("discovery", "proposal", "report");
         coreLogic("webhook", "proposal", "report");
         coreLogic(
                 "raft", "proposal", "discovery", "webhook", "gateway", "gossip", "health", "install", "leader", "vip");
-        coreLogic("query", "webhook", "forwarding", "gateway", "leader", "network", "report");
-        coreLogic("sourcenat", "forwarding", "gateway", "query");
-        coreLogic("stop", "health", "leader", "query", "report");
+        coreLogic("query", "ranking", "webhook", "forwarding", "gateway", "leader", "network", "report");
+        coreLogic("sourcenat", "ranking", "forwarding", "gateway", "query");
+        coreLogic("stop", "ranking", "health", "leader", "query", "report");
         coreLogic("balance", "proposal", "forwarding", "leader", "report", "sourcenat");
         pure("node.core", with(new String[] {"node.core"}, OUTSIDE_CORE));
 

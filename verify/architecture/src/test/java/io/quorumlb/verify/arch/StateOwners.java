@@ -70,7 +70,7 @@ final class StateOwners {
         owners("StatusEvents").write("setStatusObservation");
         owners("WebhookDelivery").write("setWebhookAttempts");
         owners("GatewayAssignment").write("setNextGatewayCheck");
-        owners("GatewayAssignment", "NodeRatings").write("setStability");
+        owners("GatewayAssignment", "NodeHistories").write("setStability");
         owners("VipFailover").write("setVipFailover");
 
         // The switch.

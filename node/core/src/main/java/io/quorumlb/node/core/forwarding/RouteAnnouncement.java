@@ -13,6 +13,7 @@ import io.quorumlb.node.core.network.AttachmentCheck;
 import io.quorumlb.node.core.network.NetworkPolling;
 import io.quorumlb.node.core.network.SharedLinkCheck;
 import io.quorumlb.node.core.network.state.NetworkView;
+import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.report.state.BgpSession;
 import io.quorumlb.node.core.report.state.RouteReport;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -25,11 +26,14 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.PoolStatus;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -112,8 +116,15 @@ public final class RouteAnnouncement {
     }
 
     public static void tick(StepContext step) {
+        SortedSet<IpAddress> before = step.announcement().vips();
         decide(step);
         if (!step.settings().bgp()) {
+            return;
+        }
+        if (step.announcement().desired() != Desired.WITHDRAW
+                && step.now.reached(step.announcement().nextRenewal())
+                && RoutePreference.yields(step)
+                && before.equals(step.announcement().vips())) {
             return;
         }
         // The watchdog acts if the route lease is not renewed. A node that has just resumed from a pause, or is
@@ -172,7 +183,9 @@ public final class RouteAnnouncement {
 
     private static void decide(StepContext step) {
 
-        var inputs = DecisionInputs.of(
+        List<Object> all = new ArrayList<>(RoutePreference.inputs(step));
+        Collections.addAll(
+                all,
                 step.settings(),
                 step.log().cluster(),
                 step.log().caughtUp(),
@@ -185,6 +198,7 @@ public final class RouteAnnouncement {
                 step.announcement().desired(),
                 step.datapath().lease().lapsed(),
                 step.datapath().table().filling());
+        var inputs = new DecisionInputs(all);
         if (!inputs.isSameAs(step.announcement().decisionInputs())) {
             decideRoutes(step);
             observe(step);
@@ -211,7 +225,7 @@ public final class RouteAnnouncement {
             SortedSet<IpAddress> vips = verifiedVips(verified);
             vips.addAll(step.datapath().quarantine().vips());
             vips.removeAll(disabled);
-            Optional<String> obstacle = withholdObstructed(new VipObstacles(step.state(), verified), vips);
+            Optional<String> obstacle = withhold(new VipObstacles(step.state(), verified)::of, vips);
             Model model = step.log().cluster().model();
             SortedSet<IpAddress> owned = new TreeSet<>(vips);
             owned.removeIf(model::needsRoute);
@@ -223,7 +237,13 @@ public final class RouteAnnouncement {
                 return;
             }
             setOwned(step, owned);
-            Optional<String> withheld = withholdFamilies(step, verified, vips).or(() -> obstacle);
+            NodeRanking ranking = NodeRanking.of(step);
+            Optional<String> fault = withhold(
+                    vip -> RoutePreference.betterElsewhere(
+                            ranking, step.settings().self(), vip),
+                    vips);
+            Optional<String> withheld =
+                    withholdFamilies(step, verified, vips).or(() -> obstacle).or(() -> fault);
             if (!vips.isEmpty()) {
                 setDesired(step, Desired.ANNOUNCE, vips, "");
             } else if (withheld.isPresent()) {
@@ -313,10 +333,11 @@ public final class RouteAnnouncement {
     }
 
     /** Removes the VIPs that have an obstacle, and returns the first one. */
-    private static Optional<String> withholdObstructed(VipObstacles obstacles, SortedSet<IpAddress> vips) {
+    private static Optional<String> withhold(
+            Function<IpAddress, Optional<String>> obstacles, SortedSet<IpAddress> vips) {
         Optional<String> first = Optional.empty();
         for (IpAddress vip : List.copyOf(vips)) {
-            Optional<String> reason = obstacles.of(vip);
+            Optional<String> reason = obstacles.apply(vip);
             if (reason.isPresent()) {
                 vips.remove(vip);
                 first = first.or(() -> reason);

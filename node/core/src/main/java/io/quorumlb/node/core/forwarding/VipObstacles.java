@@ -3,11 +3,9 @@ package io.quorumlb.node.core.forwarding;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Model;
-import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.network.AddressRedirects;
-import io.quorumlb.node.core.network.SharedLinkCheck;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
@@ -102,24 +100,6 @@ public final class VipObstacles {
                 .map(cluster::servingPool)
                 .anyMatch(pool -> cluster.model().forwardingOf(pool) == Forwarding.NAT
                         && cluster.model().membersOf(pool).stream().anyMatch(member -> !member.retired()));
-    }
-
-    /**
-     * Returns the reason why the switch receives nothing from a segment with owned VIPs. Health checks do not show
-     * that if the segment has no members or its link is shared.
-     */
-    public static Optional<String> linkFault(NodeState state) {
-        Model model = state.cluster().model();
-        return model.ownedVips().values().stream()
-                .map(Segment::name)
-                .distinct()
-                .flatMap(name -> Stream.ofNullable(state.settings().segments().get(name)))
-                .flatMap(link ->
-                        checkCarrier(state, link)
-                                .or(() -> SharedLinkCheck.disconnected(
-                                        state.network().view(), link))
-                                .stream())
-                .findFirst();
     }
 
     /** Returns a message if this node runs without BIRD and a VIP needs a route. */

@@ -7,6 +7,7 @@ import io.quorumlb.node.core.gateway.state.GatewayArpState;
 import io.quorumlb.node.core.gateway.state.NodeStability;
 import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.network.MulticastGroups;
+import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -80,7 +81,7 @@ public final class GatewayArp {
     private static boolean isOwnershipConfirmed(StepContext step) {
         long known = step.log().cluster().ownership().lastRevision();
         return !step.log().isLeaderless()
-                && NodeRatings.hearsMajority(step)
+                && NodeRanking.of(step).hearsMajority()
                 && step.gossip().peers().values().stream()
                         .flatMap(held -> held.report().stream())
                         .allMatch(report -> report.gateways().vips().verifiedRevision() <= known);

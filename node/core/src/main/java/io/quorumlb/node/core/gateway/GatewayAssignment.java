@@ -8,21 +8,19 @@ import io.quorumlb.node.core.gateway.state.NodeStability;
 import io.quorumlb.node.core.memo.CheckTimer;
 import io.quorumlb.node.core.proposal.Proposals;
 import io.quorumlb.node.core.proposal.state.ProposalTopic;
+import io.quorumlb.node.core.ranking.NodeHistories;
+import io.quorumlb.node.core.ranking.NodeRanking;
+import io.quorumlb.node.core.report.state.Fitness;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/**
- * Fails gateways over from a failed node, on the leader, and returns them once their preferred owner has been stable
- * for a while. {@link NodeRatings} decides whether a node has failed.
- */
+/** Proposes the {@link GatewayPlan} on the leader, and keeps the nodes' histories on every node. */
 public final class GatewayAssignment {
     private static final Duration PERIOD = Duration.ofMillis(50);
 
@@ -34,12 +32,12 @@ public final class GatewayAssignment {
                 new TreeMap<>(step.gateways().stability());
         for (GatewayId gateway : cluster.movedGateways().keySet()) {
             if (!old.movedGateways().containsKey(gateway)) {
-                stability.put(gateway.home(), NodeStability.NONE);
+                stability.computeIfPresent(gateway.home(), (_, history) -> history.unsteady());
             }
         }
         cluster.handovers().failedNodes().stream()
                 .filter(node -> !old.handovers().failedNodes().contains(node))
-                .forEach(node -> stability.put(node, NodeStability.NONE));
+                .forEach(node -> stability.computeIfPresent(node, (_, history) -> history.unsteady()));
         step.setStability(stability);
     }
 
@@ -47,14 +45,14 @@ public final class GatewayAssignment {
         if (!step.gateways().nextCheck().requested()
                 && (step.needsChecks()
                         || step.proposals().find(ProposalTopic.GATEWAYS.key()).isPresent()
-                        || NodeRatings.dependOnTime(step))) {
+                        || NodeHistories.dependOnTime(step))) {
             step.setNextGatewayCheck(step.gateways().nextCheck().request());
         }
         if (!step.gateways().nextCheck().isDue(step.now)) {
             return;
         }
         step.setNextGatewayCheck(new CheckTimer(step.now.plus(PERIOD), false));
-        NodeRatings.update(step);
+        NodeHistories.update(step);
         Proposals.releaseFinished(
                 step,
                 ProposalTopic.GATEWAYS,
@@ -66,22 +64,15 @@ public final class GatewayAssignment {
     }
 
     private static void assign(StepContext step) {
-        SortedMap<NodeId, GatewayCandidate> fitness = new TreeMap<>();
-        List<String> reasons = new ArrayList<>();
-        for (NodeId node : step.settings().forwarders()) {
-            Optional<String> lost = NodeRatings.failure(step, node).map(NodeFailure::text);
-            lost.ifPresent(why -> reasons.add(node + " " + why));
-            fitness.put(node, lost.isPresent() ? GatewayCandidate.LOST : NodeRatings.candidacy(step, node));
-        }
-        recordFailuresWithoutGateways(step, fitness);
-        // The gateways of a removed node stay with the other nodes permanently.
-        step.log().cluster().gateways().stream()
-                .map(GatewayId::home)
-                .filter(home -> !fitness.containsKey(home))
-                .forEach(home -> fitness.put(home, GatewayCandidate.LOST));
+        NodeRanking ranking = NodeRanking.forGateways(step);
+        recordFailuresWithoutGateways(step, ranking);
         SortedMap<GatewayId, NodeId> before = step.log().cluster().movedGateways();
-        SortedMap<GatewayId, NodeId> next = GatewayPlan.next(step.log().cluster(), fitness);
+        SortedMap<GatewayId, NodeId> next = GatewayPlan.next(step.log().cluster(), ranking);
         if (!next.equals(before)) {
+            List<String> reasons = ranking.forwarders().stream()
+                    .filter(node -> ranking.confirmedRank(node).fitness() != Fitness.FIT)
+                    .map(node -> node + " " + ranking.confirmedRank(node).reason())
+                    .toList();
             String reason = reasons.isEmpty() ? "all preferred owners are healthy" : String.join("; ", reasons);
             step.logEvent(
                     Severity.INFO,
@@ -94,22 +85,20 @@ public final class GatewayAssignment {
     }
 
     /** The connection table needs the same verdict for a node that has no gateway to fail over. */
-    private static void recordFailuresWithoutGateways(StepContext step, SortedMap<NodeId, GatewayCandidate> fitness) {
+    private static void recordFailuresWithoutGateways(StepContext step, NodeRanking ranking) {
         ClusterState cluster = step.log().cluster();
         if (cluster.connectionTag().isEmpty() || !Proposals.mayPropose(step, ProposalTopic.FAILED_NODES.key())) {
             return;
         }
         SortedSet<NodeId> before = cluster.handovers().failedNodes();
-        SortedSet<NodeId> failed = new TreeSet<>();
-        fitness.forEach((node, rating) -> {
-            if (rating == GatewayCandidate.LOST || (before.contains(node) && rating != GatewayCandidate.SETTLED)) {
-                failed.add(node);
-            }
-        });
+        SortedSet<NodeId> failed = new TreeSet<>(ranking.forwarders());
+        failed.removeIf(node -> before.contains(node)
+                ? ranking.isSettled(node)
+                : ranking.confirmedRank(node).obstacle().isEmpty());
         if (!failed.isEmpty()) {
             cluster.gateways().forEach(gateway -> failed.remove(gateway.home()));
         }
-        if (!failed.equals(before) && NodeRatings.hearsMajority(step)) {
+        if (!failed.equals(before) && ranking.hearsMajority()) {
             Proposals.propose(step, ProposalTopic.FAILED_NODES.key(), new Command.SetFailedNodes(failed));
         }
     }

@@ -4,6 +4,9 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.node.core.ranking.NodeRanking;
+import io.quorumlb.node.core.ranking.Rank;
+import io.quorumlb.node.core.report.state.Fitness;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -12,40 +15,42 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Computes gateway ownership as a pure function. The gateways of a failed node are spread evenly over the others, and
- * return once their preferred owner is stable.
+ * Computes gateway ownership as a pure function. The gateways of a faulty node are spread evenly over the best of the
+ * others, and return once their preferred owner has settled.
  */
 final class GatewayPlan {
     private final ClusterState state;
-    private final SortedMap<NodeId, GatewayCandidate> fitness;
+    private final NodeRanking ranking;
     private final SortedMap<GatewayId, NodeId> moved;
 
-    private GatewayPlan(ClusterState state, SortedMap<NodeId, GatewayCandidate> fitness) {
+    private GatewayPlan(ClusterState state, NodeRanking ranking) {
         this.state = state;
-        this.fitness = fitness;
+        this.ranking = ranking;
         this.moved = new TreeMap<>(state.movedGateways());
     }
 
-    /**
-     * Returns the gateways that should not be on their preferred owner, with their owners.
-     *
-     * @param state the committed state
-     * @param fitness by node; a missing node keeps its gateways
-     */
-    static SortedMap<GatewayId, NodeId> next(ClusterState state, SortedMap<NodeId, GatewayCandidate> fitness) {
-        var plan = new GatewayPlan(state, fitness);
+    /** Returns the gateways that should not be on their preferred owner, with their owners. */
+    static SortedMap<GatewayId, NodeId> next(ClusterState state, NodeRanking ranking) {
+        var plan = new GatewayPlan(state, ranking);
         state.gateways().forEach(plan::place);
         return plan.moved;
     }
 
     private void place(GatewayId gateway) {
-        NodeId owner = owner(gateway);
-        if (of(gateway.home()) == GatewayCandidate.SETTLED) {
+        Rank owner = ranking.confirmedRank(owner(gateway));
+        if (moved.containsKey(gateway) && returnsHome(gateway, owner)) {
             moved.remove(gateway);
-        } else if (of(owner) == GatewayCandidate.LOST) {
-            // If no node is fit, the gateway stays: moving it would not help.
-            failoverOwner(gateway).ifPresent(failoverOwner -> assign(gateway, failoverOwner));
+        } else if (owner.fitness() != Fitness.FIT) {
+            failoverOwner(gateway, owner).ifPresent(failoverOwner -> assign(gateway, failoverOwner));
         }
+    }
+
+    /** The preferred owner may carry VIPs again before it has settled. Their replies must not meet another node's fault. */
+    private boolean returnsHome(GatewayId gateway, Rank owner) {
+        Rank home = ranking.rank(gateway.home());
+        return home.obstacle().isEmpty()
+                && !owner.isBetterThan(home)
+                && (ranking.isSettled(gateway.home()) || (owner.obstacle().isEmpty() && owner.hasFaultBeyond(home)));
     }
 
     private void assign(GatewayId gateway, NodeId owner) {
@@ -57,10 +62,10 @@ final class GatewayPlan {
     }
 
     /**
-     * Returns the node with the fewest gateways, first in this segment and then overall. Ties go to the next node after
-     * the preferred owner.
+     * Returns the best of the better nodes, and among equals the one with the fewest gateways, first in this segment and
+     * then overall. Ties go to the next node after the preferred owner.
      */
-    private Optional<NodeId> failoverOwner(GatewayId gateway) {
+    private Optional<NodeId> failoverOwner(GatewayId gateway, Rank owner) {
         Segment segment = state.model().segments().get(gateway.segmentId());
         if (segment == null) {
             return Optional.empty();
@@ -68,18 +73,16 @@ final class GatewayPlan {
         List<NodeId> ring = new ArrayList<>(segment.preferredOwners());
         int home = ring.indexOf(gateway.home());
         return ring.stream()
-                .filter(node -> of(node).compareTo(GatewayCandidate.TAKES) >= 0)
-                .min(Comparator.comparingLong((NodeId node) -> load(node, gateway.segmentId()))
+                .filter(node -> ranking.justifiesMove(owner, node, ranking.rank(node)))
+                .min(Comparator.comparing((NodeId node) -> ranking.rank(node), Rank.BEST_FIRST)
+                        .thenComparing(node -> ranking.lacksConnections(node, gateway.home()))
+                        .thenComparingLong(node -> load(node, gateway.segmentId()))
                         .thenComparingLong(this::load)
                         .thenComparingInt(node -> Math.floorMod(ring.indexOf(node) - home, ring.size())));
     }
 
     private NodeId owner(GatewayId gateway) {
         return moved.getOrDefault(gateway, gateway.home());
-    }
-
-    private GatewayCandidate of(NodeId node) {
-        return fitness.getOrDefault(node, GatewayCandidate.HOLDS);
     }
 
     private long load(NodeId node, int segmentId) {

@@ -3,6 +3,7 @@ package io.quorumlb.node.core.gateway;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.ownership.NodeLink;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
+import io.quorumlb.node.core.ranking.PeerPathProbe;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.packet.AddressFrame;

@@ -1,4 +1,4 @@
-/** Fails gateway addresses over, advertises them, and probes the datapath of silent nodes. */
+/** Fails gateway addresses over, and advertises them. */
 @NullMarked
 package io.quorumlb.node.core.gateway;
 

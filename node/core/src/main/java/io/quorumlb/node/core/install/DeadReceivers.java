@@ -27,7 +27,7 @@ final class DeadReceivers {
         SortedSet<NodeId> dead = new TreeSet<>();
         step.log().cluster().nodeLinks().forEach((node, links) -> {
             if (!node.equals(step.settings().self())
-                    && TableGaps.isFailedOver(step, node)
+                    && step.log().cluster().isFailedOver(node)
                     && links.values().stream().noneMatch(link -> installed.contains(link.mac()))) {
                 dead.add(node);
             }
@@ -47,7 +47,7 @@ final class DeadReceivers {
                     .filter(node -> probeResult(step, node) == PeerPathState.Result.DEAD)
                     .forEach(dead::add);
         }
-        dead.removeIf(node -> !TableGaps.isFailedOver(step, node)
+        dead.removeIf(node -> !step.log().cluster().isFailedOver(node)
                 || isRecentlyHeard(step, node)
                 || probeResult(step, node) == PeerPathState.Result.ANSWERS);
         if (!dead.equals(before)) {

@@ -2,7 +2,6 @@ package io.quorumlb.node.core.install;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.ClusterNode;
-import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.forwarding.ReplicationPaths;
 import io.quorumlb.node.core.install.state.TableGap;
 import io.quorumlb.node.core.install.state.TableGap.Kind;
@@ -144,7 +143,7 @@ final class TableGaps {
         } else if (isJoining(step)) {
             // The switch of a removed node keeps its flows, but gets no copies.
             open(step, Kind.CERTAIN, "it is joining the cluster");
-        } else if (isFailedOver(step, step.settings().self())
+        } else if (step.log().cluster().isFailedOver(step.settings().self())
                 && cluster.inService(step.settings().self())) {
             open(step, Kind.CERTAIN, "it counted as failed when its controller started");
         }
@@ -212,14 +211,8 @@ final class TableGaps {
         var peers = new TablePeers(step);
         return peers.areAheadOfStalledLog()
                 ? peers.serveOwnGateways()
-                : step.log().caughtUp() && isFailedOver(step, step.settings().self());
-    }
-
-    /** Returns true if the leader has failed the node's gateways over, or would have if it had any. */
-    static boolean isFailedOver(StepContext step, NodeId node) {
-        return step.log().cluster().handovers().failedNodes().contains(node)
-                || step.log().cluster().movedGateways().keySet().stream()
-                        .anyMatch(gateway -> gateway.home().equals(node));
+                : step.log().caughtUp()
+                        && step.log().cluster().isFailedOver(step.settings().self());
     }
 
     /** Starts the repair again, because the transfers so far may have missed connections. Returns the new gap. */

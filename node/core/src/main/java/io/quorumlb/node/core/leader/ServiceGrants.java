@@ -6,28 +6,28 @@ import io.quorumlb.consensus.machine.command.Command.Service;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.forwarding.state.RouteState;
+import io.quorumlb.node.core.health.state.StopState;
 import io.quorumlb.node.core.proposal.Proposals;
 import io.quorumlb.node.core.proposal.state.ProposalTopic;
-import io.quorumlb.node.core.report.ClusterView.NodeView;
-import io.quorumlb.node.core.report.ClusterViews;
+import io.quorumlb.node.core.ranking.NodeRanking;
+import io.quorumlb.node.core.ranking.Rank;
+import io.quorumlb.node.core.report.state.Fitness;
+import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Grants, on the leader, requests to leave and return to service, one at a time. A node may leave only while another
- * node is reachable, announces its routes and has not asked to leave. If all nodes ask to leave, moving traffic would
- * not help.
+ * Grants, on the leader, requests to leave and return to service, one at a time. A faulty node is out of service only while
+ * a fit node forwards every VIP. Otherwise all nodes serve, and each VIP goes to the node that ranks best for it.
  */
 public final class ServiceGrants {
 
-    /** If no node in service announces for this long, the nodes that left are brought back. */
-    private static final Duration NO_ANNOUNCER_LIMIT = Duration.ofSeconds(3);
+    /** A fit node may be unable to forward a VIP for this long, as while it installs a new listener. */
+    private static final Duration NO_SUBSTITUTE_LIMIT = Duration.ofSeconds(3);
 
     private ServiceGrants() {}
 
@@ -53,11 +53,24 @@ public final class ServiceGrants {
         if (!Proposals.mayPropose(step, ProposalTopic.SERVICE.key()) || noRequests(step)) {
             return;
         }
-        List<NodeView> nodes = step.settings().forwarders().stream()
-                .map(node -> ClusterViews.view(step.state(), node, step.now))
-                .toList();
-        trackAnnouncers(step, nodes);
-        next(step, nodes).ifPresent(command -> Proposals.propose(step, ProposalTopic.SERVICE.key(), command));
+        NodeRanking ranking = NodeRanking.of(step);
+        SortedSet<NodeId> serving = new TreeSet<>(ranking.forwarders());
+        serving.removeIf(node -> ranking.rank(node).obstacle().isPresent()
+                || !(report(ranking, node).announced()
+                        || RouteState.allWithdrawn(step.log().cluster())));
+        SortedSet<NodeId> substitutes = new TreeSet<>(serving);
+        substitutes.removeIf(node -> ranking.rank(node).fitness() != Fitness.FIT
+                || !report(ranking, node).routes().gaps().isEmpty());
+        step.setNoneServingSince(
+                substitutes.isEmpty()
+                        ? step.leaderTasks().noneServingSince().or(() -> Optional.of(step.now))
+                        : Optional.empty());
+        ranking.forwarders().stream()
+                .filter(node -> ranking.isHeard(node) && ranking.report(node).isPresent())
+                .flatMap(
+                        node -> decide(step, ranking, node, isStopping(ranking, node) ? serving : substitutes).stream())
+                .findFirst()
+                .ifPresent(command -> Proposals.propose(step, ProposalTopic.SERVICE.key(), command));
     }
 
     /** The common case: all nodes are in service and none has asked to leave. */
@@ -69,53 +82,37 @@ public final class ServiceGrants {
                         .allMatch(report -> report.wantsOut().isEmpty());
     }
 
-    private static void trackAnnouncers(StepContext step, List<NodeView> nodes) {
-        boolean served = nodes.stream().anyMatch(node -> serves(step, node));
-        Optional<MonotonicTime> since = served
-                ? Optional.empty()
-                : step.leaderTasks().noneServingSince().or(() -> Optional.of(step.now));
-        step.setNoneServingSince(since);
+    private static Optional<Command.SetService> decide(
+            StepContext step, NodeRanking ranking, NodeId node, SortedSet<NodeId> staying) {
+        NodeReport report = report(ranking, node);
+        if (step.log().cluster().inService(node)) {
+            Rank rank = isStopping(ranking, node) ? ranking.rank(node) : ranking.confirmedRank(node);
+            boolean leaves = !report.wantsOut().isEmpty()
+                    && staying.stream().anyMatch(other -> ranking.justifiesMove(rank, other, ranking.rank(other)));
+            return Optional.of(new Command.SetService(node, Service.OUT, report.wantsOut(), staying))
+                    .filter(_ -> leaves);
+        }
+        String reason = report.wantsIn()
+                ? "local checks match the committed state again"
+                : "no other node is forwarding as committed";
+        return Optional.of(new Command.SetService(node, Service.IN, reason, staying))
+                .filter(_ -> report.wantsIn() || (staying.isEmpty() && isLackConfirmed(step, ranking)));
     }
 
-    private static boolean serves(StepContext step, NodeView node) {
-        return node.reachable()
-                && step.log().cluster().nodes().isForwarding(node.node())
-                && node.record()
-                        .filter(record -> record.report().announced()
-                                || RouteState.allWithdrawn(step.log().cluster()))
+    private static boolean isLackConfirmed(StepContext step, NodeRanking ranking) {
+        return ranking.forwarders().stream()
+                        .noneMatch(node -> ranking.confirmedRank(node).fitness() == Fitness.FIT)
+                || step.leaderTasks()
+                        .noneServingSince()
+                        .filter(since -> step.now.since(since).compareTo(NO_SUBSTITUTE_LIMIT) > 0)
                         .isPresent();
     }
 
-    private static Optional<Command.SetService> next(StepContext step, List<NodeView> nodes) {
-        SortedSet<NodeId> staying = new TreeSet<>();
-        nodes.stream()
-                .filter(node -> serves(step, node) && wantsOut(node).isEmpty())
-                .forEach(node -> staying.add(node.node()));
-        boolean noneServing = step.leaderTasks()
-                .noneServingSince()
-                .filter(since -> step.now.since(since).compareTo(NO_ANNOUNCER_LIMIT) > 0)
-                .isPresent();
-        for (NodeView node : nodes) {
-            boolean in = step.log().cluster().inService(node.node());
-            Optional<String> leaveReason = wantsOut(node);
-            if (!node.reachable()) {
-                continue;
-            }
-            boolean returns =
-                    node.record().filter(record -> record.report().wantsIn()).isPresent();
-            if (!in && (returns || noneServing)) {
-                String reason =
-                        returns ? "local checks match the committed state again" : "no other node is forwarding";
-                return Optional.of(new Command.SetService(node.node(), Service.IN, reason, staying));
-            }
-            if (in && leaveReason.isPresent() && staying.stream().anyMatch(other -> !other.equals(node.node()))) {
-                return Optional.of(new Command.SetService(node.node(), Service.OUT, leaveReason.get(), staying));
-            }
-        }
-        return Optional.empty();
+    private static boolean isStopping(NodeRanking ranking, NodeId node) {
+        return report(ranking, node).wantsOut().equals(StopState.REASON);
     }
 
-    private static Optional<String> wantsOut(NodeView node) {
-        return node.record().map(record -> record.report().wantsOut()).filter(leaveReason -> !leaveReason.isEmpty());
+    private static NodeReport report(NodeRanking ranking, NodeId node) {
+        return ranking.report(node).orElseThrow();
     }
 }

@@ -10,10 +10,10 @@ import io.quorumlb.consensus.plan.Plan;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.VipWithdrawal;
-import io.quorumlb.node.core.gateway.NodeRatings;
 import io.quorumlb.node.core.leader.GenerationProposer;
 import io.quorumlb.node.core.leader.PoolUpgrades;
 import io.quorumlb.node.core.query.GenerationVerification.Missing;
+import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.PoolReportBuilder;
 import io.quorumlb.node.core.report.state.InstallState;
@@ -21,7 +21,6 @@ import io.quorumlb.node.core.report.state.PoolReport;
 import io.quorumlb.node.core.report.state.VerifiedRevision;
 import io.quorumlb.node.core.report.state.VipReport;
 import io.quorumlb.node.core.state.NodeState;
-import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -162,7 +161,7 @@ public final class GenerationVerifications {
         return model.pools().find(poolId).filter(Pool::singlePrimary).isEmpty()
                 && model.listenersReaching(poolId).stream()
                         .anyMatch(listener -> !model.ownedVips().containsKey(listener.vip()))
-                && !NodeRatings.isGone(new StepContext(state, now), node);
+                && !NodeRanking.of(state, now).isGone(node);
     }
 
     /** Returns the owned VIPs of the pool's listeners for which a node must answer. */

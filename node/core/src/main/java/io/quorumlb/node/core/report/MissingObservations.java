@@ -4,7 +4,7 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.node.core.forwarding.ProbeObstacles;
-import io.quorumlb.node.core.gateway.PeerPathProbe;
+import io.quorumlb.node.core.ranking.PeerPathProbe;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.state.NodeState;

@@ -5,11 +5,11 @@ import io.quorumlb.consensus.ownership.NodeLink;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.state.RouteState;
-import io.quorumlb.node.core.gateway.PeerPathProbe;
 import io.quorumlb.node.core.install.state.SwitchSetup;
 import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.network.AddressRedirects;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
+import io.quorumlb.node.core.ranking.PeerPathProbe;
 import io.quorumlb.node.core.report.state.GatewayReport;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.SwitchReport;
@@ -54,7 +54,8 @@ public final class ReportBuilder {
                         state.settings().featureLevel(),
                         state.settings().disk(),
                         NodeConditions.of(state),
-                        state.defectsInEffect())
+                        state.defectsInEffect(),
+                        state.service().reportedFaults())
                 .withPoolsById(PoolReports.of(state, now));
     }
 

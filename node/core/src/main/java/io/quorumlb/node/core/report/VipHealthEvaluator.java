@@ -7,14 +7,13 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.VipWithdrawal;
-import io.quorumlb.node.core.gateway.NodeRatings;
+import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.VipHealth.State;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.VipConflict;
 import io.quorumlb.node.core.report.state.VipReport;
 import io.quorumlb.node.core.state.NodeState;
-import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.List;
 import java.util.Optional;
@@ -26,14 +25,14 @@ import java.util.stream.Stream;
 public final class VipHealthEvaluator {
     private final NodeState state;
     private final MonotonicTime now;
-    private final StepContext ratings;
+    private final NodeRanking ranking;
     private final SortedMap<NodeId, NodeView> views = new TreeMap<>();
 
     /** Creates an evaluator for one node's view of the cluster. */
     public VipHealthEvaluator(NodeState state, MonotonicTime now) {
         this.state = state;
         this.now = now;
-        this.ratings = new StepContext(state, now);
+        this.ranking = NodeRanking.of(state, now);
     }
 
     /** Returns the status of every owned VIP, by address. */
@@ -56,7 +55,7 @@ public final class VipHealthEvaluator {
         NodeId node = owner.get().node();
         Optional<NodeReport> report = report(node);
         if (report.isEmpty()) {
-            boolean responds = NodeRatings.respondsWithoutController(ratings, node)
+            boolean responds = ranking.respondsWithoutController(node)
                     && view(node)
                             .record()
                             .filter(last ->
@@ -166,9 +165,7 @@ public final class VipHealthEvaluator {
     }
 
     private Optional<NodeReport> report(NodeId node) {
-        return view(node)
-                .freshReport()
-                .filter(report -> report.datapath().failed() || !NodeRatings.isGone(ratings, node));
+        return view(node).freshReport().filter(report -> report.datapath().failed() || !ranking.isGone(node));
     }
 
     private NodeView view(NodeId node) {

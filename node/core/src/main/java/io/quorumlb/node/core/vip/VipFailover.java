@@ -8,7 +8,6 @@ import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.VipWithdrawal;
-import io.quorumlb.node.core.gateway.NodeRatings;
 import io.quorumlb.node.core.gateway.state.VipFailoverState;
 import io.quorumlb.node.core.gateway.state.VipFailoverState.Unanswered;
 import io.quorumlb.node.core.gateway.state.VipScan;
@@ -18,6 +17,13 @@ import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.proposal.Proposals;
 import io.quorumlb.node.core.proposal.state.ProposalKey;
 import io.quorumlb.node.core.proposal.state.ProposalTopic;
+import io.quorumlb.node.core.ranking.NodeHistories;
+import io.quorumlb.node.core.ranking.NodeRanking;
+import io.quorumlb.node.core.ranking.Rank;
+import io.quorumlb.node.core.report.state.Fitness;
+import io.quorumlb.node.core.report.state.NodeFault;
+import io.quorumlb.node.core.report.state.NodeReport;
+import io.quorumlb.node.core.report.state.VipReport;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -34,8 +40,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Assigns owners to VIPs, on the leader: to new VIPs, to those of a {@linkplain NodeRatings failed} node, and to those
- * that a running node does not serve. A VIP never returns to a recovered node by itself, because every move is a risk.
+ * Assigns owners to VIPs, on the leader: to new VIPs, and to those for which another node {@linkplain NodeRanking ranks}
+ * better than the owner. A VIP never returns to a recovered node by itself, because every move is a risk.
  */
 public final class VipFailover {
     private static final Duration PERIOD = Duration.ofMillis(50);
@@ -52,6 +58,7 @@ public final class VipFailover {
     /** Added to the second after which a node is no longer heard, this moves a VIP before its owner's lease ends. */
     private static final Duration LEASE_LIMIT = Duration.ofSeconds(1);
 
+    private static final NodeFault.Kind UNSERVED = NodeFault.Kind.ofNode(Fitness.GONE);
     private static final ProposalKey KEY = ProposalTopic.VIP_OWNERSHIP.key();
 
     /** Keeps an entry far below the size limit. The next proposal has the rest. */
@@ -59,7 +66,8 @@ public final class VipFailover {
 
     private final StepContext step;
     private final ClusterState cluster;
-    private final SortedMap<NodeId, VipCandidate> candidates;
+    private final NodeRanking ranking;
+    private final boolean hearsMajority;
     private final SortedMap<IpAddress, Unanswered> timers = new TreeMap<>();
     private final SortedMap<IpAddress, NodeId> renewals = new TreeMap<>();
     private final SortedSet<IpAddress> unserved = new TreeSet<>();
@@ -68,7 +76,8 @@ public final class VipFailover {
     private VipFailover(StepContext step) {
         this.step = step;
         this.cluster = step.log().cluster();
-        this.candidates = VipCandidate.all(step);
+        this.ranking = NodeRanking.of(step);
+        this.hearsMajority = ranking.hearsMajority();
     }
 
     public static void tick(StepContext step) {
@@ -82,7 +91,7 @@ public final class VipFailover {
         if (step.needsChecks()
                 || !state.unanswered().isEmpty()
                 || Proposals.isInFlight(step, KEY)
-                || NodeRatings.dependOnTime(step)) {
+                || NodeHistories.dependOnTime(step)) {
             update(step, state.withNextCheck(state.nextCheck().request()));
         }
         if (!step.gateways().vipFailover().nextCheck().isDue(step.now)) {
@@ -93,8 +102,7 @@ public final class VipFailover {
             // A committed change allows the next proposal at once.
             Proposals.release(step, KEY);
         }
-        // A leader that is cut off commits nothing, but its entries could be committed after the partition.
-        if (Proposals.mayPropose(step, KEY) && NodeRatings.hearsMajority(step)) {
+        if (Proposals.mayPropose(step, KEY)) {
             new VipFailover(step).check();
         }
     }
@@ -116,14 +124,15 @@ public final class VipFailover {
             return;
         }
         SortedMap<NodeId, VipService> services = new TreeMap<>();
-        candidates.forEach((node, candidate) -> services.put(node, candidate.service()));
+        ranking.forwarders().forEach(node -> services.put(node, service(node)));
         var committed = DecisionInputs.of(cluster.model().ownedVips(), cluster.ownership());
         Optional<Command> assignment = planAssignment(before.scan()
                 .filter(last -> last.holdsFor(committed, services))
                 .<Set<IpAddress>>map(VipScan::unserved)
                 .orElseGet(cluster.model().ownedVips()::keySet));
         // A node without a committed link cannot own a VIP, but a failover does not wait for one.
-        Optional<Command> command = assignment.or(() -> LinkRegistration.change(cluster, candidates));
+        Optional<Command> command =
+                assignment.or(() -> LinkRegistration.change(cluster, ranking).filter(_ -> hearsMajority));
         var next = before.with()
                 .scan(Optional.of(new VipScan(committed, services, unserved)))
                 .unanswered(timers)
@@ -136,24 +145,47 @@ public final class VipFailover {
     }
 
     private DecisionInputs inputs() {
-        List<Object> inputs = new ArrayList<>(List.of(step.settings(), cluster));
-        candidates
-                .values()
-                .forEach(node ->
-                        inputs.addAll(List.of(node.failure().isPresent(), node.gone(), node.heard(), node.report())));
+        List<Object> inputs = new ArrayList<>(List.of(step.settings(), cluster, hearsMajority));
+        inputs.addAll(ranking.inputs());
         return new DecisionInputs(inputs);
     }
 
+    /** Returns every input of {@link #ownerRank} that belongs to a node. */
+    private VipService service(NodeId node) {
+        Rank rank = ranking.confirmedRank(node);
+        return new VipService(
+                vips(node).verifiedRevision(),
+                List.of(
+                        rank,
+                        // A pool's fault reaches other VIPs when listeners change or fall back.
+                        rank.fitness() == Fitness.FIT ? 0 : step.log().appliedIndex(),
+                        ranking.lacksLease(node),
+                        vips(node).withdrawn(),
+                        vips(node).yielded(),
+                        ranking.report(node).map(NodeReport::announced),
+                        ranking.report(node).map(NodeReport::routes)));
+    }
+
     private Optional<Command> planAssignment(Set<IpAddress> vips) {
-        var plan = new VipPlan(cluster, candidates);
+        var plan = new VipPlan(cluster, ranking);
         SortedSet<NodeId> lost = new TreeSet<>();
         for (IpAddress vip : vips) {
             Optional<VipOwner> owner = cluster.ownership().owner(vip);
-            Optional<String> reason = owner.isPresent() ? reasonToMove(plan, vip, owner.get()) : Optional.of("new VIP");
-            reason.ifPresent(_ -> unserved.add(vip));
-            if (reason.isPresent() && plan.moveAway(vip)) {
-                reasons.add(reason.get());
-                owner.map(VipOwner::node).filter(node -> candidate(node).gone()).ifPresent(lost::add);
+            if (owner.isEmpty()) {
+                unserved.add(vip);
+                if (hearsMajority && plan.moveAway(vip)) {
+                    reasons.add("new VIP");
+                }
+                continue;
+            }
+            NodeId node = owner.get().node();
+            Rank rank = ownerRank(plan, vip, owner.get());
+            if (rank.fitness() != Fitness.FIT) {
+                unserved.add(vip);
+                if (mayJudge(node) && plan.failOver(vip, rank)) {
+                    reasons.add(node + " " + rank.reason());
+                    Optional.of(node).filter(ranking::isGone).ifPresent(lost::add);
+                }
             }
         }
         SortedMap<IpAddress, NodeId> owners = new TreeMap<>(renewals);
@@ -181,23 +213,29 @@ public final class VipFailover {
         return Optional.of(new Command.AssignVips(assignments, lost, reason, 0));
     }
 
-    /** Returns the reason why a VIP needs another owner; empty if it stays. */
-    private Optional<String> reasonToMove(VipPlan plan, IpAddress vip, VipOwner owner) {
+    /**
+     * A leader that is cut off takes all others for dead, and its entries could be committed after the partition. Without
+     * heartbeats from a majority, the committed failover of the node's gateways confirms that it still leads.
+     */
+    private boolean mayJudge(NodeId node) {
+        return hearsMajority || cluster.isFailedOver(node);
+    }
+
+    /** Returns the owner's confirmed rank, lowered if it has failed to serve the VIP for too long. */
+    private Rank ownerRank(VipPlan plan, IpAddress vip, VipOwner owner) {
         NodeId node = owner.node();
-        VipCandidate candidate = candidate(node);
-        if (candidate.failure().isPresent()) {
-            return candidate.failure().map(failure -> node + " " + failure.text());
-        }
+        Rank rank = ranking.confirmedRank(node, vip);
         if (!plan.hasGateway(node, vip)) {
-            return Optional.of(node + " has no gateway address in the segment");
+            return rank.with(UNSERVED, "has no gateway address in the segment");
         }
-        boolean lacksLease = plan.lacksLease(node, vip);
-        if (candidate.serves(vip, owner) && !lacksLease) {
-            return Optional.empty();
+        boolean serves = vips(node).answers(vip, owner)
+                && ranking.report(node).filter(report -> report.announces(vip)).isPresent();
+        if (rank.fitness().isWorseThan(Fitness.BLOCKED) || (serves && !ranking.lacksLease(node, vip))) {
+            return rank;
         }
         unserved.add(vip);
-        if (VipWithdrawal.reason(cluster, vip).isPresent()) {
-            return Optional.empty();
+        if (VipWithdrawal.reason(cluster, vip).isPresent() || !mayJudge(node)) {
+            return rank;
         }
         // A new owner gets the full time.
         Unanswered timer = Optional.ofNullable(
@@ -206,30 +244,27 @@ public final class VipFailover {
                 .orElseGet(() -> new Unanswered(owner.revision(), step.now));
         timers.put(vip, timer);
         Duration unanswered = step.now.since(timer.since());
-        if (lacksLease && unanswered.compareTo(LEASE_LIMIT) >= 0) {
-            return Optional.of(node + " does not renew its lease");
+        if (unanswered.compareTo(LEASE_LIMIT) >= 0) {
+            rank = ranking.withLease(rank, node, vip);
         }
-        long verified = candidate.vips().verifiedRevision();
-        if (candidate.heard()
+        long verified = vips(node).verifiedRevision();
+        if (ranking.isHeard(node)
                 && verified >= owner.revision()
-                && candidate.vips().yielded().contains(vip)) {
+                && vips(node).yielded().contains(vip)) {
             // The claim was forged, or came from the cluster that this one was restored from.
             if (unanswered.compareTo(RENEWAL_DELAY) >= 0) {
                 renewals.put(vip, node);
                 reasons.add(node + " yielded to a claim that was never committed");
             }
-            return Optional.empty();
+            return rank;
         }
         // A controller that has just started knows nothing yet, while its switch keeps answering.
         Duration limit = verified == 0 ? STARTUP_LIMIT : UNANSWERED_LIMIT;
-        if (unanswered.compareTo(limit) < 0) {
-            return Optional.empty();
-        }
-        return Optional.of(node + " does not serve its VIPs");
+        return serves || unanswered.compareTo(limit) < 0 ? rank : rank.with(UNSERVED, "does not serve its VIPs");
     }
 
-    private VipCandidate candidate(NodeId node) {
-        return candidates.getOrDefault(node, VipCandidate.REMOVED);
+    private VipReport vips(NodeId node) {
+        return ranking.report(node).map(report -> report.gateways().vips()).orElse(VipReport.NONE);
     }
 
     private static void update(StepContext step, VipFailoverState state) {

@@ -1,17 +1,18 @@
 package io.quorumlb.node.core.vip;
 
-import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.state.ClusterState;
-import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.ownership.NodeLink;
 import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.VipWithdrawal;
-import io.quorumlb.node.core.report.state.NodeReport;
+import io.quorumlb.node.core.ranking.NodeRanking;
+import io.quorumlb.node.core.ranking.Rank;
+import io.quorumlb.node.core.report.state.Fitness;
+import io.quorumlb.node.core.report.state.GatewayReport;
+import io.quorumlb.node.core.report.state.NodeFault;
 import io.quorumlb.node.core.state.NodeState;
-import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.Comparator;
 import java.util.List;
@@ -21,14 +22,15 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
- * Chooses owners for VIPs, as a pure function of the committed state and the nodes' ratings. The leader uses it for new
+ * Chooses owners for VIPs, as a pure function of the committed state and the nodes' ranks. The leader uses it for new
  * VIPs and for failover, and any node for an operator's moves. A plan remembers its own moves, so that they spread.
  */
 public final class VipPlan {
     private final ClusterState cluster;
-    private final SortedMap<NodeId, VipCandidate> candidates;
+    private final NodeRanking ranking;
 
     /** The VIPs of each node after the moves so far, by segment ID. */
     private final SortedMap<Integer, SortedMap<NodeId, SortedSet<IpAddress>>> placement = new TreeMap<>();
@@ -37,9 +39,9 @@ public final class VipPlan {
     private final SortedMap<IpAddress, NodeId> moved = new TreeMap<>();
     private boolean placed;
 
-    VipPlan(ClusterState cluster, SortedMap<NodeId, VipCandidate> candidates) {
+    VipPlan(ClusterState cluster, NodeRanking ranking) {
         this.cluster = cluster;
-        this.candidates = candidates;
+        this.ranking = ranking;
     }
 
     /** Most plans move nothing, and never need the placement. */
@@ -52,7 +54,7 @@ public final class VipPlan {
 
     /** Returns an empty plan, based on one node's view of the cluster. */
     public static VipPlan of(NodeState state, MonotonicTime now) {
-        return new VipPlan(state.cluster(), VipCandidate.all(new StepContext(state, now)));
+        return new VipPlan(state.cluster(), NodeRanking.of(state, now));
     }
 
     /** Returns the new owners of the VIPs that the plan moves. */
@@ -62,51 +64,41 @@ public final class VipPlan {
         return moves;
     }
 
-    /** Returns the reason why a node cannot take an owned VIP over, as a predicate; empty if it can. */
+    /** Returns the reason why a node cannot take an owned VIP over, or would lose it to a better one; empty if there is none. */
     public Optional<String> obstacle(NodeId node, IpAddress vip) {
-        VipCandidate candidate = candidates.getOrDefault(node, VipCandidate.REMOVED);
-        if (candidate.failure().isPresent()) {
-            return candidate.failure().map(failure -> failure.silent() ? "is unreachable" : failure.text());
+        Rank rank = rank(node, vip);
+        boolean outranked = rank.fitness() != Fitness.FIT
+                && ranking.forwarders().stream()
+                        .anyMatch(other -> ranking.justifiesMove(rank, other, rank(other, vip)));
+        return rank.obstacle().or(() -> Optional.of(rank.reason()).filter(_ -> outranked));
+    }
+
+    /** Returns a node's rank as the next owner of a VIP. */
+    Rank rank(NodeId node, IpAddress vip) {
+        Optional<VipOwner> owner = cluster.ownership()
+                .owner(vip)
+                .filter(_ -> VipWithdrawal.reason(cluster, vip).isEmpty());
+        Rank unserved = ranking.rankForUnserved(node, vip);
+        if (unserved.obstacle().isPresent()) {
+            return unserved;
         }
-        if (!candidate.heard() || candidate.report().isEmpty()) {
-            return Optional.of("is unreachable");
-        }
-        NodeReport report = candidate.report().get();
-        if (report.leadership() instanceof Leadership.Searching) {
-            return Optional.of("has no contact with a leader");
-        }
-        if (!report.datapath().connected()) {
-            return Optional.of("cannot reach its switch");
-        }
+        return missingPrerequisite(node, vip, owner.map(VipOwner::revision).orElse(0L))
+                .map(reason -> unserved.with(NodeFault.Kind.ofNode(Fitness.BLOCKED), reason))
+                .orElseGet(() -> owner.isPresent() ? ranking.rank(node, vip) : unserved);
+    }
+
+    private Optional<String> missingPrerequisite(NodeId node, IpAddress vip, long revision) {
+        GatewayReport report = ranking.report(node).orElseThrow().gateways();
         String segment = segment(vip).name();
-        NodeLink link = report.gateways().links().get(segment);
+        NodeLink link = report.links().get(segment);
         if (link == null || !link.equals(cluster.ownership().linksOf(node).get(segment))) {
             return Optional.of("has no link to segment " + segment);
         }
         if (!hasGateway(node, vip)) {
             return Optional.of("has no gateway address for it in segment " + segment);
         }
-        Optional<VipOwner> owner = cluster.ownership().owner(vip);
-        if (owner.isEmpty() || VipWithdrawal.reason(cluster, vip).isPresent()) {
-            // No node forwards the VIP yet. If this one fails to, the VIP moves on.
-            return Optional.empty();
-        }
-        if (lacksLease(node, vip)) {
-            return Optional.of("has no lease for single-primary pools");
-        }
-        if (candidate.vips().verifiedRevision() < owner.get().revision()) {
-            return Optional.of("has not verified its switch yet");
-        }
-        return report.announces(vip)
-                ? Optional.empty()
-                : Optional.of("does not forward it: " + report.whyNotAnnounced(vip));
-    }
-
-    /** Returns true if the VIP has a single-primary pool for which the node may have no lease. */
-    boolean lacksLease(NodeId node, IpAddress vip) {
-        Model model = cluster.model();
-        return candidates.getOrDefault(node, VipCandidate.REMOVED).lacksLease()
-                && model.listenersOn(vip).stream().anyMatch(listener -> model.isSinglePrimary(listener.poolId()));
+        return Optional.of("has not verified its switch yet")
+                .filter(_ -> report.vips().verifiedRevision() < revision);
     }
 
     /** An owner needs a gateway address: source NAT uses it, and the other nodes probe its switch there. */
@@ -117,16 +109,23 @@ public final class VipPlan {
                 .isPresent();
     }
 
-    /**
-     * Moves a VIP to the other node with the fewest VIPs, first in its segment and then overall. Returns false if no
-     * other node can take it.
-     */
+    /** Moves a VIP to another node that can keep it. Returns false if there is none. */
     public boolean moveAway(IpAddress vip) {
+        return moveToBest(vip, node -> obstacle(node, vip).isEmpty());
+    }
+
+    /** Moves a VIP to a node that is strictly better than its owner. Returns false if there is none. */
+    boolean failOver(IpAddress vip, Rank owner) {
+        return moveToBest(vip, node -> ranking.justifiesMove(owner, node, rank(node, vip)));
+    }
+
+    /** Among equals, chooses a node that has the owner's connections, and then the one with the fewest VIPs. */
+    private boolean moveToBest(IpAddress vip, Predicate<NodeId> qualifies) {
         Optional<NodeId> owner = owner(vip);
         Optional<NodeId> target = byLoad(segment(vip).id()).stream()
-                .filter(node ->
-                        !owner.equals(Optional.of(node)) && obstacle(node, vip).isEmpty())
-                .findFirst();
+                .filter(node -> !owner.equals(Optional.of(node)) && qualifies.test(node))
+                .min(Comparator.comparing((NodeId node) -> rank(node, vip), Rank.BEST_FIRST)
+                        .thenComparing(node -> owner.isPresent() && ranking.lacksConnections(node, owner.get())));
         target.ifPresent(node -> move(vip, node));
         return target.isPresent();
     }
@@ -167,7 +166,7 @@ public final class VipPlan {
     /** Returns the nodes with the fewest VIPs first. Ties keep the order of their IDs. */
     private List<NodeId> byLoad(int segment) {
         place();
-        return candidates.keySet().stream()
+        return ranking.forwarders().stream()
                 .sorted(Comparator.comparingInt(
                                 (NodeId node) -> vips(segment, node).size())
                         .thenComparingInt(this::total))

@@ -14,9 +14,14 @@ import java.util.TreeSet;
  * @param exported those that it exports over at least one Established session: only these count as announced
  * @param lastResort true while the routes have the prepended AS path of a node that the watchdog has demoted
  * @param sessions its BGP sessions
+ * @param demotable true if every offered route has a spare, which stays when the watchdog demotes it
  */
 public record RouteExports(
-        SortedSet<IpAddress> offered, SortedSet<IpAddress> exported, boolean lastResort, List<BgpSession> sessions) {
+        SortedSet<IpAddress> offered,
+        SortedSet<IpAddress> exported,
+        boolean lastResort,
+        List<BgpSession> sessions,
+        boolean demotable) {
     /** No routes and no sessions; also the result if the daemon cannot be read. */
     public static final RouteExports NONE = all(new TreeSet<>());
 
@@ -28,7 +33,7 @@ public record RouteExports(
 
     /** Returns the state of a daemon that exports all of these VIPs and lists no sessions. */
     public static RouteExports all(SortedSet<IpAddress> vips) {
-        return new RouteExports(vips, vips, false, List.of());
+        return new RouteExports(vips, vips, false, List.of(), false);
     }
 
     /** Returns true if at least one VIP is announced. */

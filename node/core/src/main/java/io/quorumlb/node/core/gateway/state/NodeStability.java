@@ -1,32 +1,58 @@
 package io.quorumlb.node.core.gateway.state;
 
 import io.quorumlb.node.core.time.MonotonicTime;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
- * The recent stability of a node, according to its reports.
+ * The recent history of a node, as this node has observed it.
  *
- * @param switchDownSince the time since which it reports its switch as down; empty otherwise
- * @param steadySince the time since which it has been continuously reachable, in service and forwarding as committed;
- *     empty otherwise
- * @param inContactSince the time since which its controller or its switch has been reachable; empty otherwise
- * @param fillingSince the time since which it has been filling its connection table; empty otherwise
+ * @param since the start of each state that the node is in
+ * @param appliedIndex its last reported Raft index while it is {@link State#BEHIND}; otherwise 0
  */
-public record NodeStability(
-        Optional<MonotonicTime> switchDownSince,
-        Optional<MonotonicTime> steadySince,
-        Optional<MonotonicTime> inContactSince,
-        Optional<MonotonicTime> fillingSince) {
-    public static final NodeStability NONE =
-            new NodeStability(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+public record NodeStability(SortedMap<State, MonotonicTime> since, long appliedIndex) {
+    public static final NodeStability NONE = new NodeStability(new TreeMap<>(), 0);
 
-    /** Returns the stability after a check. A condition that continues keeps its start time. */
-    public NodeStability next(
-            boolean switchDown, boolean steady, boolean inContact, boolean filling, MonotonicTime now) {
-        return new NodeStability(
-                switchDown ? switchDownSince.or(() -> Optional.of(now)) : Optional.empty(),
-                steady ? steadySince.or(() -> Optional.of(now)) : Optional.empty(),
-                inContact ? inContactSince.or(() -> Optional.of(now)) : Optional.empty(),
-                filling ? fillingSince.or(() -> Optional.of(now)) : Optional.empty());
+    /** The states whose duration matters. */
+    public enum State {
+        SWITCH_DOWN,
+        /** It is filling its connection table. */
+        FILLING,
+        /** It has no leader although the cluster has one. */
+        LEADERLESS,
+        /** It lacks committed entries, and has applied none since. */
+        BEHIND,
+        /** Its controller or its switch is reachable. */
+        IN_CONTACT,
+        /** It is in service, follows the Raft log and has verified its switch. */
+        WORKING,
+        /** It is working, and no node is better. */
+        STEADY
+    }
+
+    public NodeStability {
+        since = Collections.unmodifiableSortedMap(since);
+    }
+
+    /** Returns true if the node has been in a state for at least the given time. */
+    public boolean hasBeen(State state, Duration time, MonotonicTime now) {
+        MonotonicTime start = since.get(state);
+        return start != null && now.reached(start.plus(time));
+    }
+
+    /** Returns this history with the failback delay restarted. */
+    public NodeStability unsteady() {
+        return new NodeStability(new TreeMap<>(since.headMap(State.STEADY)), appliedIndex);
+    }
+
+    public Optional<MonotonicTime> steadySince() {
+        return Optional.ofNullable(since.get(State.STEADY));
+    }
+
+    public Optional<MonotonicTime> inContactSince() {
+        return Optional.ofNullable(since.get(State.IN_CONTACT));
     }
 }

@@ -64,7 +64,7 @@ public record VersionedRecord(long incarnation, long version, long finalVersion,
     }
 
     /** Returns the report assembled from the entries, without ages; empty until the node entry has arrived. */
-    Optional<NodeReport> report() {
+    public Optional<NodeReport> report() {
         return entries.get(EntryKey.node())
                 .map(RecordEntry::content)
                 .filter(EntryContent.OfNode.class::isInstance)

@@ -1,10 +1,11 @@
 package io.quorumlb.node.core.health.state;
 
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.report.state.NodeFault;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.soabase.recordbuilder.core.RecordBuilder;
-import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -13,8 +14,7 @@ import java.util.TreeMap;
  * Whether this node is fit to receive traffic.
  *
  * @param nextCheck the time of the next check
- * @param faultySince for each grace period, the time since which a fault with that period has kept the node from
- *     forwarding as committed
+ * @param faults the faults that keep it from forwarding as committed, or have just ended
  * @param healthySince the time since which its checks have continuously matched the committed state; empty otherwise,
  *     and unless it has asked to leave
  * @param wantsOut the reason why it asks to leave service; empty if it does not
@@ -26,7 +26,7 @@ import java.util.TreeMap;
 @RecordBuilder
 public record ServiceState(
         MonotonicTime nextCheck,
-        SortedMap<Duration, MonotonicTime> faultySince,
+        SortedMap<NodeFault.Kind, FaultTimer> faults,
         Optional<MonotonicTime> healthySince,
         String wantsOut,
         boolean returning,
@@ -35,7 +35,7 @@ public record ServiceState(
         Optional<StopState> stop)
         implements ServiceStateBuilder.With {
     public ServiceState {
-        faultySince = Collections.unmodifiableSortedMap(new TreeMap<>(faultySince));
+        faults = Collections.unmodifiableSortedMap(faults);
         blind = Collections.unmodifiableSortedMap(new TreeMap<>(blind));
     }
 
@@ -44,8 +44,12 @@ public record ServiceState(
                 now, new TreeMap<>(), Optional.empty(), "", false, new TreeMap<>(), WitnessGaps.NONE, Optional.empty());
     }
 
-    public ServiceState since(SortedMap<Duration, MonotonicTime> faulty, Optional<MonotonicTime> healthy) {
-        return with().faultySince(faulty).healthySince(healthy).build();
+    /** Returns the faults for the node's report, worst first. */
+    public List<NodeFault> reportedFaults() {
+        return faults.values().stream()
+                .filter(timer -> timer.reportedUntil().isPresent())
+                .map(FaultTimer::fault)
+                .toList();
     }
 
     public ServiceState leaving(String reason) {

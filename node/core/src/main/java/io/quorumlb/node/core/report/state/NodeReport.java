@@ -32,6 +32,7 @@ import java.util.TreeMap;
  * @param disk the ID of its data directory; empty for versions that do not report it
  * @param conditions the problems that need an operator's attention
  * @param defects the exceptions that it has contained
+ * @param faults the reasons why it cannot forward as committed, worst first
  */
 @RecordBuilder
 public record NodeReport(
@@ -51,13 +52,15 @@ public record NodeReport(
         int featureLevel,
         String disk,
         List<Condition> conditions,
-        List<Defect> defects)
+        List<Defect> defects,
+        List<NodeFault> faults)
         implements NodeReportBuilder.With {
     public NodeReport {
         pools = pools instanceof PoolReportList ? pools : List.copyOf(pools);
         peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
         conditions = List.copyOf(conditions);
         defects = List.copyOf(defects);
+        faults = List.copyOf(faults);
     }
 
     /** Returns true if every pool is verified, except those that a defect keeps from being installed. */

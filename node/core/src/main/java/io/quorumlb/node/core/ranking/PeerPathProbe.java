@@ -1,4 +1,4 @@
-package io.quorumlb.node.core.gateway;
+package io.quorumlb.node.core.ranking;
 
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
@@ -119,12 +119,12 @@ public final class PeerPathProbe {
     }
 
     /** Returns true if the node has been silent for longer than a busy host explains. */
-    static boolean staysSilent(StepContext step, NodeId node) {
+    public static boolean staysSilent(StepContext step, NodeId node) {
         return silent(step, node) && overdue(step, Hubs.of(step), node).compareTo(RESPONDING_PERIOD) >= 0;
     }
 
     /** Returns true if the node's heartbeat is overdue. */
-    static boolean silent(StepContext step, NodeId node) {
+    public static boolean silent(StepContext step, NodeId node) {
         return step.gateways().paths().containsKey(node);
     }
 

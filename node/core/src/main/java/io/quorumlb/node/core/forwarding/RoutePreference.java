@@ -1,0 +1,71 @@
+package io.quorumlb.node.core.forwarding;
+
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.forwarding.state.RouteExports;
+import io.quorumlb.node.core.ranking.NodeRanking;
+import io.quorumlb.node.core.ranking.Rank;
+import io.quorumlb.node.core.report.state.Fitness;
+import io.quorumlb.node.core.report.state.NodeReport;
+import io.quorumlb.node.core.state.StepContext;
+import java.util.List;
+import java.util.Optional;
+
+/** Applies the {@link NodeRanking} to this node's BGP routes. The node decides itself, because it may receive no Raft log. */
+final class RoutePreference {
+    private RoutePreference() {}
+
+    /** Returns the inputs of {@link #betterElsewhere}; none for a node without faults. */
+    static List<Object> inputs(StepContext step) {
+        return step.settings().bgp()
+                        && step.gossip()
+                                .own()
+                                .content()
+                                .report()
+                                .filter(report -> !report.wantsOut().isEmpty())
+                                .isPresent()
+                ? NodeRanking.of(step).inputs()
+                : List.of();
+    }
+
+    /** Returns this node's fault for a VIP that a better node announces; empty if this node should announce it. */
+    static Optional<String> betterElsewhere(NodeRanking ranking, NodeId self, IpAddress vip) {
+        Rank own = ranking.confirmedRank(self, vip);
+        boolean outranked = own.fitness() != Fitness.FIT
+                && own.obstacle().isEmpty()
+                && ranking.forwarders().stream()
+                        .anyMatch(node -> ranking.justifiesMove(own, node, ranking.rank(node, vip)));
+        return outranked ? Optional.of(own.reason()) : Optional.empty();
+    }
+
+    /**
+     * Returns true if this node is stale and should let its route lease expire, so that the watchdog demotes its routes.
+     * It never withdraws them, because the silent nodes may be dead.
+     */
+    static boolean yields(StepContext step) {
+        NodeRanking ranking = NodeRanking.of(step);
+        Rank own = ranking.rank(step.settings().self());
+        if (!ranking.lacksLog(step.settings().self())) {
+            return false;
+        }
+        boolean outranked = ranking.forwarders().stream()
+                .anyMatch(node -> ranking.justifiesMove(own, node, ranking.rank(node))
+                        && ranking.report(node).filter(NodeReport::announced).isPresent());
+        // Without spare routes, a demotion is a withdrawal.
+        return outranked
+                || (step.announcement()
+                                .exports()
+                                .filter(RouteExports::demotable)
+                                .isPresent()
+                        && mayBeCutOff(step, ranking));
+    }
+
+    /** Returns true if the voters that have fallen silent since this node's last entry could commit without it. */
+    private static boolean mayBeCutOff(StepContext step, NodeRanking ranking) {
+        return step.settings().voters().stream()
+                        .filter(node ->
+                                !ranking.isHeard(node) && !step.log().cluster().isFailedOver(node))
+                        .count()
+                >= step.settings().majority();
+    }
+}

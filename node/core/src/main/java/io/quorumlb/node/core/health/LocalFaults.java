@@ -1,0 +1,258 @@
+package io.quorumlb.node.core.health;
+
+import io.quorumlb.consensus.model.IdFilter;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.plan.Verdict;
+import io.quorumlb.consensus.plan.Verdicts;
+import io.quorumlb.consensus.pool.GenerationCause;
+import io.quorumlb.consensus.pool.Health;
+import io.quorumlb.consensus.pool.Observation;
+import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.maglev.TableMember;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.node.core.forwarding.DigestAgreement;
+import io.quorumlb.node.core.health.state.FaultTimer;
+import io.quorumlb.node.core.health.state.MemberProbe;
+import io.quorumlb.node.core.install.HashFingerprint;
+import io.quorumlb.node.core.install.state.BuiltTable;
+import io.quorumlb.node.core.install.state.SwitchState;
+import io.quorumlb.node.core.network.LinkFaults;
+import io.quorumlb.node.core.network.state.LinkFault;
+import io.quorumlb.node.core.report.Observations;
+import io.quorumlb.node.core.report.PoolReportBuilder;
+import io.quorumlb.node.core.report.state.Fitness;
+import io.quorumlb.node.core.report.state.InstallState;
+import io.quorumlb.node.core.report.state.NodeFault;
+import io.quorumlb.node.core.report.state.NodeFault.Kind;
+import io.quorumlb.node.core.report.state.NodeFault.Scope;
+import io.quorumlb.node.core.report.state.PoolReport;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Finds and times the reasons why this node cannot forward as committed. Each has its own grace period. */
+final class LocalFaults {
+    /** A dead member leaves its pool sooner, so its failure adds nothing to the node's report. */
+    private static final Duration REPORT_DELAY = Duration.ofSeconds(1);
+
+    private static final Duration GRACE_MIN = Duration.ofSeconds(3);
+    /** One node may see a member change up to one interval later than another. */
+    private static final int GRACE_INTERVALS = 2;
+
+    private static final int SHOWN_MAX = 3;
+    /** Keeps the report of a node with thousands of faulty pools small. */
+    private static final int REASONS_MAX = 32;
+
+    private static final Kind REJECTED_CHANGE = Kind.ofNode(Fitness.STALE);
+
+    private static final IdFilter<PoolReport> UNRESOLVED =
+            new IdFilter<>(pool -> pool.state() == InstallState.WAITING_NEIGHBOUR);
+
+    private final StepContext step;
+    private final NodeState state;
+    private final SortedMap<Kind, FaultTimer> found = new TreeMap<>();
+
+    private LocalFaults(StepContext step) {
+        this.step = step;
+        this.state = step.state();
+    }
+
+    /** Returns the present faults, and those that are still reported after their end. */
+    static SortedMap<Kind, FaultTimer> check(StepContext step) {
+        var faults = new LocalFaults(step);
+        faults.checkSwitch();
+        LinkFaults.of(faults.state).forEach(faults::addLink);
+        for (Pool pool : suspectPools(faults.state)) {
+            step.log().cluster().generation(pool.id()).ifPresent(generation -> faults.checkPool(pool, generation));
+        }
+        step.service().faults().forEach((kind, timer) -> {
+            if (timer.reportedUntil().filter(until -> !step.now.reached(until)).isPresent()) {
+                faults.found.putIfAbsent(
+                        kind,
+                        new FaultTimer(
+                                new NodeFault(kind, false, timer.fault().reason()),
+                                Optional.empty(),
+                                timer.reportedUntil()));
+            }
+        });
+        return faults.found;
+    }
+
+    private void add(Kind kind, Duration grace, String reason) {
+        MonotonicTime since = since(kind).orElse(step.now);
+        boolean confirmed = step.now.reached(since.plus(grace));
+        Optional<MonotonicTime> until = confirmed
+                ? Optional.of(step.now.plus(grace))
+                : Optional.ofNullable(step.service().faults().get(kind))
+                        .flatMap(FaultTimer::reportedUntil)
+                        .or(() -> Optional.of(step.now).filter(now -> now.reached(since.plus(REPORT_DELAY))));
+        var fault = new NodeFault(kind, confirmed, found.size() < REASONS_MAX ? reason : "has many faults");
+        found.putIfAbsent(kind, new FaultTimer(fault, Optional.of(since), until));
+    }
+
+    private Optional<MonotonicTime> since(Kind kind) {
+        return Optional.ofNullable(step.service().faults().get(kind)).flatMap(FaultTimer::since);
+    }
+
+    private void checkSwitch() {
+        HashFingerprint.mismatch(state).ifPresent(reason -> add(Kind.ofNode(Fitness.PARTIAL), GRACE_MIN, reason));
+        SwitchState datapath = state.datapath();
+        // A change that is merely slow does not count. The attempt is cleared once a read-back matches.
+        boolean failed = datapath.phase() == SwitchState.Phase.IDLE
+                && datapath.compared().isPresent();
+        if (datapath.comparison()
+                .attempt()
+                .filter(attempt ->
+                        failed || attempt.count() > 1 || since(REJECTED_CHANGE).isPresent())
+                .isPresent()) {
+            add(REJECTED_CHANGE, GRACE_MIN, "cannot change the flows of its switch");
+        }
+    }
+
+    /** {@link LinkFaults} has confirmed the fault. Waiting for the pools' checks would take as long as their intervals. */
+    private void addLink(LinkFault fault) {
+        Model model = state.cluster().model();
+        switch (fault) {
+            case LinkFault.OfUplink(IpFamily family, String reason) -> {
+                if (model.listeners().values().stream()
+                        .anyMatch(listener -> listener.vip().family() == family)) {
+                    add(Kind.ofRouter(family), Duration.ZERO, reason);
+                }
+            }
+            case LinkFault.OfSegment(String name, String reason) ->
+                model.segment(name).ifPresent(segment -> {
+                    add(new Kind(Fitness.BLOCKED, Scope.SEGMENT, segment.id()), Duration.ZERO, reason);
+                    for (Pool pool : model.poolsWithListeners()) {
+                        List<Member> members = model.presentMembersOf(pool.id());
+                        long lost = members.stream()
+                                .filter(member -> member.segmentId() == segment.id())
+                                .count();
+                        addLostMembers(pool, lost, members.size(), Duration.ZERO, reason);
+                    }
+                });
+        }
+    }
+
+    private void checkPool(Pool pool, PoolGeneration generation) {
+        Duration grace =
+                Collections.max(List.of(GRACE_MIN, pool.monitor().interval().multipliedBy(GRACE_INTERVALS)));
+        DigestAgreement.diverged(state, pool, generation)
+                .or(() -> unresolvedNeighbour(state, pool, generation))
+                .ifPresent(reason -> add(new Kind(Fitness.STALE, Scope.POOL, pool.id()), grace, reason));
+        List<TableMember> eligible = chosenByHealth(generation) ? generation.eligible() : List.of();
+        List<String> down = eligible.stream()
+                .filter(member ->
+                        !heldUp(step, member) && seesDown(step, pool, member) && !allAgree(step, pool, member))
+                .map(member -> name(step, member))
+                .toList();
+        String shown = String.join(", ", down.subList(0, Math.min(SHOWN_MAX, down.size())));
+        addLostMembers(
+                pool,
+                down.size(),
+                eligible.size(),
+                grace,
+                "cannot reach %d of the %d eligible members of pool %s: %s%s"
+                        .formatted(
+                                down.size(),
+                                eligible.size(),
+                                pool.name(),
+                                shown,
+                                down.size() > SHOWN_MAX ? ", ..." : ""));
+    }
+
+    /** A node that has lost all members has both faults, which makes it worse than one that has lost some. */
+    private void addLostMembers(Pool pool, long lost, int all, Duration grace, String reason) {
+        if (lost > 0) {
+            add(new Kind(Fitness.PARTIAL, Scope.POOL, pool.id()), grace, reason);
+            if (lost == all) {
+                add(new Kind(Fitness.BLOCKED, Scope.POOL, pool.id()), grace, reason);
+            }
+        }
+    }
+
+    /** Returns the pools with a member that is down here, an unexpected table or an unresolved neighbour. */
+    private static List<Pool> suspectPools(NodeState state) {
+        Model model = state.cluster().model();
+        SortedSet<Integer> ids =
+                new TreeSet<>(BuiltTable.MISMATCHED.ids(state.datapath().built()));
+        ids.addAll(model.poolsOf(MemberProbe.DOWN.ids(state.probes())));
+        ids.addAll(UNRESOLVED.ids(state.gossip().own().content().entries().pools()));
+        return ids.stream().flatMap(id -> model.pools().find(id).stream()).toList();
+    }
+
+    /** In panic mode members receive traffic although they are down, which is not a fault of this node. */
+    private static boolean chosenByHealth(PoolGeneration generation) {
+        return generation.cause() != GenerationCause.PANIC;
+    }
+
+    private static boolean seesUp(StepContext step, Pool pool, TableMember member) {
+        MemberProbe probe = step.probes().get(member.id());
+        return probe != null && probe.up() && probe.fresh(step.now, Verdicts.freshFor(pool.monitor()));
+    }
+
+    private static boolean seesDown(StepContext step, Pool pool, TableMember member) {
+        MemberProbe probe = step.probes().get(member.id());
+        return probe != null
+                && probe.health().equals(Optional.of(Health.DOWN))
+                && probe.fresh(step.now, Verdicts.freshFor(pool.monitor()));
+    }
+
+    /**
+     * Returns true if a majority sees the member down and no voter sees it up. If it is still eligible, a guard retains
+     * it, for example after a mistake in its health check, and no other node reaches it either.
+     */
+    private static boolean allAgree(StepContext step, Pool pool, TableMember member) {
+        SortedSet<NodeId> voters = step.settings().voters();
+        List<Observation> votes =
+                Verdicts.fresh(new Observations(step.state(), step.now).of(member.id()), voters, pool.monitor());
+        Verdict verdict = Verdicts.of(votes, voters);
+        return verdict instanceof Verdict.Down && !Verdicts.disputed(votes, verdict);
+    }
+
+    /** A member that an operator holds up gives no evidence about this node's link. */
+    private static boolean heldUp(StepContext step, TableMember member) {
+        return step.log().cluster().heldHealth(member.id()).equals(Optional.of(Health.UP));
+    }
+
+    private static String name(StepContext step, TableMember member) {
+        Member configured = step.log().cluster().model().members().get(member.id());
+        return configured == null ? member.key().toString() : configured.name();
+    }
+
+    private static Optional<String> unresolvedNeighbour(NodeState state, Pool pool, PoolGeneration generation) {
+        ServedPool serving = state.datapath().serving().get(pool.id());
+        if (serving != null && serving.generation() == generation.number()) {
+            return Optional.empty();
+        }
+        PoolReport report = PoolReportBuilder.build(state, pool, state.steppedAt());
+        return report.state() == InstallState.WAITING_NEIGHBOUR
+                ? Optional.of("pool %s: %s".formatted(pool.name(), report.detail()))
+                : Optional.empty();
+    }
+
+    /**
+     * Returns true if this node sees every eligible member up that any node sees up. Only then does the recovery period
+     * run.
+     */
+    static boolean seesAllEligibleUp(StepContext step) {
+        return step.log().cluster().model().pools().values().stream()
+                .allMatch(pool -> step.log().cluster().generation(pool.id()).stream()
+                        .filter(LocalFaults::chosenByHealth)
+                        .flatMap(generation -> generation.eligible().stream())
+                        .allMatch(member -> heldUp(step, member)
+                                || seesUp(step, pool, member)
+                                || (seesDown(step, pool, member) && allAgree(step, pool, member))));
+    }
+}

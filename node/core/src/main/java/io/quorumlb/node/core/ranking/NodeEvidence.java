@@ -1,0 +1,189 @@
+package io.quorumlb.node.core.ranking;
+
+import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.IdFilter;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.gateway.state.NodeStability;
+import io.quorumlb.node.core.gateway.state.NodeStability.State;
+import io.quorumlb.node.core.gossip.state.PeerRecord;
+import io.quorumlb.node.core.health.state.StopState;
+import io.quorumlb.node.core.report.state.Fitness;
+import io.quorumlb.node.core.report.state.InstallState;
+import io.quorumlb.node.core.report.state.NodeFault;
+import io.quorumlb.node.core.report.state.NodeFault.Kind;
+import io.quorumlb.node.core.report.state.NodeReport;
+import io.quorumlb.node.core.report.state.PoolReport;
+import io.quorumlb.node.core.report.state.TableStatus;
+import io.quorumlb.node.core.state.Hubs;
+import io.quorumlb.node.core.state.StepContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/** Derives one node's faults from the committed state, its report, its silence and its history. */
+final class NodeEvidence {
+    /** Longer than a switch restart takes. */
+    static final Duration SWITCH_GRACE = Duration.ofSeconds(1);
+    /** Longer than an election, or the transfer of a usual connection table. */
+    static final Duration GRACE = Duration.ofSeconds(3);
+    /** A controller restarts in less, while its switch keeps forwarding. */
+    static final Duration SILENCE_GRACE = Duration.ofSeconds(5);
+    /** Two heartbeats. One late heartbeat on a busy host must not skew the spread of the VIPs. */
+    static final Duration HEARD_LIMIT = Duration.ofSeconds(1);
+    /** The time that a starting controller has to find the leader. */
+    private static final Duration LOG_START_GRACE = Duration.ofSeconds(7);
+    /** Nodes do not all start at the same time. */
+    private static final Duration STARTUP_GRACE = Duration.ofSeconds(10);
+    /** The silence after which a switch without a probe result counts as dead. */
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(20);
+
+    private static final IdFilter<PoolReport> LAGGING = new IdFilter<>(pool -> pool.state() == InstallState.LAGGING);
+
+    final Optional<NodeReport> report;
+    final NodeStability history;
+    final boolean heard;
+
+    private final StepContext step;
+    private final NodeId node;
+
+    NodeEvidence(StepContext step, NodeId node) {
+        this.step = step;
+        this.node = node;
+        boolean self = node.equals(step.settings().self());
+        Optional<PeerRecord> peer = Optional.ofNullable(step.gossip().peers().get(node));
+        this.report = self ? step.gossip().own().content().report() : peer.flatMap(PeerRecord::report);
+        this.history = step.gateways().stability().getOrDefault(node, NodeStability.NONE);
+        this.heard = self
+                || peer.flatMap(held -> held.age(step.now))
+                        .filter(age ->
+                                age.compareTo(HEARD_LIMIT.plus(Hubs.of(step).relayDelay(node))) < 0)
+                        .isPresent();
+    }
+
+    /** Returns true if its controller has caught up with the Raft log, and can read its switch. */
+    boolean isConnected() {
+        return report.filter(last -> last.datapath().connected() && !LAGGING.anyIn(last.poolsById()))
+                .isPresent();
+    }
+
+    /** Returns true if it has also found its flows there. */
+    boolean isVerified() {
+        return isConnected() && (step.log().cluster().revision() == 0 || !isStarting(report.orElseThrow()));
+    }
+
+    private static boolean isStarting(NodeReport report) {
+        return report.datapath()
+                .revision()
+                .filter(verified -> verified.revision() == 0)
+                .isPresent();
+    }
+
+    /** Returns true if it no longer forwards the packets that are sent to it, whatever its service state. */
+    boolean isGone() {
+        if (!step.settings().forwarders().contains(node)) {
+            return true;
+        }
+        if (!PeerPathProbe.silent(step, node)) {
+            return history.hasBeen(State.SWITCH_DOWN, SWITCH_GRACE, step.now);
+        }
+        return switch (PeerPathProbe.finding(step, node)) {
+            case ANSWERS -> false;
+            case DEAD -> true;
+            case UNDECIDED -> isSilentFor(SILENCE_MAX);
+        };
+    }
+
+    boolean isLeaderless() {
+        return report.filter(last -> last.leadership() instanceof Leadership.Searching)
+                .isPresent();
+    }
+
+    boolean isStuck() {
+        return history.hasBeen(State.BEHIND, HEARD_LIMIT, step.now)
+                && report.filter(last -> last.appliedIndex() == history.appliedIndex())
+                        .isPresent();
+    }
+
+    boolean isSilentFor(Duration time) {
+        return PeerPathProbe.silent(step, node)
+                && PeerPathProbe.silence(step, node).compareTo(time) >= 0;
+    }
+
+    /**
+     * Returns the faults.
+     *
+     * @param hearsMajority false if a silence may be the observer's own fault
+     * @param delay extends the grace periods of a node whose switch keeps forwarding
+     */
+    List<NodeFault> faults(BooleanSupplier hearsMajority, Duration delay) {
+        List<NodeFault> faults = new ArrayList<>();
+        ClusterState cluster = step.log().cluster();
+        if (!step.settings().forwarders().contains(node)) {
+            return List.of(fault(
+                    Fitness.GONE,
+                    true,
+                    step.settings().nodes().contains(node) ? "is a witness" : "is not in the cluster"));
+        }
+        if (!cluster.nodes().isForwarding(node)) {
+            faults.add(
+                    fault(Fitness.LEAVING, true, cluster.inService(node) ? "is in maintenance" : "is out of service"));
+        }
+        if (report.isEmpty()) {
+            faults.add(fault(
+                    Fitness.GONE,
+                    isSilentFor(STARTUP_GRACE) && (isGone() || hearsMajority.getAsBoolean()),
+                    "has never reported"));
+            return faults;
+        }
+        if (PeerPathProbe.silent(step, node) && isGone()) {
+            faults.add(fault(Fitness.GONE, true, "is unreachable, and its datapath does not respond"));
+        } else if (!heard) {
+            faults.add(fault(
+                    Fitness.ISOLATED,
+                    isSilentFor(SILENCE_GRACE.plus(delay)) && hearsMajority.getAsBoolean(),
+                    "is unreachable"));
+        }
+        addReported(faults, report.get(), delay);
+        return faults;
+    }
+
+    private void addReported(List<NodeFault> faults, NodeReport last, Duration delay) {
+        if (!last.datapath().connected()) {
+            faults.add(fault(
+                    Fitness.GONE,
+                    history.hasBeen(State.SWITCH_DOWN, SWITCH_GRACE, step.now),
+                    "cannot reach its switch"));
+        }
+        if (last.datapath().table().status() == TableStatus.FILLING) {
+            faults.add(fault(
+                    Fitness.BLOCKED,
+                    history.hasBeen(State.FILLING, GRACE, step.now),
+                    "is filling its connection table"));
+        }
+        Duration logGrace = (isStarting(last) ? LOG_START_GRACE : GRACE).plus(delay);
+        if (isLeaderless()) {
+            faults.add(fault(
+                    Fitness.STALE,
+                    history.hasBeen(State.LEADERLESS, logGrace, step.now),
+                    "has no contact with a leader"));
+        }
+        if (isStuck()) {
+            faults.add(fault(
+                    Fitness.STALE, history.hasBeen(State.BEHIND, logGrace, step.now), "does not apply the Raft log"));
+        }
+        if (last.wantsOut().equals(StopState.REASON)) {
+            faults.add(fault(Fitness.LEAVING, false, "is stopping"));
+        } else if (!last.wantsOut().isEmpty() && last.faults().isEmpty()) {
+            // It is recovering, or its release does not report faults.
+            faults.add(fault(Fitness.PARTIAL, true, "asks to leave service: " + last.wantsOut()));
+        }
+        faults.addAll(last.faults());
+    }
+
+    private static NodeFault fault(Fitness fitness, boolean confirmed, String reason) {
+        return new NodeFault(Kind.ofNode(fitness), confirmed, reason);
+    }
+}

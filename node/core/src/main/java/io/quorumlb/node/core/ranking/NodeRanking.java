@@ -1,0 +1,240 @@
+package io.quorumlb.node.core.ranking;
+
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.gateway.state.NodeStability.State;
+import io.quorumlb.node.core.gateway.state.PeerPathState;
+import io.quorumlb.node.core.gossip.state.EntryKey;
+import io.quorumlb.node.core.report.state.FindingCode;
+import io.quorumlb.node.core.report.state.Fitness;
+import io.quorumlb.node.core.report.state.NodeFault;
+import io.quorumlb.node.core.report.state.NodeFault.Kind;
+import io.quorumlb.node.core.report.state.NodeFault.Scope;
+import io.quorumlb.node.core.report.state.NodeReport;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Ranks the forwarders, as a pure function of one node's state. VIPs, gateways, routes, service grants, guards and the
+ * status all use it, and every node can compute it, so a new leader decides as the old one would have.
+ *
+ * <p>Traffic moves only if the target's {@link #rank}, which counts every {@linkplain NodeFault fault}, is strictly
+ * better than the owner's {@link #confirmedRank}.
+ */
+public final class NodeRanking {
+    /** Keeps addresses from flapping with an unstable node. */
+    static final Duration FAILBACK_DELAY = Duration.ofSeconds(10);
+    /** Gateways follow the VIPs and routes, because a node's new connections get their replies there. */
+    static final Duration GATEWAY_DELAY = Duration.ofSeconds(3);
+
+    private final StepContext step;
+    private final Duration delay;
+    private final SortedMap<NodeId, NodeEvidence> evidence = new TreeMap<>();
+    private final SortedMap<NodeId, Rank> ranks = new TreeMap<>();
+    private final SortedMap<NodeId, Rank> confirmedRanks = new TreeMap<>();
+
+    private NodeRanking(StepContext step, Duration delay) {
+        this.step = step;
+        this.delay = delay;
+    }
+
+    public static NodeRanking of(StepContext step) {
+        return new NodeRanking(step, Duration.ZERO);
+    }
+
+    public static NodeRanking of(NodeState state, MonotonicTime now) {
+        return of(new StepContext(state, now));
+    }
+
+    /** Returns the ranking that confirms a little later that a node is stale or isolated. */
+    public static NodeRanking forGateways(StepContext step) {
+        return new NodeRanking(step, GATEWAY_DELAY);
+    }
+
+    public SortedSet<NodeId> forwarders() {
+        return step.settings().forwarders();
+    }
+
+    /** Returns a node's rank as a target for traffic. */
+    public Rank rank(NodeId node) {
+        return evidence(node).isVerified()
+                ? unverifiedRank(node)
+                : unverifiedRank(node).with(Kind.ofNode(Fitness.STALE), "has not verified its switch yet");
+    }
+
+    /** Returns a node's rank as a target for one VIP. Faults that do not affect the VIP do not count. */
+    public Rank rank(NodeId node, IpAddress vip) {
+        Rank rank = withLease(narrow(rank(node), vip), node, vip);
+        return report(node)
+                .filter(report -> !report.announces(vip) && rank.obstacle().isEmpty())
+                .map(report ->
+                        rank.with(Kind.ofNode(Fitness.BLOCKED), "does not forward it: " + report.whyNotAnnounced(vip)))
+                .orElse(rank);
+    }
+
+    /** Returns the same for a new or withdrawn VIP, which no node can have verified. */
+    public Rank rankForUnserved(NodeId node, IpAddress vip) {
+        return narrow(unverifiedRank(node), vip);
+    }
+
+    /** Returns a node's rank as the holder of traffic. */
+    public Rank confirmedRank(NodeId node) {
+        return confirmedRanks.computeIfAbsent(node, _ -> collect(node, NodeFault::confirmed));
+    }
+
+    /** Returns a node's rank as the holder of one VIP. */
+    public Rank confirmedRank(NodeId node, IpAddress vip) {
+        return narrow(confirmedRank(node), vip);
+    }
+
+    /**
+     * Returns true if traffic should move to a target. A holder that still works is relieved only by a node that has
+     * worked for long enough to have noticed the same faults.
+     */
+    public boolean justifiesMove(Rank holder, NodeId target, Rank rank) {
+        return rank.obstacle().isEmpty()
+                && rank.isBetterThan(holder)
+                && (holder.obstacle().isPresent()
+                        || evidence(target).history.hasBeen(State.WORKING, NodeEvidence.GRACE, step.now));
+    }
+
+    /** Returns true if no node has been better than this one for the failback delay. */
+    public boolean isSettled(NodeId node) {
+        return evidence(node).history.hasBeen(State.STEADY, FAILBACK_DELAY, step.now)
+                && rank(node).obstacle().isEmpty();
+    }
+
+    /** Returns true if a node has no leader, or has stopped applying entries. */
+    public boolean lacksLog(NodeId node) {
+        return evidence(node).isLeaderless() || evidence(node).isStuck();
+    }
+
+    /** Returns true if a node may lack connections that another has opened. This only decides between equal targets. */
+    public boolean lacksConnections(NodeId node, NodeId origin) {
+        return report(node)
+                        .filter(report -> report.datapath().table().status().hasGap())
+                        .isPresent()
+                || report(origin)
+                        .flatMap(report -> report.datapath().sourceNat())
+                        .filter(copies -> copies.lacking().contains(node))
+                        .isPresent();
+    }
+
+    /** Returns true if the VIP has a single-primary pool for which the node has no lease, or may be about to lose it. */
+    public boolean lacksLease(NodeId node, IpAddress vip) {
+        Model model = step.log().cluster().model();
+        return lacksLease(node)
+                && model.listenersOn(vip).stream().anyMatch(listener -> model.isSinglePrimary(listener.poolId()));
+    }
+
+    /** Returns the same for any single-primary pool. */
+    public boolean lacksLease(NodeId node) {
+        return !isHeard(node)
+                || report(node)
+                        .flatMap(report -> report.condition(FindingCode.NO_LEASE))
+                        .isPresent();
+    }
+
+    /** Returns a rank with the node's missing lease added, if the VIP needs one. */
+    public Rank withLease(Rank rank, NodeId node, IpAddress vip) {
+        return lacksLease(node, vip)
+                ? rank.with(
+                        new Kind(Fitness.BLOCKED, Scope.LEASE, 0), "does not renew its lease for single-primary pools")
+                : rank;
+    }
+
+    /** Returns a node's last published report, however old. */
+    public Optional<NodeReport> report(NodeId node) {
+        return evidence(node).report;
+    }
+
+    /** Returns true if a node's controller is running and its last report is recent. */
+    public boolean isHeard(NodeId node) {
+        return evidence(node).heard;
+    }
+
+    /** Returns true if a node no longer forwards the packets that are sent to it, whatever its service state. */
+    public boolean isGone(NodeId node) {
+        return evidence(node).isGone();
+    }
+
+    /** Returns true if a node's controller is silent but its switch responds to some node's probes. */
+    public boolean respondsWithoutController(NodeId node) {
+        return PeerPathProbe.silent(step, node) && PeerPathProbe.finding(step, node) == PeerPathState.Result.ANSWERS;
+    }
+
+    /** Returns true if no heartbeat of a majority of the voters is overdue. A node that is cut off takes all others for dead. */
+    public boolean hearsMajority() {
+        return step.settings().voters().stream()
+                        .filter(node -> !PeerPathProbe.silent(step, node) && isHeard(node))
+                        .count()
+                >= step.settings().majority();
+    }
+
+    /** Returns the objects that the ranks depend on besides the committed state. Each keeps its identity while unchanged. */
+    public List<Object> inputs() {
+        List<Object> inputs = new ArrayList<>();
+        for (NodeId node : forwarders()) {
+            inputs.add(step.gossip()
+                    .recordOf(step.settings().self(), node)
+                    .entries()
+                    .get(EntryKey.node()));
+            inputs.add(evidence(node).history.hasBeen(State.WORKING, NodeEvidence.GRACE, step.now));
+            for (Rank rank : List.of(rank(node), confirmedRank(node))) {
+                rank.faults().keySet().forEach(kind -> inputs.add(kind.fitness()));
+                inputs.add(isSettled(node));
+            }
+        }
+        return inputs;
+    }
+
+    NodeEvidence evidence(NodeId node) {
+        return evidence.computeIfAbsent(node, _ -> new NodeEvidence(step, node));
+    }
+
+    private Rank unverifiedRank(NodeId node) {
+        return ranks.computeIfAbsent(node, _ -> collect(node, _ -> true));
+    }
+
+    private Rank collect(NodeId node, Predicate<NodeFault> counts) {
+        SortedMap<Kind, String> faults = new TreeMap<>();
+        for (NodeFault fault : evidence(node).faults(this::hearsMajority, delay)) {
+            if (counts.test(fault)) {
+                faults.putIfAbsent(fault.kind(), fault.reason());
+            }
+        }
+        return new Rank(faults);
+    }
+
+    /** Looks the VIP's kinds up, because a node may have a fault in each of thousands of pools. */
+    private Rank narrow(Rank rank, IpAddress vip) {
+        if (rank.faults().isEmpty()) {
+            return rank;
+        }
+        ClusterState cluster = step.log().cluster();
+        List<Kind> kinds = new ArrayList<>(List.of(Kind.ofRouter(vip.family())));
+        Optional.ofNullable(cluster.model().ownedVips().get(vip))
+                .ifPresent(segment -> kinds.add(new Kind(Fitness.BLOCKED, Scope.SEGMENT, segment.id())));
+        for (Fitness fitness : Fitness.values()) {
+            kinds.add(Kind.ofNode(fitness));
+            cluster.model()
+                    .listenersOn(vip)
+                    .forEach(listener -> kinds.add(new Kind(fitness, Scope.POOL, cluster.servingPool(listener))));
+        }
+        SortedMap<Kind, String> faults = new TreeMap<>();
+        kinds.forEach(
+                kind -> Optional.ofNullable(rank.faults().get(kind)).ifPresent(reason -> faults.put(kind, reason)));
+        return new Rank(faults);
+    }
+}

@@ -1,0 +1,51 @@
+package io.quorumlb.node.core.report.state;
+
+import io.quorumlb.net.IpFamily;
+import java.util.Comparator;
+
+/**
+ * A reason why a node is not {@link Fitness#FIT}.
+ *
+ * <p>A fault is unconfirmed during its grace period, and again for a while after its end. It then keeps the node from
+ * taking traffic over, but does not cost it the traffic that it has. Nodes notice a shared fault at slightly different
+ * times, and this margin keeps that from moving anything.
+ *
+ * @param reason a predicate for the node's name, for example {@code is in maintenance}
+ */
+public record NodeFault(Kind kind, boolean confirmed, String reason) {
+    /** The traffic that a fault affects. */
+    public enum Scope {
+        NODE,
+        /** The VIPs of a segment. */
+        SEGMENT,
+        /** The VIPs of an address family. */
+        ROUTER,
+        /** The VIPs of single-primary pools. */
+        LEASE,
+        /** The VIPs that lead to a pool. */
+        POOL
+    }
+
+    /**
+     * The identity of a fault: nodes with faults of equal kinds are equally fit.
+     *
+     * @param id the segment's or pool's ID, 4 or 6 for a router, and otherwise 0
+     */
+    public record Kind(Fitness fitness, Scope scope, int id) implements Comparable<Kind> {
+        private static final Comparator<Kind> WORST_FIRST =
+                Comparator.comparing(Kind::fitness).thenComparing(Kind::scope).thenComparingInt(Kind::id);
+
+        public static Kind ofNode(Fitness fitness) {
+            return new Kind(fitness, Scope.NODE, 0);
+        }
+
+        public static Kind ofRouter(IpFamily family) {
+            return new Kind(Fitness.BLOCKED, Scope.ROUTER, family == IpFamily.IPV4 ? 4 : 6);
+        }
+
+        @Override
+        public int compareTo(Kind other) {
+            return WORST_FIRST.compare(this, other);
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.quorumlb.node.core;
+
+import static io.quorumlb.node.core.ClusterFixture.N1;
+import static io.quorumlb.node.core.ClusterFixture.N2;
+import static io.quorumlb.node.core.ClusterFixture.N3;
+import static io.quorumlb.node.core.OwnedVipCluster.LIMIT;
+import static io.quorumlb.node.core.OwnedVipCluster.OF_N1;
+import static io.quorumlb.node.core.OwnedVipCluster.OF_N2;
+import static io.quorumlb.node.core.OwnedVipCluster.OF_N3;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.GatewayId;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.node.core.ranking.NodeRanking;
+import io.quorumlb.node.core.report.state.Fitness;
+import io.quorumlb.node.core.state.NodeEffect;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Where VIPs, gateways and routes go while faults last. Pool web has a routed VIP, and pool app the owned ones. */
+@Tag("slow")
+class NodeRankingTest {
+    private final OwnedVipCluster cluster = new OwnedVipCluster();
+    private final SimCluster sim = cluster.sim;
+
+    private List<NodeId> gatewayOwners(NodeId home) {
+        return Stream.of(1, 2)
+                .map(segment -> sim.log.state().ownerOf(new GatewayId(segment, home)))
+                .toList();
+    }
+
+    private void assertNothingMoves() {
+        ClusterState before = sim.log.state();
+        for (int second = 0; second < 15; second++) {
+            sim.run(Duration.ofSeconds(1));
+            assertEquals(before.ownership(), sim.log.state().ownership());
+            assertEquals(before.movedGateways(), sim.log.state().movedGateways());
+            assertEquals(before.outOfService(), sim.log.state().outOfService());
+        }
+    }
+
+    /** No host has the new member's address, but it passes its check. */
+    private void breakPoolWeb() {
+        sim.log.operator(ClusterFixture.createMember("ghost", "p2", MemberKey.parse("10.20.0.99:8080")));
+        sim.answers(OwnedVipCluster.MEMBER + 1, true);
+    }
+
+    private Fitness fitness(NodeId node) {
+        return NodeRanking.of(sim.node(N1).state(), sim.now())
+                .confirmedRank(node)
+                .fitness();
+    }
+
+    private boolean renewsRouteLease(NodeId node) {
+        sim.forget();
+        sim.run(Duration.ofSeconds(2));
+        return !sim.node(node).wanted(NodeEffect.Announce.class).isEmpty();
+    }
+
+    @Test
+    void gatewaysAreSpreadAndMoveOnWhenTheirNewOwnerFails() {
+        cluster.kill(N3);
+        sim.until(() -> gatewayOwners(N3).equals(List.of(N1, N2)), LIMIT);
+
+        sim.node(N2).answering.clear();
+
+        sim.until(() -> gatewayOwners(N3).equals(List.of(N1, N1)), LIMIT);
+    }
+
+    @Test
+    void sharedFaultMovesNothingWhenItBeginsOrEnds() {
+        breakPoolWeb();
+        assertNothingMoves();
+        assertEquals(Fitness.STALE, fitness(N2));
+
+        sim.admin("ghost", AdminState.DRAINED);
+        assertNothingMoves();
+        assertEquals(Fitness.FIT, fitness(N2));
+    }
+
+    @Test
+    void brokenPoolDelaysNoFailoverOrFailbackOfAnother() {
+        breakPoolWeb();
+        sim.run(LIMIT);
+
+        cluster.kill(N3);
+        cluster.awaitMovedFrom(OF_N3, N3, Duration.ofSeconds(2));
+        sim.until(() -> !gatewayOwners(N3).contains(N3), Duration.ofSeconds(1));
+
+        cluster.healNetwork();
+        sim.node(N3).frozen = false;
+        sim.until(() -> sim.log.state().movedGateways().isEmpty(), Duration.ofSeconds(20));
+    }
+
+    @Test
+    void withoutAFitNodeEachPoolIsServedWhereItWorks() {
+        sim.node(N2).answering.remove(OwnedVipCluster.MEMBER);
+        sim.node(N1).answering.remove(ClusterFixture.BE1);
+        sim.until(() -> sim.log.state().outOfService().size() == 2, LIMIT);
+        sim.until(() -> cluster.owner(OF_N1).node().equals(N3), LIMIT);
+
+        cluster.kill(N3);
+        sim.run(LIMIT);
+
+        Stream.of(OF_N1, OF_N2, OF_N3)
+                .forEach(vip -> assertEquals(N1, cluster.owner(vip).node()));
+        assertFalse(sim.node(N1).report().announces(ClusterFixture.VIP));
+        assertTrue(sim.node(N2).report().announces(ClusterFixture.VIP));
+        sim.run(LIMIT);
+        assertNothingMoves();
+    }
+
+    @Test
+    void nodeThatAppliesNothingLosesItsVipItsGatewaysAndItsRouteLease() {
+        sim.log.cutOff.add(N3);
+        sim.answers(ClusterFixture.BE1, false);
+
+        cluster.awaitMovedFrom(OF_N3, N3, LIMIT);
+
+        assertEquals(Fitness.STALE, fitness(N3));
+        assertFalse(renewsRouteLease(N3));
+        assertEquals(List.of(), sim.node(N3).wanted(NodeEffect.Withdraw.class));
+        sim.until(() -> !gatewayOwners(N3).contains(N3), Duration.ofSeconds(2));
+        assertNothingMoves();
+    }
+
+    @Test
+    void nodeWhoseSwitchRejectsChangesLosesItsVip() {
+        sim.node(N3).ovs.refuses = true;
+        sim.admin("be1", AdminState.DRAINED);
+
+        cluster.awaitMovedFrom(OF_N3, N3, Duration.ofSeconds(8));
+    }
+
+    @Test
+    void lossOfQuorumKeepsTheRoutesAndMovesNothingAfterwards() {
+        sim.log.loseLeader();
+        sim.run(LIMIT);
+        assertTrue(renewsRouteLease(N3));
+
+        sim.log.elect(N2);
+        assertNothingMoves();
+    }
+
+    @Test
+    void leadersWithoutGossipRelieveOnlyTheDeadNode() {
+        sim.cut.add("n1-n2");
+        cluster.kill(N3);
+
+        cluster.awaitMovedFrom(OF_N3, N3, Duration.ofSeconds(2));
+
+        assertNothingMoves();
+        sim.log.elect(N2);
+        assertNothingMoves();
+    }
+}
