@@ -32,7 +32,7 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 /**
  * Rejects every call to the Raft port except Raft's own server protocol from authenticated nodes. Ratis also exposes
  * its client and admin services on this port, and one such call could delete a node's log and snapshots or append an
- * entry that stops every node.
+ * entry that stops every node. Calls to the {@link BridgedServices} pass.
  */
 final class RaftPortAuthenticator implements GrpcServices.Customizer, ServerInterceptor {
     private static final Status NOT_RAFT =
@@ -68,6 +68,7 @@ final class RaftPortAuthenticator implements GrpcServices.Customizer, ServerInte
     private final Predicate<String> respondsTo;
     private final Consumer<RejectedPeer> rejectionListener;
     private final LongAdder rejected = new LongAdder();
+    private final BridgedServices bridged = new BridgedServices();
 
     /**
      * Creates the authenticator for one port.
@@ -93,6 +94,10 @@ final class RaftPortAuthenticator implements GrpcServices.Customizer, ServerInte
         this.rejectionListener = rejectionListener;
     }
 
+    BridgedServices bridged() {
+        return bridged;
+    }
+
     /** Returns the number of rejected calls and connections. */
     long rejectedCount() {
         return rejected.sum();
@@ -102,6 +107,7 @@ final class RaftPortAuthenticator implements GrpcServices.Customizer, ServerInte
     public NettyServerBuilder customize(NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
         tls.ifPresent(secured -> builder.protocolNegotiator(new TlsOrPlainText(secured, this::reject)));
         return builder.intercept(this)
+                .fallbackHandlerRegistry(bridged)
                 .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
                 .maxRstFramesPerWindow(RESETS_MAX, RESETS_SECONDS)
                 .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
@@ -110,6 +116,9 @@ final class RaftPortAuthenticator implements GrpcServices.Customizer, ServerInte
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        if (BridgedServices.isBridged(call.getMethodDescriptor())) {
+            return next.startCall(call, headers);
+        }
         if (!RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(
                 call.getMethodDescriptor().getServiceName())) {
             reject(

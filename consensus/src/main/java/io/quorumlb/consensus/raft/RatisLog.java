@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.raft;
 
+import io.grpc.ServerServiceDefinition;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.LogFault;
@@ -227,6 +228,11 @@ public final class RatisLog implements ReplicatedLog {
                         .isPresent()) {
             TimeUnit.MILLISECONDS.sleep(REPLAY_POLL_MILLIS);
         }
+    }
+
+    /** Serves further gRPC services on the Raft port, in place of earlier ones. They must authenticate their callers. */
+    public void serve(List<ServerServiceDefinition> services, int requestBytesMax) {
+        authenticator.bridged().serve(services, requestBytesMax);
     }
 
     private long commitIndex() {

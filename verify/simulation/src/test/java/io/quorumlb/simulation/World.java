@@ -32,6 +32,7 @@ final class World {
     final Scheduler scheduler = new Scheduler();
     final SimNetwork gossip;
     final SimNetwork logLinks;
+    final SimPeerPorts peerPorts = new SimPeerPorts(this);
     /** Impairs only the calls between the controllers of source NAT, which also share the links of gossip. */
     final SimNetwork sourceNatLinks;
 

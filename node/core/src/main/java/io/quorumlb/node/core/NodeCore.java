@@ -129,6 +129,7 @@ public final class NodeCore {
             case NodeEvent.EffectFailed(String effect, String error) -> Containment.effectFailed(step, effect, error);
             case NodeEvent.PeerProbeNotSent(String error) -> NetworkPolling.onSendFailure(step, error);
             case NodeEvent.GossipReceived(var from, var message) -> GossipExchange.onMessage(step, from, message);
+            case NodeEvent.PortsChecked(var peer, var failed) -> GossipExchange.onPortsChecked(step, peer, failed);
             case NodeEvent.LogAdvanced(long index, var cluster) -> RaftLogFollower.onLogAdvanced(step, index, cluster);
             case NodeEvent.LeadershipChanged(var leadership) -> RaftLogFollower.onLeadershipChanged(step, leadership);
             case NodeEvent.DiskSpeedChanged(var latency) -> RaftLogFollower.onDiskSpeedChanged(step, latency);

@@ -49,6 +49,7 @@ enum Urgency {
             case NodeEvent.ProbeFinished _,
                     NodeEvent.Deferred _,
                     NodeEvent.PeerPathProbed _,
+                    NodeEvent.PortsChecked _,
                     NodeEvent.SwitchChanged _,
                     NodeEvent.LeaseWritten _,
                     NodeEvent.LeaseConfirmed _ -> CONFIRMATION;

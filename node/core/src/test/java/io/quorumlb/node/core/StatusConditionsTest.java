@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.log.DiskLatency;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.node.core.gossip.state.NodePort;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.report.ClusterViews;
@@ -55,6 +56,25 @@ class StatusConditionsTest {
     void slowDisk() {
         n2.deliver(new NodeEvent.DiskSpeedChanged(DiskLatency.SLOW));
         assertReported(FindingCode.DISK_SLOW, "n2", "");
+    }
+
+    @Test
+    void portThatFailsThreeChecksInARow() {
+        failChecks(2, NodePort.PEER, NodePort.RAFT);
+        failChecks(1, NodePort.RAFT);
+        assertReported(FindingCode.RAFT_PORT_UNREACHABLE, "n2", "node/n3");
+
+        failChecks(2, NodePort.PEER);
+        assertEquals(List.of(), n2.report().conditions());
+        failChecks(1, NodePort.PEER);
+        assertReported(FindingCode.PEER_PORT_UNREACHABLE, "n2", "node/n3");
+    }
+
+    private void failChecks(int times, NodePort... ports) {
+        for (int i = 0; i < times; i++) {
+            n2.deliver(new NodeEvent.PortsChecked(N3, List.of(ports)));
+            cluster.run(Duration.ofMillis(100));
+        }
     }
 
     @Test

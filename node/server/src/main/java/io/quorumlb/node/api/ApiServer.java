@@ -62,6 +62,7 @@ public final class ApiServer implements AutoCloseable {
     private final HealthStatusManager health = new HealthStatusManager();
     private final HealthStatusManager liveness = new HealthStatusManager();
     private final List<Server> servers = new ArrayList<>();
+    private List<ServerServiceDefinition> peerServices = List.of();
     private Runnable stopReadiness = () -> {};
     private ServingStatus status = ServingStatus.UNKNOWN;
 
@@ -133,6 +134,11 @@ public final class ApiServer implements AutoCloseable {
         return server;
     }
 
+    /** Returns the services of the peer port, with their authentication and request limits. */
+    public List<ServerServiceDefinition> peerServices() {
+        return peerServices;
+    }
+
     /** Returns the port of the peer service. */
     public int peerPort() {
         return servers.getFirst().getPort();
@@ -145,6 +151,10 @@ public final class ApiServer implements AutoCloseable {
 
     private void listen(Addresses addresses, ClientConfig clients, PeerConfig peers) throws IOException {
         var peerRequests = new BoundedRequests();
+        peerServices = List.of(
+                peerRequests.of(PeerAccess.withCallerIdentity(peers.service())),
+                // Peers use this health service as a liveness check, independent of readiness.
+                peerRequests.of(liveness.getHealthService().bindService()));
         open(
                 addresses.control(),
                 addresses.peer(),
@@ -159,9 +169,7 @@ public final class ApiServer implements AutoCloseable {
                         // Keepalives clean up the streams of a partitioned peer.
                         .keepAliveTime(2, TimeUnit.SECONDS)
                         .keepAliveTimeout(2, TimeUnit.SECONDS)
-                        .addService(peerRequests.of(PeerAccess.withCallerIdentity(peers.service())))
-                        // Peers use this health service as a liveness check, independent of readiness.
-                        .addService(peerRequests.of(liveness.getHealthService().bindService())));
+                        .addServices(peerServices));
         LinkedHashSet<InetAddress> apiAddresses = new LinkedHashSet<>(
                 switch (clients.bindScope()) {
                     case CONTROL_AND_LOOPBACK -> List.of(addresses.control(), LOOPBACK);

@@ -36,8 +36,12 @@ final class CopyChannel {
         this.timeout = timeout;
     }
 
+    /** Also follows the link to another port; the calls in flight finish on the old one. */
     synchronized void onLinkUp() {
         enabled = true;
+        if (channel != null) {
+            discard(channel);
+        }
     }
 
     /** Fails the calls in flight, and all further ones until the link is up again. */

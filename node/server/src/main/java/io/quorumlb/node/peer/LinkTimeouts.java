@@ -36,6 +36,11 @@ record LinkTimeouts(
         return response.dividedBy(5);
     }
 
+    /** Returns the time between two checks of a working port that the link does not use. */
+    Duration standbyInterval() {
+        return pingInterval.multipliedBy(10);
+    }
+
     /**
      * Returns the time that a lost peer has for the TLS handshake and the first response, once TCP has connected. A busy
      * host needs longer than {@link #connect}, and would otherwise never be connected.

@@ -17,11 +17,14 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.net.PlainText;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
+import io.quorumlb.node.core.gossip.state.NodePort;
+import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.proto.v1.Caller;
 import io.quorumlb.proto.v1.PeerServiceGrpc;
 import io.quorumlb.proto.v1.ProposeRequest;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -39,6 +42,9 @@ import org.slf4j.LoggerFactory;
  * slow here. The link therefore pings the peer's health service itself, unless the peer's gossip {@linkplain
  * GossipReceipts confirms} this node's, and discards a silent connection. That also prevents a peer that resumes from a
  * pause from receiving the backlog as if it were fresh.
+ *
+ * <p>If the peer port fails, the link moves to the Raft port, which has the same services. It keeps checking the port
+ * that it does not use, and returns to the peer port without interrupting a call.
  */
 final class PeerLink implements Runnable {
 
@@ -48,8 +54,12 @@ final class PeerLink implements Runnable {
     /** Two ping intervals. */
     private static final Duration SILENCE_THRESHOLD = Duration.ofSeconds(1);
 
+    /** The peer is starting or stopping, or runs release 1.1.0. */
+    private static final LinkState RAFT_ONLY = new LinkState.Lost("its Raft port does not serve gossip");
+
     private final NodeId peer;
     private final InetSocketAddress address;
+    private final Optional<RaftPort> raft;
     private final ChannelCredentials credentials;
     private final Caller caller;
     private final Executor executor;
@@ -65,10 +75,13 @@ final class PeerLink implements Runnable {
     private volatile boolean confirmedByGossip;
     private volatile Optional<ManagedChannel> open = Optional.empty();
     private volatile LinkState state = new LinkState.Unknown();
+    private volatile NodePort port = NodePort.PEER;
+    private boolean portsReportedGood;
 
     PeerLink(
             NodeId peer,
             InetSocketAddress address,
+            Optional<RaftPort> raft,
             ChannelCredentials credentials,
             Caller caller,
             Executor executor,
@@ -78,6 +91,7 @@ final class PeerLink implements Runnable {
             LongSupplier nanoTime) {
         this.peer = peer;
         this.address = address;
+        this.raft = raft;
         this.credentials = credentials;
         this.caller = caller;
         this.executor = executor;
@@ -169,8 +183,23 @@ final class PeerLink implements Runnable {
     @Override
     public void run() {
         try {
+            long nextFallbackNanos = nanoTime.getAsLong() + timeouts.response().toNanos();
             while (true) {
-                transitionTo(runSession());
+                LinkState end = runSession();
+                transitionTo(end);
+                // A port that rejects this node works, so the link stays on it.
+                if (end instanceof LinkState.Lost && port == NodePort.RAFT) {
+                    reportFailed(end.equals(RAFT_ONLY) ? List.of(NodePort.PEER) : List.of(NodePort.values()));
+                    port = NodePort.PEER;
+                    // A starting node opens its Raft port first, and every TLS handshake delays it.
+                    nextFallbackNanos =
+                            nanoTime.getAsLong() + timeouts.response().toNanos();
+                } else if (end instanceof LinkState.Lost
+                        && raft.isPresent()
+                        && nanoTime.getAsLong() - nextFallbackNanos >= 0) {
+                    port = NodePort.RAFT;
+                    continue;
+                }
                 boolean _ = returned.tryAcquire(timeouts.backoff().toMillis(), TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException _) {
@@ -180,7 +209,11 @@ final class PeerLink implements Runnable {
 
     /** Returns another channel to the peer. The caller shuts it down. */
     ManagedChannel newChannel() {
-        return NettyChannelBuilder.forAddress(address, credentials)
+        return newChannel(port);
+    }
+
+    private ManagedChannel newChannel(NodePort to) {
+        return NettyChannelBuilder.forAddress(address(to), credentials)
                 .executor(executor)
                 .withOption(
                         ChannelOption.CONNECT_TIMEOUT_MILLIS,
@@ -192,6 +225,12 @@ final class PeerLink implements Runnable {
                 .build();
     }
 
+    private InetSocketAddress address(NodePort of) {
+        return of == NodePort.PEER
+                ? address
+                : new InetSocketAddress(address.getAddress(), raft.orElseThrow().number());
+    }
+
     Caller caller() {
         return caller;
     }
@@ -199,10 +238,20 @@ final class PeerLink implements Runnable {
     /** Connects and runs until the link fails. Returns the resulting state. */
     private LinkState runSession() throws InterruptedException {
         ManagedChannel channel = newChannel();
-        try {
+        try (var standby = new StandbyConnection(() -> newChannel(port.other()), timeouts, nanoTime)) {
             Optional<LinkState> failure =
                     ask(channel, state instanceof LinkState.Lost ? timeouts.handshake() : timeouts.connect());
-            return failure.isPresent() ? failure.get() : gossip(channel);
+            while (failure.isEmpty()) {
+                failure = gossip(channel, standby);
+                if (failure.isEmpty()) {
+                    ManagedChannel fallback = channel;
+                    channel = standby.take();
+                    port = NodePort.PEER;
+                    open = Optional.of(channel);
+                    fallback.shutdown();
+                }
+            }
+            return failure.get();
         } finally {
             open = Optional.empty();
             copies.onLinkDown();
@@ -211,11 +260,14 @@ final class PeerLink implements Runnable {
         }
     }
 
-    private LinkState gossip(ManagedChannel channel) throws InterruptedException {
+    /** Returns the state after a failure, or empty when the link can return to the peer port. */
+    private Optional<LinkState> gossip(ManagedChannel channel, StandbyConnection standby) throws InterruptedException {
+        log.onConnection(address(port));
         GossipCall call = new GossipCall(outbox::flush);
         // The generated stub returns the observer that it passed to beforeStart.
-        outbox.attach((ClientCallStreamObserver<io.quorumlb.proto.v1.GossipRequest>)
-                PeerServiceGrpc.newStub(channel).gossip(call));
+        var stream = (ClientCallStreamObserver<io.quorumlb.proto.v1.GossipRequest>)
+                PeerServiceGrpc.newStub(channel).gossip(call);
+        outbox.attach(stream);
         lastResponseNanos = nanoTime.getAsLong();
         open = Optional.of(channel);
         copies.onLinkUp();
@@ -223,17 +275,22 @@ final class PeerLink implements Runnable {
         while (true) {
             Optional<Status> end = call.awaitEnd(wait);
             if (end.isPresent()) {
-                return stateFor(end.get());
+                return end.map(PeerLink::stateFor);
             }
             // A peer that rejects this node would have ended the stream by now.
             transitionTo(new LinkState.Connected());
+            if (checkOtherPort(standby) && port == NodePort.RAFT) {
+                outbox.detach();
+                stream.cancel("the peer port works again", null);
+                return Optional.empty();
+            }
             Duration grace = confirmedByGossip ? timeouts.confirmationGrace() : Duration.ZERO;
             wait = timeouts.pingInterval().plus(grace).minusNanos(nanoTime.getAsLong() - lastResponseNanos);
             if (wait.toMillis() <= 0) {
                 confirmedByGossip = false;
                 Optional<LinkState> failure = ask(channel, timeouts.response().minus(grace));
                 if (failure.isPresent()) {
-                    return failure.get();
+                    return failure;
                 }
                 lastResponseNanos = nanoTime.getAsLong();
                 wait = timeouts.pingInterval();
@@ -241,8 +298,28 @@ final class PeerLink implements Runnable {
         }
     }
 
+    /** Returns true if the port that the link does not use has just responded. */
+    private boolean checkOtherPort(StandbyConnection standby) {
+        if (port == NodePort.PEER
+                && raft.filter(other -> other.isChecked().test(peer)).isEmpty()) {
+            reportFailed(List.of());
+            return false;
+        }
+        Optional<Boolean> responded = standby.poll();
+        responded.ifPresent(works -> reportFailed(works ? List.of() : List.of(port.other())));
+        return responded.orElse(false);
+    }
+
+    /** A repeated success would only wake an idle node. */
+    private void reportFailed(List<NodePort> failed) {
+        if (!failed.isEmpty() || !portsReportedGood) {
+            raft.ifPresent(other -> other.results().accept(new NodeEvent.PortsChecked(peer, failed)));
+        }
+        portsReportedGood = failed.isEmpty();
+    }
+
     /** Pings the peer. Returns empty if it sent any response, otherwise the new link state. */
-    private static Optional<LinkState> ask(Channel channel, Duration limit) throws InterruptedException {
+    private Optional<LinkState> ask(Channel channel, Duration limit) throws InterruptedException {
         try {
             var _ = HealthGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS)
@@ -256,6 +333,7 @@ final class PeerLink implements Runnable {
                 case DEADLINE_EXCEEDED ->
                     Optional.of(new LinkState.Lost("no response within %d ms".formatted(limit.toMillis())));
                 case UNAVAILABLE, CANCELLED, INTERNAL, UNKNOWN -> Optional.of(stateFor(e.getStatus()));
+                case UNIMPLEMENTED -> Optional.of(RAFT_ONLY).filter(_ -> port == NodePort.RAFT);
                 default -> Optional.empty();
             };
         }

@@ -20,7 +20,7 @@ final class PeerLinkLog {
 
     private final Logger logger;
     private final NodeId peer;
-    private final InetSocketAddress address;
+    private InetSocketAddress address;
     private final BooleanSupplier installing;
     private final LongSupplier nanoTime;
     private final long openedNanos;
@@ -42,6 +42,14 @@ final class PeerLinkLog {
         this.nanoTime = nanoTime;
         this.openedNanos = nanoTime.getAsLong();
         this.expectedNanos = openedNanos;
+    }
+
+    /** Sets the address of a new connection. */
+    void onConnection(InetSocketAddress used) {
+        if (logged instanceof LinkState.Connected) {
+            logger.info("peer port restored peer={} address={}", peer, used);
+        }
+        address = used;
     }
 
     /** Takes the result of every connection attempt and ping. */

@@ -42,6 +42,7 @@ public final class PeerLinks implements AutoCloseable {
     private final PeerStatistics statistics;
     private final LongSupplier nanoTime;
     private final LinkTimeouts timeouts;
+    private final Optional<RaftPort> raft;
     private volatile SortedMap<NodeId, OpenLink> links = new TreeMap<>();
 
     private volatile BooleanSupplier installing = () -> false;
@@ -49,7 +50,7 @@ public final class PeerLinks implements AutoCloseable {
     private record OpenLink(InetSocketAddress address, PeerLink link, Thread thread) {}
 
     /**
-     * Opens a link to every other node.
+     * Opens a link to the peer port of every other node.
      *
      * @param settings the identity of this node
      * @param addresses the peer addresses of all nodes; this node's own address is skipped
@@ -66,6 +67,17 @@ public final class PeerLinks implements AutoCloseable {
         this(settings, addresses, credentials, statistics, nanoTime, LinkTimeouts.DEFAULT);
     }
 
+    /** Opens links that fall back to the Raft port. */
+    public PeerLinks(
+            NodeSettings settings,
+            SortedMap<NodeId, InetSocketAddress> addresses,
+            RaftPort raft,
+            Function<NodeId, ChannelCredentials> credentials,
+            PeerStatistics statistics,
+            LongSupplier nanoTime) {
+        this(settings, addresses, Optional.of(raft), credentials, statistics, nanoTime, LinkTimeouts.DEFAULT);
+    }
+
     PeerLinks(
             NodeSettings settings,
             SortedMap<NodeId, InetSocketAddress> addresses,
@@ -73,6 +85,18 @@ public final class PeerLinks implements AutoCloseable {
             PeerStatistics statistics,
             LongSupplier nanoTime,
             LinkTimeouts timeouts) {
+        this(settings, addresses, Optional.empty(), credentials, statistics, nanoTime, timeouts);
+    }
+
+    PeerLinks(
+            NodeSettings settings,
+            SortedMap<NodeId, InetSocketAddress> addresses,
+            Optional<RaftPort> raft,
+            Function<NodeId, ChannelCredentials> credentials,
+            PeerStatistics statistics,
+            LongSupplier nanoTime,
+            LinkTimeouts timeouts) {
+        this.raft = raft;
         this.settings = settings;
         this.credentials = credentials;
         this.statistics = statistics;
@@ -110,6 +134,7 @@ public final class PeerLinks implements AutoCloseable {
         var link = new PeerLink(
                 peer,
                 address,
+                raft,
                 credentials.apply(peer),
                 PeerAuthenticator.caller(settings),
                 this::runCallback,

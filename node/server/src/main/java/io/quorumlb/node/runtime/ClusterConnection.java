@@ -10,6 +10,7 @@ import io.quorumlb.node.core.state.ClusterMembership;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.peer.PeerAccess;
 import io.quorumlb.node.peer.PeerLinks;
+import io.quorumlb.node.peer.RaftPort;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +44,10 @@ final class ClusterConnection implements AutoCloseable {
         links = new PeerLinks(
                         node.settings,
                         node.configuration.peerAddresses(node.settings.membership()),
+                        new RaftPort(
+                                node.configuration.ports().raft(),
+                                peer -> node.controller.state().settings().votesWith(peer),
+                                node.controller::deliver),
                         peers::channelCredentials,
                         node.controller.peerStatistics(),
                         BootTime::nanos)

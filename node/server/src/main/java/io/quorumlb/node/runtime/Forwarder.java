@@ -221,7 +221,7 @@ final class Forwarder {
 
             try (var performer = controller.performer(
                     ports(fenced, cluster, datapath, sourceNat.table(), meters, kernel, limits, neighbours))) {
-                new NodeServer(node, credentials).serve(endpoints, fenced, meters, performer, sourceNat::onStep);
+                new NodeServer(node, credentials, log).serve(endpoints, fenced, meters, performer, sourceNat::onStep);
             }
         }
     }

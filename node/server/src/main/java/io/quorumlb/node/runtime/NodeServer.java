@@ -4,11 +4,13 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.quorumlb.consensus.log.ReplicatedLog;
+import io.quorumlb.consensus.raft.RatisLog;
 import io.quorumlb.node.access.ClientAccess;
 import io.quorumlb.node.api.ApiServer;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.peer.PeerAccess;
+import io.quorumlb.node.peer.PeerEndpoint;
 import io.quorumlb.node.shell.EffectPerformer;
 import io.quorumlb.node.telemetry.NodeMeters;
 import java.io.IOException;
@@ -28,8 +30,10 @@ final class NodeServer {
     private final Controller controller;
     private final ClientAccess access;
     private final PeerAccess peers;
+    private final RatisLog raft;
 
-    NodeServer(NodeContext node, NodeCredentials credentials) {
+    NodeServer(NodeContext node, NodeCredentials credentials, RatisLog raft) {
+        this.raft = raft;
         this.configuration = node.configuration;
         this.controller = node.controller;
         this.access = credentials.clients;
@@ -72,13 +76,19 @@ final class NodeServer {
 
             LOG.info("listening api={}:{} {}", configuration.address(), api.apiPort(), http);
 
-            service.ready();
-            controller.run(performer, took -> {
-                meters.recordStep(took);
-                onStep.run();
-                stop.onStep();
-                service.onStep(controller.now(), controller.state());
-            });
+            raft.serve(api.peerServices(), PeerEndpoint.MESSAGE_BYTES_MAX);
+            try {
+                service.ready();
+                controller.run(performer, took -> {
+                    meters.recordStep(took);
+                    onStep.run();
+                    stop.onStep();
+                    service.onStep(controller.now(), controller.state());
+                });
+            } finally {
+                // Otherwise the peers would move to the Raft port when the peer port closes.
+                raft.serve(List.of(), 0);
+            }
         }
     }
 

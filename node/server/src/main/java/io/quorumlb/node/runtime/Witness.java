@@ -75,7 +75,7 @@ final class Witness {
                             _ -> {},
                             new NoAnnouncer(),
                             _ -> cluster.connect()))) {
-                new NodeServer(node, credentials).serve(endpoints, fenced, meters, performer, () -> {});
+                new NodeServer(node, credentials, log).serve(endpoints, fenced, meters, performer, () -> {});
             }
         }
     }

@@ -78,13 +78,15 @@ final class LoopbackPeer implements AutoCloseable {
 
     volatile NodeSettings settings;
 
+    final PeerEndpoint endpoint;
+
     private final Server server;
     private final int boundPort;
 
     private LoopbackPeer(int port, ServerCredentials credentials, NodeSettings settings, Consumer<GossipMessage> first)
             throws IOException {
         this.settings = settings;
-        PeerEndpoint endpoint = new PeerEndpoint(
+        endpoint = new PeerEndpoint(
                 () -> this.settings,
                 (_, message) -> {
                     first.accept(message);
@@ -112,12 +114,12 @@ final class LoopbackPeer implements AutoCloseable {
                 sourceNat,
                 _ -> ProbeAddressesResponse.getDefaultInstance(),
                 CertificateInstaller.NONE);
-        server = start(port, credentials, endpoint);
+        server = start(port, credentials);
         boundPort = server.getPort();
     }
 
     /** A server says that it has terminated shortly before its selector lets go of the port. */
-    private Server start(int port, ServerCredentials credentials, PeerEndpoint endpoint) throws IOException {
+    private Server start(int port, ServerCredentials credentials) throws IOException {
         long start = System.nanoTime();
         var countPings = new ServerInterceptor() {
             @Override

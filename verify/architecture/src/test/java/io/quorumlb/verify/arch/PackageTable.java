@@ -265,7 +265,7 @@ final class PackageTable {
                         "consensus.wire",
                         "net",
                         "proto.v1")
-                .with(PROTOBUF, SLF4J, "org.apache.ratis");
+                .with(PROTOBUF, GRPC, SLF4J, "org.apache.ratis");
         shell("ovs.openflow", "ovs.flow", "net").with(NETTY, SLF4J);
         shell("ovs.ovsdb", "ovs.flow", "net").with(NETTY, JACKSON);
         shell("ovs.unixctl").with(NETTY, JACKSON, SLF4J);

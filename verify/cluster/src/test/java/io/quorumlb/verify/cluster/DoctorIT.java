@@ -210,11 +210,10 @@ final class DoctorIT {
         String leader = lab.leader();
         lab.container(leader)
                 .shell("nft 'table ip quorumlb_deaf {"
-                        + " chain in { type filter hook input priority 0; tcp dport 7402 drop; tcp sport 7402 drop; };"
-                        + " chain out { type filter hook output priority 0; tcp dport 7402 drop; tcp sport 7402 drop; };"
+                        + " chain in { type filter hook input priority 0; tcp dport { 7401, 7402 } drop; };"
                         + " }'");
         try {
-            // No other node hears the leader, so query it directly, before it transfers leadership.
+            // Only the leader can still open connections, so query it directly, before it transfers leadership.
             PollTimer.start().until("deaf-leader is found", () -> {
                 DiagnoseResponse response =
                         lab.api(leader).service(ANSWER).diagnose(DiagnoseRequest.getDefaultInstance());

@@ -96,7 +96,7 @@ final class LeaderIT {
 
     @Tag("long")
     @Test
-    void aCutLinkBetweenTheLeaderAndAnotherIsRelayedByTheThirdNode(Lab lab) {
+    void aCutPeerPortBetweenTheLeaderAndAnotherHidesNeither(Lab lab) {
         String leader = lab.leader();
         String other = Lab.others(leader).getFirst();
         String third = Lab.others(leader).getLast();

@@ -5,13 +5,16 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.gossip.state.GossipState;
 import io.quorumlb.node.core.gossip.state.Heartbeat;
+import io.quorumlb.node.core.gossip.state.NodePort;
 import io.quorumlb.node.core.gossip.state.OwnRecord;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
+import io.quorumlb.node.core.gossip.state.PortFailures;
 import io.quorumlb.node.core.gossip.state.ReceivedHeartbeat;
 import io.quorumlb.node.core.gossip.state.RecordDelta;
 import io.quorumlb.node.core.gossip.state.RecordVersion;
 import io.quorumlb.node.core.health.SuspicionHandler;
 import io.quorumlb.node.core.install.state.SwitchState;
+import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.state.Hubs;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
@@ -66,6 +69,17 @@ public final class GossipExchange {
     /** Forgets the records of the nodes that are no longer members. */
     public static void onMembershipChanged(StepContext step) {
         step.setGossip(step.gossip().retainNodes(step.settings().nodes()));
+    }
+
+    /** Counts the failed checks of a peer's ports while its gossip, possibly relayed, shows that it runs. */
+    public static void onPortsChecked(StepContext step, NodeId peer, List<NodePort> failed) {
+        PortFailures before = step.gossip().ports().getOrDefault(peer, PortFailures.NONE);
+        PortFailures next =
+                ClusterViews.view(step.state(), peer, step.now).reachable() ? before.after(failed) : PortFailures.NONE;
+        if (!next.equals(before)) {
+            step.setGossip(step.gossip().with(next, peer));
+            step.markDirty();
+        }
     }
 
     /** Records a long queueing delay, so that it also applies to the messages of the following steps. */

@@ -10,6 +10,7 @@ import io.quorumlb.node.core.forwarding.PoolObstacles;
 import io.quorumlb.node.core.forwarding.RouteAnnouncement;
 import io.quorumlb.node.core.forwarding.TunnelIntents;
 import io.quorumlb.node.core.forwarding.VipObstacles;
+import io.quorumlb.node.core.gossip.state.NodePort;
 import io.quorumlb.node.core.install.state.FlowDumpState;
 import io.quorumlb.node.core.install.state.LeaseState;
 import io.quorumlb.node.core.install.state.SwitchState;
@@ -50,6 +51,7 @@ public final class NodeConditions {
     public static List<Condition> of(NodeState state) {
         var conditions = new NodeConditions(state);
         conditions.checkRaftLog();
+        conditions.checkPorts();
         conditions.checkPools();
         if (state.settings().isWitness()) {
             conditions.checkWitness();
@@ -78,6 +80,22 @@ public final class NodeConditions {
         }
         found.addAll(DataDirectoryIds.lost(state));
         addIfSet(FindingCode.STATE_DIFFERS, "", state.committed().mismatch());
+    }
+
+    private void checkPorts() {
+        state.gossip().ports().forEach((peer, failures) -> {
+            if (!state.settings().votesWith(peer)) {
+                return;
+            }
+            if (failures.isUnreachable(NodePort.RAFT)) {
+                found.add(local(FindingCode.RAFT_PORT_UNREACHABLE, "cannot reach the Raft port of " + peer)
+                        .about(Kind.NODE, peer.value()));
+            }
+            if (failures.isUnreachable(NodePort.PEER)) {
+                found.add(local(FindingCode.PEER_PORT_UNREACHABLE, "cannot reach the peer port of " + peer)
+                        .about(Kind.NODE, peer.value()));
+            }
+        });
     }
 
     private void checkPools() {

@@ -10,6 +10,7 @@ import io.quorumlb.consensus.webhook.DeliveryResult;
 import io.quorumlb.consensus.webhook.WebhookEvent;
 import io.quorumlb.node.core.discovery.state.DnsResult;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
+import io.quorumlb.node.core.gossip.state.NodePort;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.NetworkView;
@@ -64,6 +65,13 @@ public sealed interface NodeEvent {
 
     /** The Raft leadership changed. */
     record LeadershipChanged(Leadership leadership) implements NodeEvent {}
+
+    /** A check of another node's two ports has ended. It is repeated every few seconds while a port fails. */
+    record PortsChecked(NodeId peer, List<NodePort> failed) implements NodeEvent {
+        public PortsChecked {
+            failed = List.copyOf(failed);
+        }
+    }
 
     /** The Raft log disk became slow, stalled or recovered. */
     record DiskSpeedChanged(DiskLatency latency) implements NodeEvent {}

@@ -167,4 +167,9 @@ public record NodeSettings(
     public int majority() {
         return voters().size() / 2 + 1;
     }
+
+    /** Returns true if both this node and the peer are voters. */
+    public boolean votesWith(NodeId peer) {
+        return voters().contains(self) && voters().contains(peer);
+    }
 }

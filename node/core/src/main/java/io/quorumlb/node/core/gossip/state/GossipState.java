@@ -20,6 +20,7 @@ import java.util.TreeMap;
  * @param exchanges the number of anti-entropy exchanges that this node has started
  * @param stall the duration of the last process stall
  * @param stallAppliesUntil the time until which incoming messages may have been delayed by that stall
+ * @param ports the failed checks of the other voters' ports
  */
 public record GossipState(
         OwnRecord own,
@@ -29,10 +30,12 @@ public record GossipState(
         SortedMap<NodeId, PeerRecord> peers,
         long exchanges,
         Duration stall,
-        MonotonicTime stallAppliesUntil) {
+        MonotonicTime stallAppliesUntil,
+        SortedMap<NodeId, PortFailures> ports) {
     public GossipState {
         sent = Collections.unmodifiableSortedMap(sent);
         peers = Collections.unmodifiableSortedMap(peers);
+        ports = Collections.unmodifiableSortedMap(ports);
     }
 
     /** The longest interval between heartbeats. */
@@ -47,7 +50,8 @@ public record GossipState(
                 new TreeMap<>(),
                 0,
                 Duration.ZERO,
-                now);
+                now,
+                new TreeMap<>());
     }
 
     public long incarnation() {
@@ -70,14 +74,23 @@ public record GossipState(
     public GossipState with(PeerRecord record, NodeId owner) {
         SortedMap<NodeId, PeerRecord> next = new TreeMap<>(peers);
         next.put(owner, record);
-        return new GossipState(own, nextHeartbeat, publishAt, sent, next, exchanges, stall, stallAppliesUntil);
+        return new GossipState(own, nextHeartbeat, publishAt, sent, next, exchanges, stall, stallAppliesUntil, ports);
+    }
+
+    public GossipState with(PortFailures failures, NodeId peer) {
+        SortedMap<NodeId, PortFailures> next = new TreeMap<>(ports);
+        next.put(peer, failures);
+        return new GossipState(own, nextHeartbeat, publishAt, sent, peers, exchanges, stall, stallAppliesUntil, next);
     }
 
     /** Returns a copy without the records of other nodes than these. */
     public GossipState retainNodes(SortedSet<NodeId> nodes) {
         SortedMap<NodeId, PeerRecord> kept = new TreeMap<>(peers);
         kept.keySet().retainAll(nodes);
-        return new GossipState(own, nextHeartbeat, publishAt, sent, kept, exchanges, stall, stallAppliesUntil);
+        SortedMap<NodeId, PortFailures> keptPorts = new TreeMap<>(ports);
+        keptPorts.keySet().retainAll(nodes);
+        return new GossipState(
+                own, nextHeartbeat, publishAt, sent, kept, exchanges, stall, stallAppliesUntil, keptPorts);
     }
 
     /** Starts a new incarnation, of which no peer holds anything yet. */
@@ -90,26 +103,29 @@ public record GossipState(
                 peers,
                 exchanges,
                 stall,
-                stallAppliesUntil);
+                stallAppliesUntil,
+                ports);
     }
 
     public GossipState published(OwnRecord next, MonotonicTime heartbeatAt) {
-        return new GossipState(next, heartbeatAt, Optional.empty(), sent, peers, exchanges, stall, stallAppliesUntil);
+        return new GossipState(
+                next, heartbeatAt, Optional.empty(), sent, peers, exchanges, stall, stallAppliesUntil, ports);
     }
 
     public GossipState withPublishAt(Optional<MonotonicTime> time) {
-        return new GossipState(own, nextHeartbeat, time, sent, peers, exchanges, stall, stallAppliesUntil);
+        return new GossipState(own, nextHeartbeat, time, sent, peers, exchanges, stall, stallAppliesUntil, ports);
     }
 
     public GossipState sent(SortedMap<NodeId, RecordVersion> next) {
-        return new GossipState(own, nextHeartbeat, publishAt, next, peers, exchanges, stall, stallAppliesUntil);
+        return new GossipState(own, nextHeartbeat, publishAt, next, peers, exchanges, stall, stallAppliesUntil, ports);
     }
 
     public GossipState exchanged() {
-        return new GossipState(own, nextHeartbeat, publishAt, sent, peers, exchanges + 1, stall, stallAppliesUntil);
+        return new GossipState(
+                own, nextHeartbeat, publishAt, sent, peers, exchanges + 1, stall, stallAppliesUntil, ports);
     }
 
     public GossipState stalled(Duration time, MonotonicTime until) {
-        return new GossipState(own, nextHeartbeat, publishAt, sent, peers, exchanges, time, until);
+        return new GossipState(own, nextHeartbeat, publishAt, sent, peers, exchanges, time, until, ports);
     }
 }

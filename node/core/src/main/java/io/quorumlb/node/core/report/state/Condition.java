@@ -25,7 +25,8 @@ public record Condition(FindingCode code, Subject subject, String text) {
         LISTENER,
         SEGMENT,
         ADDRESS,
-        WEBHOOK
+        WEBHOOK,
+        NODE
     }
 
     /** Returns a condition of one node. */

@@ -326,6 +326,17 @@ public enum FindingCode {
             "The leader receives gossip from fewer than a majority of the voters.",
             "Repair the leader's control network. Without gossip it cannot decide member health, and it"
                     + " transfers leadership automatically."),
+    RAFT_PORT_UNREACHABLE(
+            "raft-port-unreachable",
+            Severity.WARNING,
+            "A voter cannot reach the Raft port of another running voter, so it cannot get that node's vote.",
+            "Allow the TCP port ports.raft (default 7401) between the two nodes, in both directions."),
+    PEER_PORT_UNREACHABLE(
+            "peer-port-unreachable",
+            Severity.WARNING,
+            "A voter cannot reach the peer port of another running voter. Gossip and connection copies use the Raft"
+                    + " port instead, if that works.",
+            "Allow the TCP port ports.peer (default 7402) between the two nodes, in both directions."),
     BLIND_NODE(
             "blind-node",
             Severity.ERROR,
