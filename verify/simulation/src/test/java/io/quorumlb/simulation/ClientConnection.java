@@ -163,29 +163,39 @@ final class ClientConnection {
 
     /** Sends a packet of the member, through whichever node has its next hop. */
     Fate reply(int flags) {
+        String segment = world.topology.segmentOf(socket.orElseThrow().host);
+        return replyNextHop()
+                .map(nextHop -> new SimRoutes(world)
+                        .neighbour(segment, nextHop)
+                        .map(node -> reply(node, flags))
+                        .orElseGet(Fate.NoRoute::new))
+                .orElseGet(Fate.Delivered::new);
+    }
+
+    /** Returns the cluster's address to which the member sends its packets; empty if they bypass the cluster. */
+    Optional<IpAddress> replyNextHop() {
         Socket from = socket.orElseThrow();
-        if (from.local.equals(tuple.vip)) {
-            return new Fate.Delivered();
-        }
+        return from.local.equals(tuple.vip)
+                ? Optional.empty()
+                : Optional.of(from.peer.equals(tuple.client) ? world.topology.gatewayOf(from.host) : from.peer);
+    }
+
+    /** Sends a packet of the member through a node. */
+    Fate reply(SimNode node, int flags) {
+        Socket from = socket.orElseThrow();
         String segment = world.topology.segmentOf(from.host);
-        IpAddress nextHop = from.peer.equals(tuple.client) ? world.topology.gatewayOf(from.host) : from.peer;
-        Optional<SimNode> node = new SimRoutes(world).neighbour(segment, nextHop);
-        if (node.isEmpty()) {
-            return new Fate.NoRoute();
-        }
         MacAddress sender = world.topology.isRouted(from.host) ? SimTopology.ROUTER_MAC : world.hosts.mac(from.host);
         var header = new TcpHeader(memberSequence(), clientSequence(), flags);
         List<Verdict> verdicts = carry(
-                node.get(),
-                packet(segment, sender, node.get(), from.local, from.localPort, from.peer, from.peerPort, header));
+                node, packet(segment, sender, node, from.local, from.localPort, from.peer, from.peerPort, header));
         Fate fate = verdicts.stream()
                 .flatMap(verdict -> verdict instanceof Verdict.Sent sent ? Stream.of(sent.first()) : Stream.empty())
                 .findFirst()
                 .<Fate>map(departure -> reachesClient(departure)
                         ? new Fate.Delivered()
                         : new Fate.Misdelivered("it leaves as " + departure.packet()))
-                .orElseGet(() -> undelivered(node.get(), verdicts));
-        return record(node.get(), flags, true, fate);
+                .orElseGet(() -> undelivered(node, verdicts));
+        return record(node, flags, true, fate);
     }
 
     boolean reachesClient(Verdict.Departure departure) {

@@ -183,6 +183,14 @@ enum Invariant {
     /** While a minority is lost, the other nodes remove a dead member within the bound. */
     MAJORITY_MAKES_PROGRESS,
     /**
+     * While a majority of the voters can communicate and some node can serve a listener, its new and copied connections
+     * work from 10 s after the start of a lasting fault. A member's failure adds the time of its check.
+     */
+    BEST_NODE_SERVES,
+    /** From 25 s after the start of a lasting fault, no address moves and no node enters or leaves service.
+     * A fault of all nodes moves nothing. */
+    OWNERSHIP_SETTLES,
+    /**
      * Under 50 writes per second to a Raft log that commits more slowly, a dead member leaves every switch within the
      * bound and returns when it recovers. The writes go to its own pool or to another.
      */

@@ -30,7 +30,11 @@ final class ScriptedCluster {
     }
 
     ScriptedCluster(WorldSettings settings) {
-        world = Simulation.converged(settings);
+        this(Simulation.converged(settings));
+    }
+
+    ScriptedCluster(World converged) {
+        world = converged;
         faults = new FaultGenerator(world, new SeededRandom(1));
     }
 

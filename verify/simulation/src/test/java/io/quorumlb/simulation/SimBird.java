@@ -38,6 +38,15 @@ final class SimBird {
         }
     }
 
+    /** Ends the session permanently. */
+    void loseSession() {
+        changeSession(1, "FAULT");
+    }
+
+    private boolean isEstablished() {
+        return sessionFaults == 0 && world.lan.reachesRouter(node.id);
+    }
+
     private void changeSession(int faults, String verb) {
         sessionFaults += faults;
         world.note(() -> "%s BGP session of %s is down".formatted(verb, node.id));
@@ -54,7 +63,7 @@ final class SimBird {
 
     /** Returns true if the router has a route to the VIP through this node, with or without a prepended AS path. */
     boolean advertises(IpAddress vip) {
-        return node.state().settings().bgp() && sessionFaults == 0 && routes.contains(vip);
+        return node.state().settings().bgp() && isEstablished() && routes.contains(vip);
     }
 
     /** Adds BIRD's exports to a network poll, as a real node does; returns any other event unchanged. */
@@ -63,7 +72,7 @@ final class SimBird {
                 || !node.state().settings().bgp()) {
             return event;
         }
-        boolean established = sessionFaults == 0;
+        boolean established = isEstablished();
         var exports = new RouteExports(
                 routes,
                 established ? routes : new TreeSet<>(),

@@ -221,7 +221,8 @@ final class SimEffectPerformer {
             Optional.ofNullable(network().neighbours().get(question.interfaceName()))
                     .filter(_ -> node.ovs.carriesOwnTraffic(question.interfaceName()))
                     .filter(_ -> !isSilentHost(question.target()))
-                    .flatMap(macs -> Optional.ofNullable(macs.get(question.target())))
+                    .flatMap(macs ->
+                            Optional.ofNullable(macs.get(question.target())).or(() -> peerMac(question)))
                     .ifPresentOrElse(
                             mac -> answers.add(new NeighbourUpdate(
                                     question.interfaceName(), question.target(), mac, NeighbourUpdate.Origin.NETWORK)),
@@ -230,6 +231,18 @@ final class SimEffectPerformer {
         if (!answers.isEmpty()) {
             later(dice.millis(1, 5), new NodeEvent.NeighbourUpdates(answers));
         }
+    }
+
+    private Optional<MacAddress> peerMac(NeighbourRequest request) {
+        String network = request.interfaceName();
+        return world.forwarders().stream()
+                .filter(peer -> SimTopology.own(peer.id, network).equals(request.target())
+                        && (peer.running() || peer.ovs.forwards())
+                        && peer.ovs.carriesOwnTraffic(network)
+                        && world.lan.connected(node.id, peer.id)
+                        && world.lan.connected(peer.id, node.id))
+                .map(peer -> SimTopology.ownMac(peer.id, network))
+                .findFirst();
     }
 
     private boolean isSilentHost(IpAddress address) {
@@ -241,7 +254,7 @@ final class SimEffectPerformer {
     private void probePath(NodeEffect.ProbePeerPath check) {
         SimNode other = world.node(check.node());
         boolean carried = check.echo()
-                .map(echo -> world.lan.echoes(check, echo))
+                .map(echo -> world.lan.isAttached(node.id, echo.interfaceName()) && world.lan.echoes(check, echo))
                 .orElseGet(() -> world.topology.segments().stream()
                         .filter(segment -> SimTopology.own(other.id, segment).equals(check.target()))
                         .anyMatch(segment ->
@@ -297,7 +310,7 @@ final class SimEffectPerformer {
             var own = new InterfaceAddress(addresses, SimTopology.ownMac(node.id, network), new TreeSet<>());
             interfaces.put(network, own);
             SortedMap<IpAddress, MacAddress> known = new TreeMap<>();
-            if (network.equals(topology.uplink())) {
+            if (network.equals(topology.uplink()) && world.lan.reachesRouter(node.id)) {
                 known.put(topology.router(), SimTopology.ROUTER_MAC);
             }
             for (int host = 1; host <= WorldSettings.HOSTS_MAX; host++) {

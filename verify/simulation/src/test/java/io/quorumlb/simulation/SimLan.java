@@ -16,11 +16,14 @@ import io.quorumlb.simulated.ovs.SimulatedConntrack;
 import io.quorumlb.simulated.ovs.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -37,6 +40,8 @@ final class SimLan {
     private static final int RELAYED_TTL = 255;
     private static final int ECHO_REQUEST = 8;
 
+    private record Link(NodeId node, String network) {}
+
     private record Announcement(NodeId node, long at) {}
 
     private final World world;
@@ -45,8 +50,41 @@ final class SimLan {
     /** The addresses that a host outside the cluster answers for too. */
     final SortedMap<IpAddress, MacAddress> intruders = new TreeMap<>();
 
+    /** Also receives the probes and resets that the controllers send. */
+    BiConsumer<SimNode, Verdict.Departure> controllerPackets = (_, _) -> {};
+
+    private final Set<Link> detached = new HashSet<>();
+    private final Set<NodeId> withoutRouter = new HashSet<>();
+
     SimLan(World world) {
         this.world = world;
+    }
+
+    /** Stops all frames between a node and a network. Its carrier, its Raft log and its gossip remain. */
+    void detach(NodeId node, String network) {
+        detached.add(new Link(node, network));
+    }
+
+    boolean isAttached(NodeId node, String network) {
+        return detached.isEmpty() || !detached.contains(new Link(node, network));
+    }
+
+    boolean isAttached(NodeId node, int port) {
+        return detached.isEmpty()
+                || SimTopology.networkAt(port).stream().allMatch(network -> isAttached(node, network));
+    }
+
+    /** Stops all frames between a node and the router. */
+    void loseRouter(NodeId node) {
+        withoutRouter.add(node);
+    }
+
+    boolean reachesRouter(NodeId node) {
+        return !withoutRouter.contains(node) && isAttached(node, world.topology.uplink());
+    }
+
+    private boolean passes(SimNode from, SimNode to, int port) {
+        return connected(from.id, to.id) && isAttached(from.id, port) && isAttached(to.id, port);
     }
 
     /** Returns true if frames pass from one node's switch to the other's. */
@@ -58,9 +96,10 @@ final class SimLan {
     void send(SimNode from, int port, AddressFrame frame) {
         if (frame instanceof VipClaim claim) {
             nodeAt(port, claim.destination())
-                    .filter(to -> connected(from.id, to.id))
+                    .filter(to -> passes(from, to, port))
                     .ifPresent(to -> world.scheduler.after(DELAY, () -> to.ovs.receive(Packet.claim(port, claim))));
         } else if (frame instanceof ArpFrame arp
+                && isAttached(from.id, port)
                 && arp.sender().equals(arp.target())
                 && nodeAt(port, arp.destination()).isEmpty()) {
             announcements.put(arp.sender(), new Announcement(from.id, world.now()));
@@ -99,6 +138,7 @@ final class SimLan {
     boolean answers(SimNode node, String network, IpAddress vip) {
         int port = SimTopology.port(network);
         return vip instanceof Ipv4Address target
+                && isAttached(node.id, network)
                 && node.ovs.forwards()
                 && node.ovs.trace(Packet.arpRequest(port, SimTopology.ROUTER_MAC, world.topology.router(), target))
                         instanceof Verdict.Sent sent
@@ -112,6 +152,7 @@ final class SimLan {
         Packet request = Packet.icmp(port, echo.from(), echo.to(), probe.source(), probe.target(), ECHO_REQUEST);
         return nodeAt(port, echo.to())
                 .filter(node -> node.ovs.forwards()
+                        && isAttached(node.id, port)
                         && node.ovs.trace(request) instanceof Verdict.Sent sent
                         && sent.first().packet().destination().equals(probe.source()))
                 .isPresent();
@@ -138,7 +179,7 @@ final class SimLan {
             if (peer.isEmpty()) {
                 return Optional.of(departure);
             }
-            if (!connected(node.id, peer.get().id)) {
+            if (!passes(node, peer.get(), departure.port())) {
                 return Optional.empty();
             }
             node = peer.get();
@@ -179,7 +220,7 @@ final class SimLan {
             } else if (peer.isEmpty()) {
                 ends.add(new Verdict.Sent(List.of(departure), sent.path()));
             } else if (hops > 0
-                    && connected(node.id, peer.get().id)
+                    && passes(node, peer.get(), departure.port())
                     && (!relayed || world.mischief.sourceNat.relays())) {
                 Verdict next = peer.get().ovs.forward(arriving(departure).with(Field.TCP_FLAGS, flags));
                 if (!relayed || next instanceof Verdict.Sent) {
@@ -197,7 +238,10 @@ final class SimLan {
             sendCopy(from, frame);
         } else {
             world.note(from, () -> "sends %s %s".formatted(packet.tuple(), packet.tcpHeader()));
-            world.scheduler.after(DELAY, () -> world.sourceNat.onPacket(frame));
+            world.scheduler.after(DELAY, () -> {
+                world.sourceNat.onPacket(frame);
+                controllerPackets.accept(from, frame);
+            });
         }
     }
 
@@ -212,7 +256,7 @@ final class SimLan {
                                 copy.packet().sourcePort(),
                                 copy.packet().destinationMac()));
         nodeAt(copy.port(), copy.packet().destinationMac())
-                .filter(to -> connected(from.id, to.id) && world.mischief.delivers(copy.packet()))
+                .filter(to -> passes(from, to, copy.port()) && world.mischief.delivers(copy.packet()))
                 .ifPresent(to -> world.scheduler.after(COPY_DELAY, () -> to.ovs.receiveCopy(arriving(copy))));
     }
 

@@ -99,6 +99,7 @@ final class SimSwitch {
     private long resumedAt;
     private boolean altered;
     private boolean losesReports;
+    private boolean rejectsChanges;
     private final List<Packet> waitingCopies = new ArrayList<>();
 
     SimSwitch(World world, SimNode node, SeededRandom dice) {
@@ -189,6 +190,9 @@ final class SimSwitch {
         FlowSet known =
                 node.state().datapath().snapshot().map(SwitchSnapshot::own).orElse(FlowSet.EMPTY);
         List<FlowDelta> bundles = delta.changesMeters() ? List.of(delta) : BUNDLES.of(delta, known);
+        if (rejectsChanges) {
+            model.failNext(1, SimulatedSwitch.Failure.REFUSED);
+        }
         model.install(bundles.getFirst());
         for (FlowDelta bundle : bundles.subList(1, bundles.size())) {
             bundle.delete().forEach(key -> SlotFlows.setOf(key).ifPresent(removedSets::add));
@@ -490,6 +494,9 @@ final class SimSwitch {
 
     /** Returns true if the node's probes to the segment leave and come back. On a shared link they bypass the switch. */
     boolean carriesOwnTraffic(String segment) {
+        if (!world.lan.isAttached(node.id, segment)) {
+            return false;
+        }
         if (world.settings.network().flat()) {
             return true;
         }
@@ -528,7 +535,7 @@ final class SimSwitch {
 
     /** Returns how long nothing has been wrong with it. */
     Duration soundFor() {
-        return cuts > 0 || stops > 0 || freezes > 0 || slowness.isPositive()
+        return cuts > 0 || stops > 0 || freezes > 0 || rejectsChanges || slowness.isPositive()
                 ? Duration.ZERO
                 : Duration.ofNanos(world.now() - faultAt);
     }
@@ -601,6 +608,11 @@ final class SimSwitch {
 
     boolean losesReports() {
         return losesReports;
+    }
+
+    /** Rejects every change of the flows from now on. */
+    void rejectChanges() {
+        rejectsChanges = true;
     }
 
     void failNext(int times) {

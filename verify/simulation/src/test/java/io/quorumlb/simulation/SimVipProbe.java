@@ -119,6 +119,8 @@ final class SimVipProbe {
         return at.ovs.forwards()
                         && at.ovs.trace(packet, at == node ? conntrack : new SimulatedConntrack())
                                 instanceof Verdict.Sent sent
+                        && world.lan.isAttached(at.id, packet.inPort())
+                        && world.lan.isAttached(at.id, sent.first().port())
                 ? Optional.of(sent.first())
                 : Optional.empty();
     }

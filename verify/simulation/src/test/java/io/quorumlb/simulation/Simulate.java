@@ -5,12 +5,15 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
-/** The simulation's command line: one run with its transcript, a soak, or a measurement of the gossip and probes. */
+/** The simulation's command line: one run with its transcript, a soak, lasting faults, or a measurement. */
 final class Simulate {
     private static final String USAGE = """
             usage: simulate SEED [WORLD] [--transcript full|brief]
                    simulate (--seeds COUNT | --minutes M) [--from SEED] [--reports N] [WORLD]
+                   simulate --case LAYOUT/FAULT[/FAULT...] [--transcript full|brief] [--planted BUG]
+                   simulate --cases REGEX [--sample COUNT]
                    simulate --load NODES,... [--voters N]
             WORLD: [--profile PROFILE] [--clients CLIENTS] [--nodes N] [--planted BUG]
             PROFILE is one of %s
@@ -37,16 +40,32 @@ final class Simulate {
             return 64;
         }
         boolean passed = switch (request) {
-            case Request.Replay(Run run, boolean brief) ->
-                replay(run, brief ? Transcript.brief(out::println) : Transcript.to(out::println), out);
+            case Request.Replay(Run run, boolean brief) -> replay(run, transcript(brief, out), out);
             case Request.Many(SoakPlan plan, long from, Soak.Limit limit, long transcripts) ->
                 new Soak(plan, from, limit, out).execute(transcripts);
+            case Request.Case(FaultCase injected, PlantedBug planted, boolean brief) -> {
+                Optional<InvariantViolation> violation = FaultCaseRun.run(injected, planted, transcript(brief, out));
+                out.printf(
+                        "%s %s%n",
+                        injected, violation.map(InvariantViolation::getMessage).orElse("PASSED"));
+                yield violation.isEmpty();
+            }
+            case Request.Cases(List<FaultCase> selected) -> {
+                out.printf("running %d cases; replay one with %s --case NAME%n", selected.size(), Run.PROGRAM);
+                int failures = FaultCaseRun.runAll(selected, out::println);
+                out.printf("%d of %d cases failed%n", failures, selected.size());
+                yield failures == 0;
+            }
             case Request.Load(List<Integer> sizes, int voters) -> {
                 sizes.forEach(nodes -> measure(nodes, Math.min(nodes, voters), out));
                 yield true;
             }
         };
         return passed ? 0 : 1;
+    }
+
+    private static Transcript transcript(boolean brief, PrintStream out) {
+        return brief ? Transcript.brief(out::println) : Transcript.to(out::println);
     }
 
     private static boolean replay(Run run, Transcript transcript, PrintStream out) {

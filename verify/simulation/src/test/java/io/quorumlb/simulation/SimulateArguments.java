@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Parses the arguments of {@link Simulate}. Each option is consumed once, and one that is left over is an error. */
@@ -21,6 +22,12 @@ final class SimulateArguments {
 
         /** A soak, with the number of failures whose transcripts it prints. */
         record Many(SoakPlan plan, long from, Soak.Limit limit, long transcripts) implements Request {}
+
+        /** One case of lasting faults with its transcript. */
+        record Case(FaultCase injected, PlantedBug planted, boolean brief) implements Request {}
+
+        /** Many cases of lasting faults. */
+        record Cases(List<FaultCase> selected) implements Request {}
 
         /** A measurement of the gossip and the probes in clusters of these sizes. */
         record Load(List<Integer> sizes, int voters) implements Request {}
@@ -44,12 +51,14 @@ final class SimulateArguments {
     }
 
     private Request request() {
-        List<String> modes = Stream.of(SEED, "--seeds", "--minutes", "--load")
+        List<String> modes = Stream.of(SEED, "--seeds", "--minutes", "--case", "--cases", "--load")
                 .filter(options::containsKey)
                 .toList();
-        require(modes.size() == 1, "give exactly one of SEED, --seeds, --minutes and --load");
+        require(modes.size() == 1, "give exactly one of SEED, --seeds, --minutes, --case, --cases and --load");
         Request request = switch (modes.getFirst()) {
             case SEED -> replay();
+            case "--case" -> new Request.Case(FaultCase.parse(take("--case").orElseThrow()), planted(), isBrief());
+            case "--cases" -> cases();
             case "--load" -> load();
             default -> soak();
         };
@@ -78,8 +87,24 @@ final class SimulateArguments {
                                     .orElseThrow()
                                     .seed()));
         });
-        return new Request.Replay(
-                run, choice("--transcript", List.of("full", "brief")).equals(Optional.of("brief")));
+        return new Request.Replay(run, isBrief());
+    }
+
+    private boolean isBrief() {
+        return choice("--transcript", List.of("full", "brief")).equals(Optional.of("brief"));
+    }
+
+    private PlantedBug planted() {
+        return choice("--planted", List.of(PlantedBug.values())).orElse(PlantedBug.NOTHING);
+    }
+
+    private Request cases() {
+        Pattern names = Pattern.compile(take("--cases").orElseThrow());
+        List<FaultCase> selected = FaultCase.sample(
+                FaultCase.all().filter(it -> names.matcher(it.toString()).matches()),
+                number("--sample", 1, Integer.MAX_VALUE).orElse(Long.MAX_VALUE));
+        require(!selected.isEmpty(), "--cases '%s' matches the whole name of no case; try 'flat/.*'".formatted(names));
+        return new Request.Cases(selected);
     }
 
     private Request soak() {
@@ -100,7 +125,7 @@ final class SimulateArguments {
                 number("--nodes", 3, SoakPlan.NODES_MAX).stream()
                         .mapToInt(Long::intValue)
                         .findFirst(),
-                choice("--planted", List.of(PlantedBug.values())).orElse(PlantedBug.NOTHING));
+                planted());
         require(!plan.workloads().isEmpty(), "no profile has these clients and nodes");
         return plan;
     }

@@ -104,7 +104,11 @@ final class Simulation {
     }
 
     static World converged(WorldSettings settings, PlantedBug planted) {
-        var simulation = new Simulation(settings, planted, Transcript.none());
+        return converged(settings, planted, Transcript.none());
+    }
+
+    static World converged(WorldSettings settings, PlantedBug planted, Transcript transcript) {
+        var simulation = new Simulation(settings, planted, transcript);
         simulation.setUp();
         return simulation.world;
     }

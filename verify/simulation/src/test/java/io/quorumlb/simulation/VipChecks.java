@@ -116,8 +116,9 @@ final class VipChecks {
         });
     }
 
-    private static boolean isSound(SimNode node) {
-        return node.ovs.soundFor().compareTo(ONE_OWNER_WITHIN) > 0;
+    private boolean isSound(SimNode node) {
+        return world.lan.isAttached(node.id, world.topology.uplink())
+                && node.ovs.soundFor().compareTo(ONE_OWNER_WITHIN) > 0;
     }
 
     private void checkRival(IpAddress vip, SimNode owner, SimNode other, SortedMap<String, Long> rivals) {

@@ -423,6 +423,30 @@ record WorldSettings(
                 Duration.ZERO);
     }
 
+    /** Returns the small world of a {@link FaultCase}: three members, and the default guards. */
+    static WorldSettings withLastingFaults(long seed, NetworkPlan network) {
+        return new WorldSettings(
+                seed,
+                3,
+                3,
+                HashAlgoVersion.V2,
+                256,
+                monitor(Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3),
+                PoolGuards.DEFAULT,
+                Duration.ofMillis(90),
+                Duration.ofMillis(300),
+                Duration.ofMillis(600),
+                Duration.ZERO,
+                Kind.MINORITY_LOST,
+                new EmptyPolicy.Drop(),
+                1,
+                false,
+                WriteLoad.Target.OTHER_POOL,
+                network,
+                3,
+                Duration.ZERO);
+    }
+
     static HealthMonitor monitor(Duration interval, Duration timeout, int rise, int fall) {
         return new HealthMonitor(
                 new MonitorCheck.Http(
