@@ -19,7 +19,14 @@ public sealed interface LogEvent {
     record DiskLatencyChanged(DiskLatency latency) implements LogEvent {}
 
     /**
-     * The Raft log closed permanently, for example because its disk is full. The node must be restarted.
+     * A problem began, changed or ended. The Raft log stays open.
+     *
+     * @param detail a readable description; empty if the problem has ended
+     */
+    record ConditionChanged(LogCondition condition, String detail) implements LogEvent {}
+
+    /**
+     * The Raft log closed permanently, for example because its disk is broken. The node must be restarted.
      *
      * @param fault the kind of failure
      * @param reason a readable explanation

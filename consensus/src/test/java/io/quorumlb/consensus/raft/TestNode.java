@@ -111,7 +111,7 @@ final class TestNode {
             switch (event) {
                 case LogEvent.LeadershipChanged(var now) -> leadership = now;
                 case LogEvent.Advanced(long _, var now) -> state = now;
-                case LogEvent.DiskLatencyChanged _, LogEvent.Failed _ -> {
+                case LogEvent.DiskLatencyChanged _, LogEvent.ConditionChanged _, LogEvent.Failed _ -> {
                     // Kept among the events.
                 }
             }

@@ -29,7 +29,7 @@ final class LogEventRecorder implements Consumer<LogEvent> {
             switch (event) {
                 case LogEvent.Advanced(long _, ClusterState now) -> state = now;
                 case LogEvent.LeadershipChanged(Leadership now) -> leadership = now;
-                case LogEvent.DiskLatencyChanged _, LogEvent.Failed _ -> {
+                case LogEvent.DiskLatencyChanged _, LogEvent.ConditionChanged _, LogEvent.Failed _ -> {
                     // Kept among the events.
                 }
             }

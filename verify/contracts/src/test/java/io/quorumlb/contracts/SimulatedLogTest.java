@@ -108,7 +108,8 @@ class SimulatedLogTest {
                         assertTrue(other == null || other.equals(node), () -> "two leaders in term " + term);
                     }
                 }
-                case LogEvent.DiskLatencyChanged _, LogEvent.Failed _ -> throw new AssertionError(event);
+                case LogEvent.DiskLatencyChanged _, LogEvent.ConditionChanged _, LogEvent.Failed _ ->
+                    throw new AssertionError(event);
             }
         }
 

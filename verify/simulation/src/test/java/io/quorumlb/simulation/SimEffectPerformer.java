@@ -107,8 +107,9 @@ final class SimEffectPerformer {
             case LogEvent.Advanced(long index, var state) -> new NodeEvent.LogAdvanced(index, state);
             case LogEvent.LeadershipChanged(var leadership) -> new NodeEvent.LeadershipChanged(leadership);
             case LogEvent.DiskLatencyChanged(var pace) -> new NodeEvent.DiskSpeedChanged(pace);
-            case LogEvent.Failed(var _, String reason) ->
-                throw new IllegalStateException("the model's log failed: " + reason);
+            case LogEvent.ConditionChanged(var condition, String detail) ->
+                new NodeEvent.LogConditionChanged(condition, detail);
+            case LogEvent.Failed(var _, String reason) -> new NodeEvent.LogFailed(reason);
         };
     }
 

@@ -1,11 +1,13 @@
 package io.quorumlb.simulation;
 
+import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.feature.Feature;
 import io.quorumlb.simulated.log.LogSettings;
+import io.quorumlb.simulated.log.ReplicaFault;
 import io.quorumlb.simulated.log.SimulatedLog;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +19,11 @@ import java.util.TreeSet;
 final class SimLog {
     private static final long SNAPSHOT_ENTRIES = 12;
     private static final long KEPT_ENTRIES = 6;
+
+    /** The time from a failure of the log to the controller's exit. */
+    private static final Duration EXIT = Duration.ofMillis(500);
+
+    private static final Duration RESTART = Duration.ofSeconds(2);
 
     private final World world;
     private final SimulatedLog model;
@@ -56,7 +63,27 @@ final class SimLog {
         open.put(node.id, model.open(node.id, event -> {
             world.checks.log(node, event);
             node.deliver(life, SimEffectPerformer.event(event));
+            if (event instanceof LogEvent.Failed) {
+                world.scheduler.after(EXIT, () -> restart(node, life));
+            }
         }));
+        changed();
+    }
+
+    private void restart(SimNode node, int life) {
+        if (node.life() == life && node.running()) {
+            node.stop();
+            world.scheduler.after(RESTART, node::start);
+        }
+    }
+
+    void inject(SimNode node, ReplicaFault fault) {
+        changed();
+        model.inject(node.id, fault);
+    }
+
+    void heal(SimNode node, ReplicaFault fault) {
+        model.heal(node.id, fault);
         changed();
     }
 

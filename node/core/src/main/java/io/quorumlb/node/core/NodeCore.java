@@ -132,6 +132,8 @@ public final class NodeCore {
             case NodeEvent.PortsChecked(var peer, var failed) -> GossipExchange.onPortsChecked(step, peer, failed);
             case NodeEvent.LogAdvanced(long index, var cluster) -> RaftLogFollower.onLogAdvanced(step, index, cluster);
             case NodeEvent.LeadershipChanged(var leadership) -> RaftLogFollower.onLeadershipChanged(step, leadership);
+            case NodeEvent.LogConditionChanged(var condition, String detail) ->
+                RaftLogFollower.onConditionChanged(step, condition, detail);
             case NodeEvent.DiskSpeedChanged(var latency) -> RaftLogFollower.onDiskSpeedChanged(step, latency);
             case NodeEvent.LogFailed(String reason) -> RaftLogFollower.onLogFailed(step, reason);
             case NodeEvent.BarrierFinished(boolean caughtUp) -> RaftLogFollower.onBarrierFinished(step, caughtUp);

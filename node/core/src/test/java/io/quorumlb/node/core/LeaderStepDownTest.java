@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.log.DiskLatency;
 import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.log.LogCondition;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
@@ -26,9 +27,9 @@ class LeaderStepDownTest {
     @Test
     void leaderWithoutObservationsTransfersToANodeThatHasThem() {
         cluster.cut.addAll(List.of("n1-n2", "n1-n3"));
-        cluster.run(Duration.ofSeconds(10));
-        assertEquals(0, given(), "three times the freshness limit of 3 s, after the records have become old");
-        cluster.until(() -> given() == 1, Duration.ofSeconds(4));
+        cluster.run(Duration.ofSeconds(3));
+        assertEquals(0, given());
+        cluster.until(() -> given() == 1, Duration.ofSeconds(2));
         NodeEffect.TransferLeadership effect =
                 n1.wanted(NodeEffect.TransferLeadership.class).getFirst();
         assertEquals(Optional.of(ClusterFixture.N2), effect.to());
@@ -62,18 +63,79 @@ class LeaderStepDownTest {
     }
 
     @Test
-    void recordsWithoutFreshObservationsDoNotCount() {
+    void leaderStaysIfTheOthersDoNotProbe() {
         cluster.node(ClusterFixture.N2).muted.add(NodeEffect.Probe.class);
         cluster.node(ClusterFixture.N3).muted.add(NodeEffect.Probe.class);
-        cluster.until(() -> given() == 1, Duration.ofSeconds(16));
+        cluster.run(Duration.ofSeconds(16));
+        assertEquals(0, given(), "any other leader would have the same observations");
+    }
+
+    private List<NodeId> successors() {
+        return n1.wanted(NodeEffect.TransferLeadership.class).stream()
+                .map(effect -> effect.to().orElseThrow())
+                .toList();
     }
 
     @Test
-    void failedTransferIsRetriedAfterTenSeconds() {
+    void failedTransferIsSoonRetriedWithAnotherNodeAndThenLessOften() {
         n1.muted.add(NodeEffect.TransferLeadership.class);
         cluster.cut.addAll(List.of("n1-n2", "n1-n3"));
-        cluster.run(Duration.ofSeconds(60));
-        assertTrue(given() >= 3 && given() <= 5, "in one minute: " + given());
+        cluster.run(Duration.ofSeconds(7));
+        assertEquals(List.of(ClusterFixture.N2, ClusterFixture.N3), successors());
+        cluster.run(Duration.ofSeconds(53));
+        assertEquals(8, given());
+    }
+
+    @Test
+    void leadershipStopsMovingIfNoNodeReceivesGossip() {
+        cluster.cut.addAll(List.of("n1-n2", "n1-n3", "n2-n3"));
+        cluster.run(Duration.ofSeconds(40));
+        Leadership settled = n1.state().leadership();
+        cluster.run(Duration.ofMinutes(2));
+        assertEquals(settled, n1.state().leadership());
+    }
+
+    private void stall(NodeId node) {
+        cluster.node(node).deliver(new NodeEvent.LogConditionChanged(LogCondition.STALLED, "applies nothing"));
+        cluster.run(Duration.ofSeconds(1));
+    }
+
+    @Test
+    void stalledLeaderTransfersToANodeThatIsNotStalled() {
+        stall(ClusterFixture.N2);
+        stall(ClusterFixture.N1);
+        assertEquals(List.of(ClusterFixture.N3), successors());
+        stall(ClusterFixture.N3);
+        assertEquals(List.of(), cluster.node(ClusterFixture.N3).wanted(NodeEffect.TransferLeadership.class));
+    }
+
+    @Test
+    void electedNodeThatNeverBecomesReadyStepsDown() {
+        n1.deliver(new NodeEvent.LeadershipChanged(
+                new Leadership.Searching(n1.state().leadership().term())));
+        stall(ClusterFixture.N1);
+        assertEquals(List.of(ClusterFixture.N2), successors());
+    }
+
+    @Test
+    void faultyNodeStepsDownEachTimeThatItWinsAnElection() {
+        stall(ClusterFixture.N1);
+        for (int elections = 2; elections <= 5; elections++) {
+            cluster.run(Duration.ofSeconds(31));
+            cluster.log.elect(ClusterFixture.N1);
+            cluster.run(Duration.ofSeconds(2));
+            assertEquals(elections, given());
+        }
+    }
+
+    @Test
+    void leaderThatNeverPassesItsReadBarrierStepsDown() {
+        SimCluster fresh = SimCluster.started();
+        fresh.node(ClusterFixture.N1).muted.add(NodeEffect.ReadBarrier.class);
+        fresh.log.elect(ClusterFixture.N1);
+        fresh.until(
+                () -> fresh.node(ClusterFixture.N2).state().leadership() instanceof Leadership.Leading,
+                Duration.ofSeconds(5));
     }
 
     private void pace(DiskLatency pace, NodeId... nodes) {

@@ -84,11 +84,15 @@ final class ApplyLoop {
             long maxDelayNanos = settings.applyMax().toNanos();
             process.after(Duration.ofNanos((long) (random.nextDouble() * maxDelayNanos)), () -> {
                 scheduled = false;
-                while (process.running() && applied < Math.min(committed, disk.lastIndex())) {
+                while (process.running() && !process.has(ReplicaFault.HUNG_APPLIER) && isBehind()) {
                     applyNext();
                 }
             });
         }
+    }
+
+    boolean isBehind() {
+        return applied < Math.min(committed, disk.lastIndex());
     }
 
     private void applyNext() {

@@ -49,6 +49,7 @@ final class Replica implements Election.Host {
     private final Election election;
     private final Consumer<LogEvent> consumer;
     private final ApplyLoop applyLoop;
+    private final ReplicaMonitor monitor;
     private final ProposalQueue<Command> queue;
     private final SortedMap<Long, Consumer<OptionalLong>> pendingReads = new TreeMap<>();
     private Optional<NodeId> leader = Optional.empty();
@@ -76,6 +77,7 @@ final class Replica implements Election.Host {
         others.remove(self);
         sync = new ReplicaSync(disk, settings, process, random);
         applyLoop = new ApplyLoop(disk, settings, process, random, consumer, this::applied);
+        monitor = new ReplicaMonitor(process, disk, applyLoop, consumer);
         queue = new ProposalQueue<>(this::appendEntry, task -> process.after(Duration.ZERO, task));
         election = new Election(self, disk, settings, process, random, this);
     }
@@ -85,6 +87,17 @@ final class Replica implements Election.Host {
         applyLoop.start();
         publish(new Leadership.Searching(disk.term()));
         election.start();
+    }
+
+    /** Reports the faults from now on, and resumes the work that an ended fault has held up. */
+    void onFaultsChanged() {
+        monitor.start();
+        sync.start();
+        applyLoop.commit(0);
+    }
+
+    private boolean isHung() {
+        return process.has(ReplicaFault.HUNG_SERVER);
     }
 
     Leadership publishedLeadership() {
@@ -112,7 +125,7 @@ final class Replica implements Election.Host {
         if (isLeader()) {
             // As in Ratis, a leader replicates an entry while it syncs its own copy.
             cluster.send(self, to, message);
-        } else {
+        } else if (!isHung()) {
             sync.whenDurable(() -> cluster.send(self, to, message));
         }
     }
@@ -198,6 +211,9 @@ final class Replica implements Election.Host {
         if (message.term() > disk.term()) {
             follow(message.term(), Optional.empty());
         }
+        if (isHung() && !(message instanceof LogMessage.AppendAccepted)) {
+            return;
+        }
         switch (message) {
             case LogMessage.PreVoteRequest request -> election.handleRequest(from, request);
             case LogMessage.PreVoteResponse vote -> election.handleVote(from, vote);
@@ -275,7 +291,7 @@ final class Replica implements Election.Host {
         disk.write(previous, append.entries());
         long match = previous + append.entries().size();
         send(from, new LogMessage.AppendAccepted(disk.term(), append.round(), status(), match));
-        applyLoop.commit(Math.min(append.commit(), match));
+        applyLoop.commit(Math.min(append.commit(), committable(match)));
     }
 
     private void install(NodeId from, LogMessage.InstallSnapshot install) {
@@ -321,9 +337,14 @@ final class Replica implements Election.Host {
 
     // ---- commit and apply ----
 
+    /** As in Ratis, a replica with a stalled disk commits only what it has stored itself. */
+    private long committable(long index) {
+        return process.has(ReplicaFault.STALLED_DISK) ? Math.min(index, disk.syncedIndex()) : index;
+    }
+
     private void commit() {
         leaderState.ifPresent(leading -> {
-            long index = leading.quorumIndex(sync.durableIndex(), disk.voter(), quorumSize());
+            long index = committable(leading.quorumIndex(sync.durableIndex(), disk.voter(), quorumSize()));
             long before = applyLoop.committed();
             if (index > before && disk.termAt(index) == disk.term()) {
                 for (long chosen = before + 1; chosen <= index; chosen++) {
@@ -371,7 +392,7 @@ final class Replica implements Election.Host {
     }
 
     private Optional<LeaderProgress> accepting() {
-        return leaderState.filter(it -> it.ready() && transfer.isEmpty());
+        return leaderState.filter(it -> it.ready() && transfer.isEmpty() && !isHung());
     }
 
     private CompletableFuture<List<ProposeOutcome>> appendEntry(List<Command> commands) {
@@ -417,7 +438,7 @@ final class Replica implements Election.Host {
     }
 
     void transferLeadership(Optional<NodeId> to, CompletableFuture<Boolean> done) {
-        Optional<LeaderProgress> leading = accepting();
+        Optional<LeaderProgress> leading = leaderState.filter(_ -> transfer.isEmpty());
         Optional<NodeId> target = leading.flatMap(it -> to.or(it::bestSuccessor))
                 .filter(others::contains)
                 .filter(cluster.voters()::contains);

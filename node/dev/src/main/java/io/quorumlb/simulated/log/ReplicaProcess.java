@@ -3,16 +3,23 @@ package io.quorumlb.simulated.log;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** A simulated process. While it is frozen its tasks are queued; after it has ended they are dropped. */
 final class ReplicaProcess {
     private final VirtualTime time;
+    private final Set<ReplicaFault> faults;
     private final List<Runnable> backlog = new ArrayList<>();
     private boolean running = true;
     private boolean frozen;
 
-    ReplicaProcess(VirtualTime time) {
+    ReplicaProcess(VirtualTime time, Set<ReplicaFault> faults) {
         this.time = time;
+        this.faults = faults;
+    }
+
+    boolean has(ReplicaFault fault) {
+        return faults.contains(fault);
     }
 
     boolean running() {

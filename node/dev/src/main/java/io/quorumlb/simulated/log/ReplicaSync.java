@@ -23,24 +23,31 @@ final class ReplicaSync {
 
     /** Starts a sync if there are unsynced writes. */
     void start() {
+        if (process.has(ReplicaFault.STALLED_DISK)) {
+            return;
+        }
         if (settings.syncMax().isZero()) {
-            disk.sync();
+            finish();
         } else if (!scheduled && disk.hasUnsyncedWrites()) {
             scheduled = true;
             process.after(Duration.ofNanos(random.nextLong(settings.syncMax().toNanos())), () -> {
                 scheduled = false;
-                disk.sync();
-                List<Runnable> due = List.copyOf(waiting);
-                waiting.clear();
-                due.forEach(Runnable::run);
+                finish();
             });
         }
+    }
+
+    private void finish() {
+        disk.sync();
+        List<Runnable> due = List.copyOf(waiting);
+        waiting.clear();
+        due.forEach(Runnable::run);
     }
 
     /** Runs an action once all writes so far are durable; immediately if they are. */
     void whenDurable(Runnable action) {
         start();
-        if (scheduled && settings.waitsForSync()) {
+        if ((scheduled || disk.hasUnsyncedWrites()) && settings.waitsForSync()) {
             waiting.add(action);
         } else {
             action.run();

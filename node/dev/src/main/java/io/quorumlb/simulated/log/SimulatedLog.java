@@ -9,9 +9,11 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.simulated.log.LogMessage.Entry;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -48,6 +50,7 @@ public final class SimulatedLog {
     private record Running(ReplicaProcess process, Replica replica) {}
 
     private static final class Host {
+        private final Set<ReplicaFault> faults = EnumSet.noneOf(ReplicaFault.class);
         private ReplicaStorage disk;
         private Optional<Running> running = Optional.empty();
         private long wipes;
@@ -114,10 +117,14 @@ public final class SimulatedLog {
         incarnations++;
         var random = new Random(
                 seed * 1_000_003 + incarnations * 31 + voters.headSet(node).size());
-        var process = new ReplicaProcess(time);
+        host.faults.removeAll(List.of(ReplicaFault.HUNG_SERVER, ReplicaFault.HUNG_APPLIER));
+        var process = new ReplicaProcess(time, host.faults);
         var replica = new Replica(node, incarnations, host.disk, this, process, random, consumer);
         host.running = Optional.of(new Running(process, replica));
         replica.start();
+        if (!host.faults.isEmpty()) {
+            replica.onFaultsChanged();
+        }
         return new ReplicaLog(replica, process, settings);
     }
 
@@ -142,6 +149,18 @@ public final class SimulatedLog {
     /** Resumes a frozen process, which first handles its overdue timers and queued messages. */
     public void thaw(NodeId node) {
         running(host(node)).map(Running::process).filter(ReplicaProcess::frozen).ifPresent(ReplicaProcess::thaw);
+    }
+
+    /** Starts a fault. */
+    public void inject(NodeId node, ReplicaFault fault) {
+        host(node).faults.add(fault);
+        running(host(node)).ifPresent(it -> it.process().run(it.replica()::onFaultsChanged));
+    }
+
+    /** Ends a fault. */
+    public void heal(NodeId node, ReplicaFault fault) {
+        host(node).faults.remove(fault);
+        running(host(node)).ifPresent(it -> it.process().run(it.replica()::onFaultsChanged));
     }
 
     /** Replaces the disk of a stopped node with an empty one. */

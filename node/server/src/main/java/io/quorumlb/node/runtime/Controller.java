@@ -160,6 +160,8 @@ public final class Controller {
             }
             case LogEvent.LeadershipChanged(var leadership) -> deliver(new NodeEvent.LeadershipChanged(leadership));
             case LogEvent.DiskLatencyChanged(var latency) -> deliver(new NodeEvent.DiskSpeedChanged(latency));
+            case LogEvent.ConditionChanged(var condition, String detail) ->
+                deliver(new NodeEvent.LogConditionChanged(condition, detail));
             case LogEvent.Failed failed -> onFailure.accept(failed);
         }
     }

@@ -103,7 +103,7 @@ final class LogNode implements AutoCloseable {
                 }
             }
             case LogEvent.LeadershipChanged(var now) -> leadership = now;
-            case LogEvent.DiskLatencyChanged _ -> {
+            case LogEvent.DiskLatencyChanged _, LogEvent.ConditionChanged _ -> {
                 // A busy machine.
             }
             case LogEvent.Failed _ -> stopped = true;

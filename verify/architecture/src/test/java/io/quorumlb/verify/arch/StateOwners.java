@@ -57,7 +57,8 @@ final class StateOwners {
                         "RoutineGenerations")
                 .write("setPlanning");
         owners("LoadBalancing", "LoadGenerations").write("setBalance");
-        owners("LeaderStepDown").write("setNoGossipQuorumSince", "setNextTransferAt");
+        owners("LeaderStepDown").write("setNextTransferAt");
+        owners("LeaderFaults").write("setNoGossipQuorumSince", "setStepDowns");
         owners("LeaderlessFollowers").write("setLeaderless");
         owners("WitnessSuccessor").write("setWitnessTransfers");
         owners("DnsDiscovery").write("setDnsNames");

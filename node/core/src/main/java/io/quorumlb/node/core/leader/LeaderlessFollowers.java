@@ -51,7 +51,19 @@ final class LeaderlessFollowers {
                 .findFirst();
     }
 
-    static boolean hasNoLeader(NodeReport report) {
+    /** Allows another step-down for the nodes that a lasting leader reaches, because the last one helped. */
+    static void forgetServed(StepContext step) {
+        if (!step.leaderTasks().steppedDownFor().isEmpty() && LeaderFaults.followsLastingLeader(step)) {
+            SortedSet<NodeId> unserved = new TreeSet<>(step.leaderTasks().steppedDownFor());
+            unserved.removeIf(node -> ClusterViews.view(step.state(), node, step.now)
+                    .freshReport()
+                    .filter(report -> !hasNoLeader(report))
+                    .isPresent());
+            step.setLeaderless(step.leaderTasks().leaderless(), unserved);
+        }
+    }
+
+    private static boolean hasNoLeader(NodeReport report) {
         return report.leadership() instanceof Leadership.Searching;
     }
 }

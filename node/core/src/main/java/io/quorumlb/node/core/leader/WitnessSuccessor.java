@@ -1,10 +1,8 @@
 package io.quorumlb.node.core.leader;
 
-import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.leader.state.LeaderTaskState.Transfer;
 import io.quorumlb.node.core.report.ClusterViews;
-import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.PoolReport;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
@@ -31,9 +29,6 @@ final class WitnessSuccessor {
     /** After this many times its backoff without another attempt, a transfer has held. */
     private static final int HELD_FACTOR = 10;
 
-    private static final List<FindingCode> UNFIT =
-            List.of(FindingCode.DISK_SLOW, FindingCode.STATE_DIFFERS, FindingCode.LOG_FAILED);
-
     private WitnessSuccessor() {}
 
     /** Returns the successor and records the attempt; empty if the witness keeps leading for now. */
@@ -59,14 +54,9 @@ final class WitnessSuccessor {
         return state.settings().forwarders().contains(node)
                 && !ClusterViews.isLeaving(state, node)
                 && ClusterViews.caughtUp(state, node, now)
-                        .filter(report -> report.leadership()
-                                        .equals(new Leadership.Following(
-                                                state.leadership().term(),
-                                                state.settings().self()))
+                        .filter(report -> LeaderFaults.canLead(state, report)
                                 && report.datapath().connected()
-                                && !PoolReport.MISMATCHED.anyIn(report.poolsById())
-                                && UNFIT.stream()
-                                        .allMatch(code -> report.condition(code).isEmpty()))
+                                && !PoolReport.MISMATCHED.anyIn(report.poolsById()))
                         .isPresent();
     }
 

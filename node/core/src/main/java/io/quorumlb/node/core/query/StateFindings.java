@@ -8,7 +8,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.forwarding.ProbeObstacles;
 import io.quorumlb.node.core.install.state.RepairState;
-import io.quorumlb.node.core.leader.LeaderStepDown;
+import io.quorumlb.node.core.leader.LeaderFaults;
 import io.quorumlb.node.core.report.DiscoveryProblems;
 import io.quorumlb.node.core.report.NodeConditions;
 import io.quorumlb.node.core.report.UnobservedMembers;
@@ -70,7 +70,7 @@ public final class StateFindings {
         findings.checkBgpSessions();
         findings.found.addAll(DiscoveryProblems.all(state.cluster()));
         findings.found.addAll(WebhookFindings.of(state, now));
-        LeaderStepDown.gossipQuorumLoss(state, now)
+        LeaderFaults.gossipQuorumLoss(state, now)
                 .ifPresent(loss -> findings.add(FindingCode.DEAF_LEADER, "the leader " + loss));
         ProbeObstacles.unattachedNetworks(state, now)
                 .forEach(message -> findings.add(FindingCode.SEGMENT_UNATTACHED, message));

@@ -2,6 +2,7 @@ package io.quorumlb.node.core.raft;
 
 import io.quorumlb.consensus.log.DiskLatency;
 import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.log.LogCondition;
 import io.quorumlb.consensus.machine.edit.ObjectIds;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.GatewayId;
@@ -20,6 +21,8 @@ import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.raft.state.LogHealth;
 import io.quorumlb.node.core.raft.state.LogState;
 import io.quorumlb.node.core.raft.state.LogState.Barrier;
+import io.quorumlb.node.core.report.NodeConditions;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
@@ -264,6 +267,17 @@ public final class RaftLogFollower {
             step.logEvent(Severity.WARNING, "disk-stuck", "Raft log disk stalled: a write has been pending for 2 s");
         } else if (before == DiskLatency.NORMAL) {
             step.logEvent(Severity.WARNING, "disk-slow", "%s", LogHealth.SLOW_DISK);
+        }
+    }
+
+    public static void onConditionChanged(StepContext step, LogCondition condition, String detail) {
+        step.setLog(step.log().with(step.log().health().with(condition, detail)));
+        step.markDirty();
+        FindingCode code = NodeConditions.codeOf(condition);
+        if (detail.isEmpty()) {
+            step.logEvent(Severity.INFO, "log-recovered", "a problem of the Raft log has ended code=%s", code.code());
+        } else {
+            step.logEvent(Severity.WARNING, "log-degraded", "%s. %s code=%s", detail, code.remedy(), code.code());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.report;
 
 import io.quorumlb.consensus.log.DiskLatency;
+import io.quorumlb.consensus.log.LogCondition;
 import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Pool;
@@ -67,12 +68,23 @@ public final class NodeConditions {
         return List.copyOf(conditions.found);
     }
 
+    /** Returns the code under which a node reports a problem of its Raft log. */
+    public static FindingCode codeOf(LogCondition condition) {
+        return switch (condition) {
+            case STALLED -> FindingCode.LOG_STALLED;
+            case DISK_FULL -> FindingCode.DISK_FULL;
+            case RESERVE_LOW -> FindingCode.DISK_RESERVE_LOW;
+            case COMMITS_LOST -> FindingCode.COMMITS_LOST;
+        };
+    }
+
     private void checkRaftLog() {
         LogHealth health = state.log().health();
         addIfSet(FindingCode.LOG_FAILED, "has stopped: ", health.failure());
         if (health.disk() != DiskLatency.NORMAL) {
             add(FindingCode.DISK_SLOW, LogHealth.SLOW_DISK);
         }
+        health.conditions().forEach((condition, detail) -> add(codeOf(condition), detail));
         if (state.log().isLeaderless()) {
             add(
                     FindingCode.NO_LEADER,

@@ -2,6 +2,7 @@ package io.quorumlb.node.core.state;
 
 import io.quorumlb.consensus.log.DiskLatency;
 import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.log.LogCondition;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
@@ -75,6 +76,9 @@ public sealed interface NodeEvent {
 
     /** The Raft log disk became slow, stalled or recovered. */
     record DiskSpeedChanged(DiskLatency latency) implements NodeEvent {}
+
+    /** A problem of the open Raft log began or changed, or ended if the detail is empty. */
+    record LogConditionChanged(LogCondition condition, String detail) implements NodeEvent {}
 
     /** The Raft log closed permanently and the controller is about to exit. The reason is human-readable. */
     record LogFailed(String reason) implements NodeEvent {}

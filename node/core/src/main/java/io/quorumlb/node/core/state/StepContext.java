@@ -39,6 +39,7 @@ import io.quorumlb.node.core.install.state.TableState;
 import io.quorumlb.node.core.leader.state.Fences;
 import io.quorumlb.node.core.leader.state.LeaderTaskState;
 import io.quorumlb.node.core.leader.state.PlanningState;
+import io.quorumlb.node.core.leader.state.StepDowns;
 import io.quorumlb.node.core.leader.state.WebhookTasks;
 import io.quorumlb.node.core.memo.CheckTimer;
 import io.quorumlb.node.core.memo.Deadlines;
@@ -350,6 +351,10 @@ public final class StepContext {
 
     public void setNoGossipQuorumSince(Optional<MonotonicTime> next) {
         leaderTasks = leaderTasks.withNoGossipQuorumSince(next);
+    }
+
+    public void setStepDowns(StepDowns next) {
+        leaderTasks = leaderTasks.withStepDowns(next);
     }
 
     public void setNextTransferAt(MonotonicTime next) {

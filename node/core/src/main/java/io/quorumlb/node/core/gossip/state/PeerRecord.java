@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * The local copy of another node's record.
@@ -116,13 +115,6 @@ public record PeerRecord(
                         received.heartbeat().peers(), received.heartbeat().readBackAge()))));
     }
 
-    /** Returns an upper bound on the current age of the newest observation; empty if there is none. */
-    public Optional<Duration> youngest(MonotonicTime now) {
-        return covering.flatMap(received -> received.heartbeat().bounds().values().stream()
-                .min(Duration::compareTo)
-                .map(bound -> bound.plus(received.age(now))));
-    }
-
     /** Returns the owner's count of a pool's open connections; empty if it has none. */
     public Optional<PoolCounts> counts(int poolId) {
         return content.entries()
@@ -147,19 +139,10 @@ public record PeerRecord(
 
     /** Returns all observations of the owner, with current ages. */
     public List<Observation> observations(MonotonicTime now) {
-        return observations(received -> received.age(now));
-    }
-
-    /** Returns all observations of the owner, with their ages at the covering heartbeat. */
-    public List<Observation> observationsAtHeartbeat() {
-        return observations(_ -> Duration.ZERO);
-    }
-
-    private List<Observation> observations(Function<ReceivedHeartbeat, Duration> since) {
         List<Observation> all = new ArrayList<>();
         covering.ifPresent(received -> content.members()
                 .values()
-                .forEach(found -> aged(found, received, since.apply(received)).ifPresent(all::add)));
+                .forEach(found -> aged(found, received, received.age(now)).ifPresent(all::add)));
         return Collections.unmodifiableList(all);
     }
 

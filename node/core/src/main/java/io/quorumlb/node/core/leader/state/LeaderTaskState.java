@@ -19,6 +19,7 @@ import java.util.TreeSet;
  * @param noGossipQuorumSince the time since which the leader lacks fresh records from a majority; empty if it has them
  *     or does not lead
  * @param nextTransferAt the earliest time of the next leadership transfer
+ * @param stepDowns the attempts to step down because of a fault
  * @param noneServingSince the time since which no node in service announces; empty while one does
  * @param nextFeatureLevelCheck the next check for a higher feature level
  * @param nextUpgradeCheck the next check of pool upgrades
@@ -37,6 +38,7 @@ import java.util.TreeSet;
 public record LeaderTaskState(
         Optional<MonotonicTime> noGossipQuorumSince,
         MonotonicTime nextTransferAt,
+        StepDowns stepDowns,
         Optional<MonotonicTime> noneServingSince,
         MonotonicTime nextFeatureLevelCheck,
         MonotonicTime nextUpgradeCheck,
@@ -77,6 +79,7 @@ public record LeaderTaskState(
         return new LeaderTaskState(
                 Optional.empty(),
                 now,
+                StepDowns.none(now),
                 Optional.empty(),
                 now,
                 now,
@@ -96,6 +99,7 @@ public record LeaderTaskState(
         SortedSet<NodeId> left = new TreeSet<>(steppedDownFor);
         left.addAll(leaderless.keySet());
         return with().noGossipQuorumSince(Optional.empty())
+                .stepDowns(stepDowns.afterLeadershipChange())
                 .dnsNames(IdMap.empty())
                 .noneServingSince(Optional.empty())
                 .webhooks(webhooks.withUnconfirmed(new TreeMap<>()))

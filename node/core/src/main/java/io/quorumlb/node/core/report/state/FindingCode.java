@@ -247,7 +247,27 @@ public enum FindingCode {
             "disk-nearly-full",
             Severity.ERROR,
             "The data directory's file system has less than 10 % or 256 MiB free.",
-            "Free space on the data directory's file system. The controller stops when it is full."),
+            "Free space on the data directory's file system. Once it is full, the Raft log runs on its reserved space."),
+    DISK_FULL(
+            "disk-full",
+            Severity.ERROR,
+            "The data directory's file system is full. The node still votes and commits from its [reserved space](../operations/recovery.md#disk-failures), and the cluster rejects large writes.",
+            "Free space on that file system, but delete nothing in the Raft log's directory. The node refills its reserve automatically."),
+    DISK_RESERVE_LOW(
+            "disk-reserve-low",
+            Severity.ERROR,
+            "The disk is full, and the reserved space may be too small for the next election or snapshot. The cluster rejects configuration changes.",
+            "Free space on the data directory's file system now. The controller stops when the reserve is used up."),
+    LOG_STALLED(
+            "log-stalled",
+            Severity.ERROR,
+            "The node's Raft server has had work for several seconds and has made no progress.",
+            "Check the disks and the CPU load of the voters. A leader transfers leadership, and a hung server restarts its controller."),
+    COMMITS_LOST(
+            "commits-lost",
+            Severity.ERROR,
+            "The leader lacks entries that this node has committed, so the node cannot follow it. A majority of the voters was [reverted to older disks](../operations/recovery.md#reverted-disks).",
+            "Save this node's state with 'lbctl backup' on it. To continue without the lost commits, stop it, run 'lbnode reset', start it, and run 'lbctl node replace' on another node. To keep them instead, stop all nodes and run 'lbnode recover' on this one."),
     RAFT_VOTERS_DIFFER(
             "raft-voters-differ",
             Severity.ERROR,
