@@ -262,6 +262,26 @@ tests:
               summary: "The ownership of VIP 192.0.2.51 changed 6 times in 15 minutes."
               runbook_url: https://wiki.example.com/lb/runbook#quorumlbvipflapping
 
+  - name: a lasting lack of redundancy raises an alert even if its reason changes, but not for a single node
+    external_labels: {quorumlb_runbook: "https://wiki.example.com/lb/runbook"}
+    interval: 1m
+    input_series:
+      - {series: 'quorumlb_node_maintenance{job="quorumlb",instance="a",node="n1"}', values: "0+0x12"}
+      - {series: 'quorumlb_node_maintenance{job="quorumlb",instance="a",node="n2"}', values: "0+0x12"}
+      - {series: 'quorumlb_redundancy{job="quorumlb",instance="a",state="at_risk",reason="first"}', values: "1+0x4 stale"}
+      - {series: 'quorumlb_redundancy{job="quorumlb",instance="a",state="at_risk",reason="second"}', values: "_x5 1+0x7"}
+      - {series: 'quorumlb_node_maintenance{job="quorumlb-one",instance="b",node="n1"}', values: "0+0x12"}
+      - {series: 'quorumlb_redundancy{job="quorumlb-one",instance="b",state="at_risk"}', values: "1+0x12"}
+    alert_rule_test:
+      - {eval_time: 9m30s, alertname: QuorumlbNotRedundant}
+      - eval_time: 10m30s
+        alertname: QuorumlbNotRedundant
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlb}
+            exp_annotations:
+              summary: "Cluster quorumlb has a single point of failure: second."
+              runbook_url: https://wiki.example.com/lb/runbook#quorumlbnotredundant
+
   - name: lasting load shedding raises an alert, and a burst does not
     external_labels: {quorumlb_runbook: "https://wiki.example.com/lb/runbook"}
     interval: 15s

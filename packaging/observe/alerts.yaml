@@ -137,6 +137,19 @@ groups:
             Its traffic goes to the remaining nodes.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbnodeoutofservice'
 
+      # A cluster of one node is not expected to be redundant.
+      - alert: QuorumlbNotRedundant
+        expr: |
+          max by (job) (quorumlb_redundancy{state="at_risk"})
+          and on (job) (count by (job, instance) (quorumlb_node_maintenance) > 1)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Cluster {{ $labels.job }} has a single point of failure:
+            {{ with printf "quorumlb_redundancy{job=%q,state='at_risk'}" $labels.job | query }}{{ . | first | label "reason" }}{{ else }}see 'lbctl cluster status'{{ end }}.
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbnotredundant'
+
       - alert: QuorumlbWitnessDown
         expr: |
           quorumlb:witness_up == 0

@@ -161,6 +161,7 @@ declare namespace Api {
     answeredBy: string;
     leaderlessMillis: string;
     warnings: string[];
+    redundancy?: { state: string; risks: { node: string; reason: string }[]; unknownReason: string };
   }
 
   interface Timers {

@@ -105,6 +105,8 @@ public enum Feature {
 
     // Release 1.2.0.
 
+    /** A voter reports the ports of other voters that it cannot reach. */
+    PORT_CHECKS(5),
     /** An owned VIP may have preferred nodes. */
     PREFERRED_NODES(5);
 

@@ -19,6 +19,8 @@ import io.quorumlb.proto.v1.ListMembersRequest;
 import io.quorumlb.proto.v1.ListMembersResponse;
 import io.quorumlb.proto.v1.MemberHold;
 import io.quorumlb.proto.v1.MemberTimers;
+import io.quorumlb.proto.v1.Redundancy;
+import io.quorumlb.proto.v1.RedundancyState;
 import io.quorumlb.proto.v1.TracePacketRequest;
 import io.quorumlb.proto.v1.TracedPacket;
 import java.util.Map;
@@ -89,6 +91,27 @@ class ReadCommandsTest {
                 Arguments.of("doctor", "Diagnose", DoctorSamples.noted(), ExitCode.SUCCESS, "noted.txt"),
                 Arguments.of(
                         "doctor", "Diagnose", DoctorSamples.halfExamined(), ExitCode.UNKNOWN, "half-examined.txt"));
+    }
+
+    @Test
+    void missingRedundancyIsShownAndChangesNoExitCode() {
+        var redundancy = Redundancy.newBuilder().setState(RedundancyState.REDUNDANCY_STATE_AT_RISK);
+        redundancy.addRisksBuilder().setNode("n1").setReason("no node would remain");
+        node.answers(
+                "GetClusterStatus",
+                Samples.converged().toBuilder().setRedundancy(redundancy).build());
+        node.answers(
+                "Diagnose",
+                DoctorSamples.healthy().toBuilder().setRedundancy(redundancy).build());
+        String lines = "survives the loss of any one node: no\n  without n1, no node would remain\n";
+
+        String status = CommandResult.at(node, "cluster status")
+                .endsWith(ExitCode.SUCCESS)
+                .out();
+        assertTrue(status.endsWith("\n\n" + lines), status);
+        assertEquals(
+                lines + "healthy\n",
+                CommandResult.at(node, "doctor").endsWith(ExitCode.SUCCESS).out());
     }
 
     @Test

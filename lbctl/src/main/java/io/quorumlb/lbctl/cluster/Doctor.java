@@ -3,6 +3,7 @@ package io.quorumlb.lbctl.cluster;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.MaintenanceText;
 import io.quorumlb.lbctl.output.Page;
+import io.quorumlb.lbctl.output.RedundancyText;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -56,6 +57,9 @@ public final class Doctor implements SessionCommand {
                         "node %s was not checked: %s".formatted(node.getNode(), node.getReason()), Cell.Tone.WARNING)));
         response.getNotesList().forEach(note -> page.line("note: %s: %s".formatted(note.getNode(), note.getText())));
         MaintenanceText.show(response.getMaintenanceList(), page);
+        if (response.hasRedundancy()) {
+            RedundancyText.show(response.getRedundancy(), page);
+        }
         if (exitCode(response) == ExitCode.SUCCESS) {
             page.line(new Cell("healthy", Cell.Tone.GOOD));
         }

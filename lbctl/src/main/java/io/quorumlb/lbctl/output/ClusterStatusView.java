@@ -49,6 +49,9 @@ public final class ClusterStatusView implements View<GetClusterStatusResponse> {
         showTimers(status, page);
         showUnprotected(status, page);
         showProblems(status, page);
+        if (status.hasRedundancy()) {
+            RedundancyText.show(status.getRedundancy(), page.blankLine());
+        }
     }
 
     /** No warning, because the count rises during every restart. A node reports a problem if it lasts. */

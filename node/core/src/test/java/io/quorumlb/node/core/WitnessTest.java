@@ -29,10 +29,12 @@ import io.quorumlb.node.core.query.AddressInUse;
 import io.quorumlb.node.core.query.GenerationVerification;
 import io.quorumlb.node.core.query.GenerationVerifications;
 import io.quorumlb.node.core.query.NewAddresses;
+import io.quorumlb.node.core.query.RedundancyCheck;
 import io.quorumlb.node.core.query.RemainingNodes;
 import io.quorumlb.node.core.query.StateFindings;
 import io.quorumlb.node.core.query.VipCheck;
 import io.quorumlb.node.core.report.ClusterViews;
+import io.quorumlb.node.core.report.Redundancy;
 import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.report.WitnessWarnings;
@@ -133,6 +135,18 @@ class WitnessTest {
     private void assertRejected(Command command, String message) {
         String actual = assertInstanceOf(Outcome.Rejected.class, apply(command)).message();
         assertTrue(actual.contains(message), actual);
+    }
+
+    @Test
+    void twoHostsAreRedundantUntilOneIsInMaintenance() {
+        assertEquals(new Redundancy(List.of(), ""), RedundancyCheck.of(state(N3), cluster.now()));
+
+        cluster.log.operator(new Command.SetMaintenance(N2, Command.Service.OUT, "test", "admin", new TreeSet<>(), 0));
+        cluster.run(GRACE);
+
+        assertEquals(
+                List.of(new Redundancy.Risk(N1, "no node could fully take over VIP 10.99.0.10: n2 is in maintenance")),
+                RedundancyCheck.of(state(N3), cluster.now()).risks());
     }
 
     @Test

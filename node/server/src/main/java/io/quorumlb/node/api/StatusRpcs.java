@@ -90,8 +90,11 @@ record StatusRpcs(
                     () -> ClusterViews.of(watch.current(), rpcs.now()),
                     () -> ServiceHealthEvaluator.of(watch.current(), rpcs.now()));
             return DiagnoseHandler.withMaintenance(
-                    DiagnoseHandler.withAdvice(found, state.settings()),
-                    watch.current().cluster().nodes());
+                            DiagnoseHandler.withAdvice(found, state.settings()),
+                            watch.current().cluster().nodes())
+                    .toBuilder()
+                    .setRedundancy(ClusterStatusHandler.redundancy(watch.current(), rpcs.now()))
+                    .build();
         });
     }
 }

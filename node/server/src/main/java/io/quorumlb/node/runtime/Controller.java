@@ -13,6 +13,7 @@ import io.quorumlb.node.api.write.AddressProber;
 import io.quorumlb.node.api.write.LinkProbe;
 import io.quorumlb.node.core.install.TrafficCounters;
 import io.quorumlb.node.core.network.SharedLinkCheck;
+import io.quorumlb.node.core.query.RedundancyCheck;
 import io.quorumlb.node.core.report.LastCommit;
 import io.quorumlb.node.core.report.NodeHealthEvaluator;
 import io.quorumlb.node.core.report.PoolHealthEvaluator;
@@ -270,6 +271,7 @@ public final class Controller {
                 .withAdmission(admission)
                 .withWebhooks(() -> state().cluster().webhooks())
                 .withSourceNat(() -> SourceNatProtection.status(state()))
+                .withRedundancy(() -> RedundancyCheck.of(state(), now()))
                 .withOpenConnections(() -> SourceNatCounts.complete(state()))
                 .withSharedLinks(() -> SharedLinkCheck.of(state()));
     }

@@ -18,6 +18,7 @@ import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
 import io.quorumlb.node.core.install.state.TrafficView;
 import io.quorumlb.node.core.network.SharedLinkCheck;
+import io.quorumlb.node.core.report.Redundancy;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.limits.LimitStatus;
 import io.quorumlb.ovs.connection.EntryCounts;
@@ -55,6 +56,7 @@ public final class NodeMeters implements AutoCloseable {
     private final Timer failedProbes;
     private final Counter probesNotMade;
     private final Timer steps;
+    private Supplier<Optional<Redundancy>> redundancy = Optional::empty;
     private Supplier<Webhooks> webhooks = () -> Webhooks.NONE;
     private Supplier<List<SharedLinkCheck.Status>> sharedLinks = List::of;
     private Supplier<Optional<NatStatus>> sourceNat = Optional::empty;
@@ -121,6 +123,12 @@ public final class NodeMeters implements AutoCloseable {
     /** Adds the metrics of the node's shared links. */
     public synchronized NodeMeters withSharedLinks(Supplier<List<SharedLinkCheck.Status>> links) {
         sharedLinks = links;
+        return this;
+    }
+
+    /** Adds the metric of the cluster's redundancy. */
+    public synchronized NodeMeters withRedundancy(Supplier<Redundancy> answer) {
+        redundancy = () -> Optional.of(answer.get());
         return this;
     }
 
@@ -199,7 +207,7 @@ public final class NodeMeters implements AutoCloseable {
                 translated.map(NatStatus::counts).orElse(EntryCounts.NONE));
         connectionTableMeters.update(tracked, traffic.map(TrafficView::copies));
         serviceMeters.update(counters.services().get());
-        statusMeters.update(counters.poolStatuses().get(), counters.nodes().get(), traffic);
+        statusMeters.update(counters.poolStatuses().get(), counters.nodes().get(), traffic, redundancy.get());
         return registry.scrape();
     }
 

@@ -9,9 +9,11 @@ import io.quorumlb.node.core.install.state.TrafficView;
 import io.quorumlb.node.core.report.NodeHealth;
 import io.quorumlb.node.core.report.PoolHealth;
 import io.quorumlb.node.core.report.PoolHealth.MemberHealth;
+import io.quorumlb.node.core.report.Redundancy;
 import io.quorumlb.ovs.pipeline.counter.DropCause;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -26,7 +28,11 @@ final class StatusMeters {
     }
 
     /** Updates the meters of these objects and removes those of all other objects. */
-    void update(List<PoolHealth> pools, List<NodeHealth> nodes, Optional<TrafficView> traffic) {
+    void update(
+            List<PoolHealth> pools,
+            List<NodeHealth> nodes,
+            Optional<TrafficView> traffic,
+            Optional<Redundancy> redundancy) {
         Map<Integer, Double> rates = new HashMap<>();
         Map<Integer, Long> dropped = new HashMap<>();
         Map<Integer, Long> remaining = new HashMap<>();
@@ -65,6 +71,7 @@ final class StatusMeters {
             });
         }
         nodes.forEach(this::update);
+        redundancy.ifPresent(this::update);
         meters.sweep();
     }
 
@@ -183,6 +190,18 @@ final class StatusMeters {
                     tags.and("reason", ReasonLabel.of(node.reason())),
                     1);
         }
+    }
+
+    private void update(Redundancy redundancy) {
+        String reason = redundancy.risks().stream()
+                .map(risk -> "without %s, %s".formatted(risk.node(), risk.reason()))
+                .findFirst()
+                .orElse(redundancy.unknownReason());
+        meters.gauge(
+                "quorumlb.redundancy",
+                "Always 1; the state is redundant if the cluster would survive the loss of any one node, otherwise at_risk or unknown",
+                Tags.of("state", redundancy.state().name().toLowerCase(Locale.ROOT), "reason", ReasonLabel.of(reason)),
+                1);
     }
 
     private void changeTimeGauge(String name, String subject, Tags tags, long sinceMillis) {

@@ -43,6 +43,14 @@ export function showNodes(nodes, status, traffic, pool) {
     status: traffic.nodes.find((one) => one.node === node.node) ?? {},
   }));
   render('nodes', table.view(rows.toSorted(compare)));
+  render('redundancy', [redundancyView(status)]);
+}
+
+/** @param {Api.ClusterStatus} status */
+function redundancyView({ redundancy }) {
+  if (redundancy?.state === 'REDUNDANCY_STATE_REDUNDANT') return stateView('good', 'survives the loss of any one node');
+  if (redundancy?.state === 'REDUNDANCY_STATE_AT_RISK') return stateView('warn', `would not survive the loss of ${redundancy.risks.map(({ node }) => node).join(' or ')}`);
+  return stateView('idle', 'redundancy unknown');
 }
 
 /**

@@ -27,9 +27,14 @@ export function clusterProblems({ leaderlessMillis, answeredBy }) {
   return millis > 0 ? [entry('cluster', { tone: 'bad', text: 'no leader' }, 'cluster', [reason])] : [];
 }
 
-/** @param {Api.ClusterStatus} status */
-export function clusterWarnings({ warnings }) {
-  return warnings.length > 0 ? [entry('warnings', { tone: 'warn', text: 'no failover' }, 'cluster', warnings)] : [];
+/**
+ * A single node is not expected to fail over, and the advice for two nodes already covers their risks.
+ * @param {Api.ClusterStatus} status
+ */
+export function clusterWarnings({ warnings, redundancy, nodes }) {
+  const risks = nodes.length > 2 ? (redundancy?.risks ?? []) : [];
+  const reasons = [...warnings, ...risks.map(({ node, reason }) => `without ${node}, ${reason}`)];
+  return reasons.length > 0 ? [entry('warnings', { tone: 'warn', text: 'no failover' }, 'cluster', reasons)] : [];
 }
 
 /**

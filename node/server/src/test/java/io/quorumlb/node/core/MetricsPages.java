@@ -3,6 +3,7 @@ package io.quorumlb.node.core;
 import io.quorumlb.consensus.log.LogStats;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.install.TrafficCounters;
+import io.quorumlb.node.core.query.RedundancyCheck;
 import io.quorumlb.node.core.report.NodeHealthEvaluator;
 import io.quorumlb.node.core.report.PoolHealthEvaluator;
 import io.quorumlb.node.core.report.PoolMembers;
@@ -88,6 +89,7 @@ final class MetricsPages {
                 () -> Optional.of(ReportBuilder.report(state, now)),
                 counters)) {
             String page = meters.withSourceNat(() -> Optional.of(NatStatus.NONE))
+                    .withRedundancy(() -> RedundancyCheck.of(state, now))
                     .withOpenConnections(() -> Optional.of(OpenConnections.NONE))
                     .scrape();
             return () ->

@@ -69,6 +69,20 @@ class SourceNatProtectionTest {
     }
 
     @Test
+    void nodeIsARiskWhileNoOtherIsKnownToHaveItsConnections() {
+        observe(12);
+        sim.run(SETTLE);
+        assertEquals(
+                List.of(), ClusterStatusHandler.redundancy(state(N1), sim.now()).getRisksList());
+
+        observe(NatStatus.Unknown.FAILED);
+        sim.run(SETTLE);
+        var risk = ClusterStatusHandler.redundancy(state(N1), sim.now()).getRisks(0);
+        assertEquals("n2", risk.getNode());
+        assertTrue(risk.getReason().endsWith("n3 may lack copies of the connections"), risk::toString);
+    }
+
+    @Test
     void countIsReportedAtOnceAndBecomesAProblemOnlyIfItLasts() {
         observe(12);
         sim.run(SETTLE);

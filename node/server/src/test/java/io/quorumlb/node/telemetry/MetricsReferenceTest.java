@@ -21,6 +21,7 @@ import io.quorumlb.node.core.install.state.TrafficView;
 import io.quorumlb.node.core.network.SharedLinkCheck;
 import io.quorumlb.node.core.report.PoolHealth;
 import io.quorumlb.node.core.report.PoolMembers;
+import io.quorumlb.node.core.report.Redundancy;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.limits.KernelLimit;
 import io.quorumlb.node.limits.LimitStatus;
@@ -117,6 +118,7 @@ class MetricsReferenceTest {
                     .withKernelLimits(() -> List.of(limit))
                     .withSourcePorts(() -> OptionalDouble.of(0))
                     .withSourceNat(() -> Optional.of(NatStatus.NONE))
+                    .withRedundancy(() -> new Redundancy(List.of(), ""))
                     .withOpenConnections(() -> Optional.of(OpenConnections.NONE))
                     .withSimulatedTraffic()
                     .withSharedLinks(() -> List.of(link))

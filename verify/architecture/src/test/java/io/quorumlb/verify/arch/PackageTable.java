@@ -228,7 +228,7 @@ final class PackageTable {
         coreLogic("webhook", "proposal", "report");
         coreLogic(
                 "raft", "proposal", "discovery", "webhook", "gateway", "gossip", "health", "install", "leader", "vip");
-        coreLogic("query", "ranking", "webhook", "forwarding", "gateway", "leader", "network", "report");
+        coreLogic("query", "vip", "ranking", "webhook", "forwarding", "gateway", "leader", "network", "report");
         coreLogic("sourcenat", "ranking", "forwarding", "gateway", "query");
         coreLogic("stop", "ranking", "health", "leader", "query", "report");
         coreLogic("balance", "proposal", "forwarding", "leader", "report", "sourcenat");

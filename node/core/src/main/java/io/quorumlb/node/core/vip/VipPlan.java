@@ -74,7 +74,7 @@ public final class VipPlan {
     }
 
     /** Returns a node's rank as the next owner of a VIP. */
-    Rank rank(NodeId node, IpAddress vip) {
+    public Rank rank(NodeId node, IpAddress vip) {
         Optional<VipOwner> owner = cluster.ownership()
                 .owner(vip)
                 .filter(_ -> VipWithdrawal.reason(cluster, vip).isEmpty());

@@ -8,6 +8,7 @@ import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.node.api.request.MemberCommands;
 import io.quorumlb.node.api.request.NodeNames;
 import io.quorumlb.node.core.leader.FeatureLevelUpgrade;
+import io.quorumlb.node.core.query.RedundancyCheck;
 import io.quorumlb.node.core.report.ClusterView;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;
@@ -22,6 +23,8 @@ import io.quorumlb.proto.v1.GetNodeStatusRequest;
 import io.quorumlb.proto.v1.GetNodeStatusResponse;
 import io.quorumlb.proto.v1.NodeStatus;
 import io.quorumlb.proto.v1.PoolStatus;
+import io.quorumlb.proto.v1.Redundancy;
+import io.quorumlb.proto.v1.RedundancyState;
 import io.quorumlb.proto.v1.TimedMember;
 import io.quorumlb.proto.v1.VotingRole;
 import java.util.Optional;
@@ -42,6 +45,7 @@ public final class ClusterStatusHandler {
                 .setRevision(state.cluster().revision())
                 .setSlotFunction(WireEnums.SLOT_FUNCTION.toWire(state.cluster().slotFunction()))
                 .setFeatureLevel(state.cluster().featureLevel())
+                .setRedundancy(redundancy(state, now))
                 .setFeatureLevelHeldBy(FeatureLevelUpgrade.heldBy(state, now));
         WitnessWarnings.missing(state.settings()).ifPresent(response::addWarnings);
         response.addAllVips(VipListing.all(state, now));
@@ -69,6 +73,23 @@ public final class ClusterStatusHandler {
                 .setAnsweredBy(self.value())
                 .setStatus(toWire(state, ClusterViews.view(state, target, now)))
                 .build();
+    }
+
+    /** Returns whether the cluster would survive the loss of any one node. */
+    public static Redundancy redundancy(NodeState state, MonotonicTime now) {
+        var answer = RedundancyCheck.of(state, now);
+        var wire = Redundancy.newBuilder()
+                .setUnknownReason(answer.unknownReason())
+                .setState(
+                        switch (answer.state()) {
+                            case REDUNDANT -> RedundancyState.REDUNDANCY_STATE_REDUNDANT;
+                            case AT_RISK -> RedundancyState.REDUNDANCY_STATE_AT_RISK;
+                            case UNKNOWN -> RedundancyState.REDUNDANCY_STATE_UNKNOWN;
+                        });
+        answer.risks()
+                .forEach(risk ->
+                        wire.addRisksBuilder().setNode(risk.node().value()).setReason(risk.reason()));
+        return wire.build();
     }
 
     private static Optional<TimedMember> timed(NodeState state, int memberId, MonotonicTime now) {
