@@ -136,7 +136,7 @@ class DigestAgreementTest {
                 0);
         var report = new NodeReport(
                 own.leadership(),
-                1,
+                own.appliedIndex(),
                 Optional.empty(),
                 own.datapath(),
                 List.of(pool),
@@ -208,7 +208,7 @@ class DigestAgreementTest {
         assertTrue(
                 node.report().wantsOut().startsWith("diverged: this node built digest 0a16713c5a9eb94d"),
                 node.report()::wantsOut);
-        assertTrue(node.report().announced(), "until it is granted");
+        assertFalse(node.report().announced(), "better nodes announce the VIP");
         log.operator(new Command.SetService(
                 ClusterFixture.N1,
                 Command.Service.OUT,

@@ -17,6 +17,7 @@ import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.node.core.ranking.NodeRanking;
+import io.quorumlb.node.core.report.NodeHealthEvaluator;
 import io.quorumlb.node.core.report.state.Fitness;
 import io.quorumlb.node.core.state.NodeEffect;
 import java.time.Duration;
@@ -126,6 +127,12 @@ class NodeRankingTest {
         cluster.awaitMovedFrom(OF_N3, N3, LIMIT);
 
         assertEquals(Fitness.STALE, fitness(N3));
+        assertEquals(
+                List.of("node n3 is stale: does not apply the Raft log"),
+                cluster.service(N1, OF_N3).reasons());
+        assertFalse(NodeHealthEvaluator.of(sim.node(N1).state(), sim.now())
+                .getLast()
+                .serving());
         assertFalse(renewsRouteLease(N3));
         assertEquals(List.of(), sim.node(N3).wanted(NodeEffect.Withdraw.class));
         sim.until(() -> !gatewayOwners(N3).contains(N3), Duration.ofSeconds(2));

@@ -51,6 +51,9 @@ final class LocalFaults {
     /** One node may see a member change up to one interval later than another. */
     private static final int GRACE_INTERVALS = 2;
 
+    /** Covers two retries of a flow change. */
+    private static final Duration CHANGE_GRACE = Duration.ofSeconds(5);
+
     private static final int SHOWN_MAX = 3;
     /** Keeps the report of a node with thousands of faulty pools small. */
     private static final int REASONS_MAX = 32;
@@ -117,7 +120,7 @@ final class LocalFaults {
                 .filter(attempt ->
                         failed || attempt.count() > 1 || since(REJECTED_CHANGE).isPresent())
                 .isPresent()) {
-            add(REJECTED_CHANGE, GRACE_MIN, "cannot change the flows of its switch");
+            add(REJECTED_CHANGE, CHANGE_GRACE, "cannot change the flows of its switch");
         }
     }
 

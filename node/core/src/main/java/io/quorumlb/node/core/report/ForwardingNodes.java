@@ -8,11 +8,13 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.revision.Configuration;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.state.RouteState;
+import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.Defect;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.InstallState;
+import io.quorumlb.node.core.report.state.NodeFault;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.PoolReport;
 import io.quorumlb.node.core.report.state.RouteGap;
@@ -21,6 +23,7 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -48,14 +51,17 @@ public final class ForwardingNodes {
     private final SortedMap<NodeId, Reporter> reporters = new TreeMap<>();
     private final List<NodeId> silent = new ArrayList<>();
 
-    private ForwardingNodes(ClusterState cluster) {
+    private final NodeRanking ranking;
+
+    private ForwardingNodes(ClusterState cluster, NodeRanking ranking) {
+        this.ranking = ranking;
         this.cluster = cluster;
         this.required = RouteState.requiredVips(cluster);
     }
 
     /** Returns the forwarding nodes as this node sees them. */
     public static ForwardingNodes of(NodeState state, MonotonicTime now) {
-        var forwarding = new ForwardingNodes(state.cluster());
+        var forwarding = new ForwardingNodes(state.cluster(), NodeRanking.of(state, now));
         for (NodeId id : state.settings().forwarders()) {
             NodeView node = ClusterViews.view(state, id, now);
             node.freshReport()
@@ -166,6 +172,20 @@ public final class ForwardingNodes {
                                         .isPresent())
                         .isPresent())
                 .toList();
+    }
+
+    /** Returns a message about the first of the nodes that forwards the listener despite a confirmed fault. */
+    Optional<String> fault(Listener listener, SortedSet<NodeId> nodes) {
+        return nodes.stream()
+                .flatMap(node -> ranking.confirmedRank(node, listener.vip()).inService().faults().entrySet().stream()
+                        .filter(fault -> fault.getKey().scope() != NodeFault.Scope.POOL
+                                || fault.getKey().id() == cluster.servingPool(listener))
+                        .map(fault -> "node %s is %s: %s"
+                                .formatted(
+                                        node,
+                                        fault.getKey().fitness().name().toLowerCase(Locale.ROOT),
+                                        fault.getValue())))
+                .findFirst();
     }
 
     private boolean stuck(PoolReport pool) {

@@ -5,6 +5,7 @@ import io.quorumlb.consensus.model.Maintenance;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.node.core.forwarding.state.RouteState;
+import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.NodeReport;
@@ -18,14 +19,17 @@ public final class NodeHealthEvaluator {
     private final NodeState state;
     private final ClusterState cluster;
 
-    private NodeHealthEvaluator(NodeState state) {
+    private final NodeRanking ranking;
+
+    private NodeHealthEvaluator(NodeState state, MonotonicTime now) {
+        this.ranking = NodeRanking.of(state, now);
         this.state = state;
         this.cluster = state.cluster();
     }
 
     /** Returns the status of every node, by ID. */
     public static List<NodeHealth> of(NodeState state, MonotonicTime now) {
-        var evaluator = new NodeHealthEvaluator(state);
+        var evaluator = new NodeHealthEvaluator(state, now);
         return ClusterViews.of(state, now).nodes().stream().map(evaluator::of).toList();
     }
 
@@ -56,7 +60,7 @@ public final class NodeHealthEvaluator {
         boolean serving = isWitness(node)
                 ? !inMaintenance(node)
                         && ClusterViews.describeMissingVote(state, report).isEmpty()
-                : cluster.nodes().isForwarding(node)
+                : ranking.confirmedRank(node).obstacle().isEmpty()
                         && !report.datapath().failed()
                         && (report.announced() || !anythingToAnnounce());
         return new NodeHealth(
@@ -93,7 +97,10 @@ public final class NodeHealthEvaluator {
         if (isWitness(node)) {
             return "it " + ClusterViews.describeMissingVote(state, report).orElseThrow();
         }
-        return report.datapath().failed() ? report.datapath().detail() : report.notAnnouncedReason();
+        if (report.datapath().failed()) {
+            return report.datapath().detail();
+        }
+        return report.announced() ? ranking.confirmedRank(node).reason() : report.notAnnouncedReason();
     }
 
     private static boolean isMismatched(PoolReport pool) {

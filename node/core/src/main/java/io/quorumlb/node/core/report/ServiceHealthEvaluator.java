@@ -178,6 +178,8 @@ public final class ServiceHealthEvaluator {
         List<NodeId> outdated = forwarding.outdated(listener);
         if (!outdated.isEmpty()) {
             reasons.add("%s may be forwarding with an outdated slot table".formatted(ForwardingNodes.names(outdated)));
+        } else {
+            forwarding.fault(listener, nodes).ifPresent(reasons::add);
         }
         notes.addAll(pool.kept);
         overflow(listener)
