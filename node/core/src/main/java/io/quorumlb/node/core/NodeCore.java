@@ -18,6 +18,7 @@ import io.quorumlb.node.core.install.TrafficCounters;
 import io.quorumlb.node.core.leader.GenerationProposer;
 import io.quorumlb.node.core.leader.ServiceGrants;
 import io.quorumlb.node.core.network.AddressClaims;
+import io.quorumlb.node.core.network.LinkFaults;
 import io.quorumlb.node.core.network.NetworkPolling;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.proposal.Proposals;
@@ -37,6 +38,7 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.core.vip.AddressConflicts;
 import io.quorumlb.node.core.webhook.StatusEvents;
 import io.quorumlb.node.core.webhook.WebhookDelivery;
+import io.quorumlb.ovs.packet.NeighbourUpdate;
 import java.time.Duration;
 import java.util.List;
 
@@ -122,6 +124,8 @@ public final class NodeCore {
                 ProbeScheduler.onProbeFinished(step, memberId, number, result);
             case NodeEvent.Deferred(var at, NodeEvent.ProbeFinished(int memberId, long number, var result)) ->
                 ProbeScheduler.onProbeFinished(step, memberId, number, result, at);
+            case NodeEvent.Deferred(var at, NodeEvent.NeighbourUpdates(var updates)) ->
+                onNeighbourUpdates(step, updates, at);
             case NodeEvent.Deferred(var _, NodeEvent waiting) -> receive(step, waiting);
             case NodeEvent.ProbeNotSent(int memberId, long number, String error) ->
                 ProbeScheduler.onProbeNotSent(step, memberId, number, error);
@@ -188,11 +192,11 @@ public final class NodeCore {
             case NodeEvent.AttachmentsChanged(var segments) ->
                 step.setSettings(step.settings().withSegments(segments));
             case NodeEvent.NetworkRead(NetworkView view) -> NetworkPolling.onNetworkRead(step, view);
-            case NodeEvent.NeighbourUpdates(var updates) -> {
-                AddressClaims.onUpdates(step, updates);
-                AddressConflicts.onUpdates(step, updates);
+            case NodeEvent.NeighbourUpdates(var updates) -> onNeighbourUpdates(step, updates, step.now);
+            case NodeEvent.NeighbourRequestsNotSent(var requests) -> {
+                AddressClaims.onRequestsNotSent(step, requests);
+                LinkFaults.onRequestsNotSent(step, requests);
             }
-            case NodeEvent.NeighbourRequestsNotSent(var requests) -> AddressClaims.onRequestsNotSent(step, requests);
             case NodeEvent.CertificatesChecked(var seen, var wall) -> {
                 CertificateState certificates =
                         CertificateState.of(step.settings().self(), seen, wall);
@@ -213,5 +217,11 @@ public final class NodeCore {
         } else if (command instanceof Command.SetService set) {
             ServiceGrants.onProposalFinished(step, set, outcome);
         }
+    }
+
+    private static void onNeighbourUpdates(StepContext step, List<NeighbourUpdate> updates, MonotonicTime receivedAt) {
+        AddressClaims.onUpdates(step, updates);
+        AddressConflicts.onUpdates(step, updates);
+        LinkFaults.onUpdates(step, updates, receivedAt);
     }
 }

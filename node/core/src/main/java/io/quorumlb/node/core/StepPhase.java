@@ -27,6 +27,7 @@ import io.quorumlb.node.core.leader.SlotFunctionChoice;
 import io.quorumlb.node.core.leader.Successions;
 import io.quorumlb.node.core.leader.TrackingEnds;
 import io.quorumlb.node.core.network.AddressRedirects;
+import io.quorumlb.node.core.network.LinkFaults;
 import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.network.NetworkPolling;
 import io.quorumlb.node.core.raft.CommittedStateCheck;
@@ -62,6 +63,7 @@ enum StepPhase {
             new Task("network polling", NetworkPolling::tick),
             Task.onForwarder("address redirects", AddressRedirects::tick),
             Task.onForwarder("neighbour resolution", NeighbourResolution::tick),
+            Task.onForwarder("link checks", LinkFaults::tick),
             new Task("probe scheduling", ProbeScheduler::tick)),
 
     /**

@@ -151,7 +151,7 @@ class AddressClaimsTest {
 
     @Test
     void unresponsiveHostKeepsItsAddressAndIsMarkedSilent() {
-        n2.hosts.clear();
+        n2.hosts.remove(BE1);
         cluster.run(Duration.ofSeconds(10));
         assertTrue(sendsTo(OLD));
         assertEquals(NeighbourView.State.SILENT, view().state());
@@ -166,7 +166,7 @@ class AddressClaimsTest {
 
     @Test
     void kernelEntryIsUsedAfterLongSilence() {
-        n2.hosts.clear();
+        n2.hosts.remove(BE1);
         cluster.run(Duration.ofSeconds(31));
         n2.neighbours("p2", macs -> macs.put(BE1, NEW));
         cluster.until(() -> sendsTo(NEW), LIMIT);
@@ -232,7 +232,7 @@ class AddressClaimsTest {
             switch (random.nextInt(4)) {
                 case 0 -> answers(new MacAddress(NEW.value() + random.nextInt(3)));
                 case 1 -> answers(OLD, NEW);
-                case 2 -> n2.hosts.clear();
+                case 2 -> n2.hosts.remove(BE1);
                 default ->
                     hears(
                             new MacAddress(NEW.value() + random.nextInt(5)),

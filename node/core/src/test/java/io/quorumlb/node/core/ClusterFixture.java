@@ -127,6 +127,15 @@ public final class ClusterFixture {
         return new NetworkView(interfaces, neighbours);
     }
 
+    /** Returns the router and the nodes, which respond to ARP unless a test removes them. */
+    static SortedMap<IpAddress, List<MacAddress>> respondingHosts() {
+        SortedMap<IpAddress, List<MacAddress>> hosts = new TreeMap<>(Map.of(ROUTER, List.of(ROUTER_MAC)));
+        for (NodeId node : NODES) {
+            network(node).interfaces().values().forEach(link -> hosts.put(link.primary(), List.of(link.mac())));
+        }
+        return hosts;
+    }
+
     private static SortedMap<IpAddress, MacAddress> knownRouter() {
         SortedMap<IpAddress, MacAddress> known = new TreeMap<>();
         known.put(ROUTER, ROUTER_MAC);

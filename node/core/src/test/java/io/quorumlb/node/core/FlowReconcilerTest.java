@@ -275,6 +275,7 @@ class FlowReconcilerTest {
         NodeDriver fresh = restarted();
         fresh.neighbours("p2", SortedMap::clear);
         fresh.neighbours("uplink", SortedMap::clear);
+        cluster.nodes().forEach(node -> node.hosts.remove(ClusterFixture.ROUTER));
         cluster.run(Duration.ofSeconds(5));
         assertEquals(0, changes(fresh), "a new controller takes them from the switch");
         assertEquals(InstallState.CONVERGED, fresh.web().state());

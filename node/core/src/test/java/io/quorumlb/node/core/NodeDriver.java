@@ -64,7 +64,7 @@ public final class NodeDriver {
     NetworkView network;
 
     /** Stations that answer questions for an address, in the order of their answers; nobody answers for others. */
-    final SortedMap<IpAddress, List<MacAddress>> hosts = new TreeMap<>();
+    final SortedMap<IpAddress, List<MacAddress>> hosts = ClusterFixture.respondingHosts();
 
     /** Takes what this node sends to its peers. */
     public BiConsumer<NodeId, GossipMessage> gossip = (_, _) -> {};

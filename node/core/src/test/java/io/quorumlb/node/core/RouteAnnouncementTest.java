@@ -84,6 +84,7 @@ class RouteAnnouncementTest {
         SimCluster cluster = SimCluster.started();
         NodeDriver n1 = cluster.node(ClusterFixture.N1);
         n1.neighbours("uplink", SortedMap::clear);
+        n1.hosts.remove(ClusterFixture.ROUTER);
         ClusterFixture.configure(cluster.log);
         cluster.log.elect(ClusterFixture.N2);
         cluster.until(() -> cluster.verified(ClusterFixture.FOUR_UP, ClusterFixture.N1), Duration.ofSeconds(5));
@@ -92,7 +93,7 @@ class RouteAnnouncementTest {
         assertEquals(
                 "the MAC address of next hop 10.10.0.1 is unresolved",
                 n1.report().notAnnouncedReason());
-        n1.network = ClusterFixture.network(ClusterFixture.N1);
+        n1.hosts.putAll(ClusterFixture.respondingHosts());
         cluster.until(() -> n1.report().announced(), Duration.ofSeconds(2));
     }
 

@@ -280,7 +280,7 @@ class ServiceReadinessTest {
         n3.hosts.remove(ClusterFixture.ROUTER);
         cluster.until(() -> !in(ClusterFixture.N3), Duration.ofSeconds(10));
         assertEquals(
-                "no router responds on uplink",
+                "router 10.10.0.1 does not respond on uplink",
                 cluster.log.state().outOfService().get(ClusterFixture.N3));
         n3.hosts.put(ClusterFixture.ROUTER, List.of(ClusterFixture.ROUTER_MAC));
         cluster.until(() -> n3.report().announced(), Duration.ofSeconds(10));

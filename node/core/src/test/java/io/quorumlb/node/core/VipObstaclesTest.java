@@ -88,6 +88,7 @@ class VipObstaclesTest {
         sim.restartControllers(N3);
         sim.answers(OwnedVipCluster.MEMBER, true);
         sim.node(N3).neighbours("uplink", Map::clear);
+        sim.node(N3).hosts.remove(ClusterFixture.ROUTER);
 
         cluster.awaitMovedFrom(OF_N3, N3, LIMIT);
 

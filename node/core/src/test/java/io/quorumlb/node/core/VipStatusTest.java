@@ -112,7 +112,7 @@ class VipStatusTest {
         assertEquals(List.of(), sim.node(N3).wanted(NodeEffect.ChangeSwitch.class));
         assertEquals(List.of(), cluster.announcers(OF_N3));
 
-        sim.node(N3).hosts.clear();
+        sim.node(N3).hosts.remove(OF_N3);
         sim.until(() -> cluster.service(N1, OF_N3).state() == ServiceHealth.State.SERVING, Duration.ofSeconds(16));
         assertEquals(List.of(N3), cluster.announcers(OF_N3));
     }

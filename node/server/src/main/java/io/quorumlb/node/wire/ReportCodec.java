@@ -22,6 +22,7 @@ import io.quorumlb.node.core.report.state.SwitchReport;
 import io.quorumlb.node.core.report.state.TableReport;
 import io.quorumlb.node.core.report.state.VipReport;
 import io.quorumlb.ovs.hash.Fingerprint;
+import io.quorumlb.proto.v1.LinkCheck;
 import io.quorumlb.proto.v1.PeerAge;
 import io.quorumlb.proto.v1.RaftRole;
 import io.quorumlb.proto.v1.SegmentAddress;
@@ -86,6 +87,10 @@ public final class ReportCodec {
         report.gateways().uplinkMac().ifPresent(mac -> message.setUplinkMac(mac.toString()));
         report.gateways().nextHops().forEach(address -> message.addNextHops(address.toString()));
         report.gateways().uplinkNetworks().forEach(network -> message.addUplinkNetworks(network.toString()));
+        report.gateways()
+                .linkChecks()
+                .forEach((target, responds) -> message.addLinkChecks(
+                        LinkCheck.newBuilder().setTarget(target).setResponds(responds)));
         message.addAllSegmentLinks(OwnershipCodec.links(report.gateways().links()));
         if (!report.gateways().vips().equals(VipReport.NONE)) {
             message.setVips(VipReportCodec.toWire(report.gateways().vips()));
@@ -168,6 +173,8 @@ public final class ReportCodec {
         SortedSet<IpAddress> uplink = new TreeSet<>();
         message.getUplinkAddressesList()
                 .forEach(address -> uplink.add(WireField.parse("report.uplink_addresses", address, IpAddress::parse)));
+        SortedMap<String, Boolean> linkChecks = new TreeMap<>();
+        message.getLinkChecksList().forEach(check -> linkChecks.put(check.getTarget(), check.getResponds()));
         return new GatewayReport(
                 addresses,
                 answering,
@@ -184,7 +191,8 @@ public final class ReportCodec {
                         .toList()),
                 message.getUplinkNetworksList().stream()
                         .map(network -> WireField.parse("report.uplink_networks", network, InterfacePrefix::parse))
-                        .toList());
+                        .toList(),
+                linkChecks);
     }
 
     private static Leadership leadership(io.quorumlb.proto.v1.NodeReport message) {

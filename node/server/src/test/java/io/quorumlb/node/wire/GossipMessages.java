@@ -295,7 +295,8 @@ public final class GossipMessages {
                 VipReport.NONE,
                 Optional.of(new MacAddress(0x0200_0000_0001L)),
                 new TreeSet<>(List.of(IpAddress.parse("10.10.0.1"))),
-                List.of(InterfacePrefix.parse("10.10.0.0/24")));
+                List.of(InterfacePrefix.parse("10.10.0.0/24")),
+                new TreeMap<>(Map.of("segment/p2", true, "uplink/IPV4", false)));
     }
 
     private static List<Hold> holds(RandomGenerator random) {

@@ -44,6 +44,7 @@ final class StateOwners {
         owners("BlindObservers").write("setBlindObservers");
         owners("WitnessCoverage").write("setWitnessGaps");
         owners("NetworkPolling").write("setNetwork");
+        owners("LinkFaults").write("setLinkChecks");
         owners("AddressRedirects").write("setRedirects");
         owners("NeighbourResolution", "AddressClaims").write("setNeighbours");
 

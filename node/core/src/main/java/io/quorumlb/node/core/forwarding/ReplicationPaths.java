@@ -6,6 +6,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.install.state.ReconcileInputs;
+import io.quorumlb.node.core.network.LinkTargets;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.connection.Replication;
@@ -81,33 +82,28 @@ public final class ReplicationPaths {
 
     /** Returns a port on which this node exchanges copies and whose link is down; empty if there is none. */
     public static Optional<String> portWithoutCarrier(StepContext step) {
-        // Nodes prefer the same segments, so they send on the link on which they receive.
         return step.settings().segments().entrySet().stream()
                 .filter(link ->
                         step.datapath().setup().isLinkDown(link.getValue().port()))
-                .filter(link -> byPreference(step.log().cluster().model()).stream()
-                        .map(Segment::name)
-                        .filter(step.settings().segments()::containsKey)
-                        .findFirst()
-                        .equals(Optional.of(link.getKey())))
+                .filter(link -> carriesCopies(step, link.getKey()))
                 .map(link -> link.getValue().port())
                 .findFirst();
     }
 
-    /**
-     * Returns the segments, those with members or owned VIPs first. A node whose link to one of them fails leaves
-     * service, whereas nothing tests the link to an unused segment.
-     */
-    private static List<Segment> byPreference(Model model) {
-        return model.segments().values().stream()
-                .sorted(Comparator.comparing(segment -> !isUsed(model, segment)))
-                .toList();
+    /** Returns true if this node sends its copies in the segment. Nodes prefer the same one, so it also receives there. */
+    public static boolean carriesCopies(StepContext step, String segment) {
+        return byPreference(step.log().cluster().model()).stream()
+                .map(Segment::name)
+                .filter(step.settings().segments()::containsKey)
+                .findFirst()
+                .equals(Optional.of(segment));
     }
 
-    private static boolean isUsed(Model model, Segment segment) {
-        return model.ownedVips().containsValue(segment)
-                || model.members().values().stream()
-                        .anyMatch(member -> member.segmentId() == segment.id() && !member.retired());
+    /** Returns the segments, those with members or owned VIPs first, because nothing tests the link to an unused one. */
+    private static List<Segment> byPreference(Model model) {
+        return model.segments().values().stream()
+                .sorted(Comparator.comparing(segment -> !LinkTargets.isUsed(model, segment)))
+                .toList();
     }
 
     private static List<Replication.Peer> paths(

@@ -6,6 +6,7 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.network.AddressRedirects;
+import io.quorumlb.node.core.network.LinkFaults;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
@@ -68,13 +69,7 @@ public final class VipObstacles {
                     .formatted(attachment.get().interfaceName(), vip));
         }
         // A route needs no such check, because its BGP session ends with the link.
-        return owned ? checkCarrier(state, attachment.get()) : Optional.empty();
-    }
-
-    private static Optional<String> checkCarrier(NodeState state, Attachment attachment) {
-        return state.datapath().setup().isLinkDown(attachment.port())
-                ? Optional.of("the link of port %s is down".formatted(attachment.port()))
-                : Optional.empty();
+        return owned ? LinkFaults.checkCarrier(state.datapath(), attachment.get()) : Optional.empty();
     }
 
     private Optional<String> checkPools(IpAddress vip) {

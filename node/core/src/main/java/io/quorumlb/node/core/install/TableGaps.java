@@ -8,6 +8,8 @@ import io.quorumlb.node.core.install.state.TableGap.Kind;
 import io.quorumlb.node.core.install.state.TableState;
 import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.network.state.LinkCheck;
+import io.quorumlb.node.core.network.state.LinkFault;
 import io.quorumlb.node.core.report.state.BgpSession;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
@@ -180,6 +182,14 @@ final class TableGaps {
         boolean cutOff = new TablePeers(step).isCutOff();
         if (cutOff && offline) {
             return Optional.of(new Cause(Kind.CERTAIN, "it lost contact with the routers and the other nodes"));
+        }
+        for (LinkCheck check : step.network().links().all()) {
+            if (check.fault().orElse(null) instanceof LinkFault.OfSegment(String segment, String _)
+                    && check.target().router().isEmpty()
+                    && ReplicationPaths.carriesCopies(step, segment)) {
+                // A certain gap would also keep it from serving its other segments.
+                return Optional.of(new Cause(Kind.POSSIBLE, "it lost segment " + segment));
+            }
         }
         if (!step.log().cluster().inService(step.settings().self())) {
             return Optional.of(new Cause(Kind.POSSIBLE, "it left service"));

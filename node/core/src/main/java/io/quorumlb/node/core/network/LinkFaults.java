@@ -1,45 +1,181 @@
 package io.quorumlb.node.core.network;
 
 import io.quorumlb.consensus.model.Model;
-import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.node.core.gossip.state.PeerRecord;
+import io.quorumlb.node.core.install.state.SwitchState;
+import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.network.state.LinkCheck;
+import io.quorumlb.node.core.network.state.LinkChecks;
 import io.quorumlb.node.core.network.state.LinkFault;
-import io.quorumlb.node.core.network.state.Neighbour;
-import io.quorumlb.node.core.network.state.NeighbourKey;
+import io.quorumlb.node.core.network.state.LinkTarget;
+import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeState;
-import java.util.ArrayList;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.packet.NeighbourRequest;
+import io.quorumlb.ovs.packet.NeighbourUpdate;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the networks that this node cannot use. */
+/**
+ * Detects the segments and routers that this node cannot reach, independently of the pools' health checks. One round
+ * runs with each heartbeat.
+ *
+ * <p>The responses to {@link NeighbourResolution} show that a link works, so this class sends ARP or ND requests only
+ * when they are missing. Silence alone does not show who is at fault. It counts against this node only while a peer
+ * reports that it gets responses, so dead peers and a loss that all nodes share cause no fault.
+ */
 public final class LinkFaults {
+    /** Longer than the usual period of the neighbour resolution. The third round after a response is the first quiet one. */
+    private static final Duration QUIET_AFTER = Duration.ofMillis(1250);
+
+    /**
+     * If all nodes lose a target at once, a peer's last response comes up to 1.5 s after this node's, and the peer
+     * reports it for 2 s. Only a later report shows that the loss is not shared.
+     */
+    private static final Duration SHARED_LOSS_SKEW = Duration.ofMillis(3500);
+
+    private static final int MISSES_MIN = 3;
+
+    /** About 3 s, which outlasts a bond's failover and the repair of tc filters. */
+    private static final int DOWN_ROUNDS_MIN = 6;
+
+    /** A lasting silence gets requests only in one of this many rounds. */
+    private static final int RETRY_ROUNDS = 4;
+
     private LinkFaults() {}
 
     /** Returns the confirmed faults: those of segments, then those of the uplink. */
     public static List<LinkFault> of(NodeState state) {
-        List<LinkFault> faults = new ArrayList<>();
-        Model model = state.cluster().model();
-        for (Segment segment : model.segments().values()) {
-            Attachment link = state.settings().segments().get(segment.name());
-            if (link != null) {
-                checkCarrier(state, link)
-                        .or(() -> SharedLinkCheck.disconnected(state.network().view(), link))
-                        .filter(_ -> model.ownedVips().containsValue(segment))
-                        .ifPresent(reason -> faults.add(new LinkFault.OfSegment(segment.name(), reason)));
-            }
-        }
-        String uplink = state.settings().uplink().interfaceName();
-        state.settings().nextHops().forEach((family, address) -> {
-            Neighbour router = state.neighbours().byKey().get(new NeighbourKey(uplink, address));
-            if (router != null && router.fellSilent()) {
-                faults.add(new LinkFault.OfUplink(family, "no router responds on " + uplink));
-            }
-        });
-        return faults;
+        return state.network().links().all().stream()
+                .flatMap(check -> check.fault().stream())
+                .distinct()
+                .toList();
     }
 
-    private static Optional<String> checkCarrier(NodeState state, Attachment link) {
-        return state.datapath().setup().isLinkDown(link.port())
+    /** Records the responses. A host's own requests do not show that it receives this node's frames. */
+    public static void onUpdates(StepContext step, List<NeighbourUpdate> updates, MonotonicTime receivedAt) {
+        step.setLinkChecks(step.network().links().map(check -> {
+            for (NeighbourUpdate update : updates) {
+                if (update.origin() == NeighbourUpdate.Origin.NETWORK
+                        && update.interfaceName().equals(check.target().link().interfaceName())
+                        && LinkTargets.includes(step, check.target(), update.address())) {
+                    return check.afterResponse(update.address(), receivedAt);
+                }
+            }
+            return check;
+        }));
+    }
+
+    /** Discards the misses on the requests' interfaces. A local error, such as a lack of sockets, does not stop the switch. */
+    public static void onRequestsNotSent(StepContext step, List<NeighbourRequest> requests) {
+        List<String> interfaces =
+                requests.stream().map(NeighbourRequest::interfaceName).toList();
+        step.setLinkChecks(step.network()
+                .links()
+                .map(check ->
+                        interfaces.contains(check.target().link().interfaceName()) ? check.withMisses(0) : check));
+    }
+
+    public static void tick(StepContext step) {
+        if (!step.now.reached(step.gossip().nextHeartbeat())) {
+            return;
+        }
+        List<LinkFault> before = of(step.state());
+        step.setLinkChecks(currentChecks(step).map(check -> updateFault(step, checkResponses(step, check))));
+        List<LinkFault> after = of(step.state());
+        if (!after.equals(before)) {
+            newReasons(before, after)
+                    .forEach(reason -> step.logEvent(
+                            Severity.WARNING, "link-fault", "a network is unreachable reason=\"%s\"", reason));
+            newReasons(after, before)
+                    .forEach(reason -> step.logEvent(
+                            Severity.INFO, "link-fault-ended", "a link fault has ended reason=\"%s\"", reason));
+            step.markDirty();
+        }
+    }
+
+    private static List<String> newReasons(List<LinkFault> known, List<LinkFault> faults) {
+        return faults.stream()
+                .filter(fault -> !known.contains(fault))
+                .map(LinkFault::reason)
+                .distinct()
+                .toList();
+    }
+
+    private static LinkChecks currentChecks(StepContext step) {
+        LinkChecks known = step.network().links();
+        Model model = step.log().cluster().model();
+        var inputs = DecisionInputs.of(model, step.settings());
+        if (inputs.isSameAs(known.inputs())) {
+            return known;
+        }
+        return new LinkChecks(
+                inputs,
+                LinkTargets.of(step.settings(), model).stream()
+                        .map(target -> known.all().stream()
+                                .filter(check -> check.target().equals(target))
+                                .findFirst()
+                                .orElseGet(() -> LinkCheck.start(target, step.now)))
+                        .toList());
+    }
+
+    /** A confirmed loss outlasts the peer that confirmed it, so that the peer's failure does not make this node look fit. */
+    private static LinkCheck checkResponses(StepContext step, LinkCheck check) {
+        Duration silence = step.now.since(check.respondedAt());
+        if (silence.compareTo(QUIET_AFTER) < 0) {
+            return check;
+        }
+        // A dedicated link is also silent while the switch is down, which the node reports by itself.
+        Optional<Duration> evidence = evidenceAge(step, check)
+                .filter(_ -> !check.lost() && step.datapath().snapshot().isPresent());
+        boolean confirmed = check.misses() >= MISSES_MIN
+                && evidence.filter(age -> silence.minus(age).compareTo(SHARED_LOSS_SKEW) >= 0)
+                        .isPresent();
+        boolean due = evidence.isPresent() || check.quietRounds() == 0 || check.quietRounds() % RETRY_ROUNDS == 1;
+        List<NeighbourRequest> requests = due ? LinkTargets.requests(step, check) : List.of();
+        if (!requests.isEmpty()) {
+            step.emit(new NodeEffect.ResolveNeighbours(requests));
+        }
+        return check.with()
+                .quietRounds(check.quietRounds() + 1)
+                .misses(evidence.isPresent() && !requests.isEmpty() ? check.misses() + 1 : 0)
+                .lost(check.lost() || confirmed)
+                .build();
+    }
+
+    /** Returns the age of the newest evidence that the target should respond; empty if there is none. */
+    private static Optional<Duration> evidenceAge(StepContext step, LinkCheck check) {
+        LinkTarget target = check.target();
+        Collection<PeerRecord> peers = step.gossip().peers().values();
+        if (peers.stream().allMatch(peer -> LinkTargets.reaches(peer, target).isEmpty())) {
+            // No peer checks it, as with release 1.1. A router that has responded before should still do so.
+            return target.router().flatMap(_ -> check.responder()).map(_ -> Duration.ZERO);
+        }
+        return peers.stream()
+                .filter(peer -> LinkTargets.isRecent(step, peer)
+                        && LinkTargets.reaches(peer, target).orElse(false))
+                .flatMap(peer -> peer.age(step.now).stream())
+                .min(Duration::compareTo);
+    }
+
+    private static LinkCheck updateFault(StepContext step, LinkCheck check) {
+        LinkTarget target = check.target();
+        Optional<String> down = checkCarrier(step.datapath(), target.link())
+                .or(() -> SharedLinkCheck.disconnected(step.network().view(), target.link()));
+        long rounds = down.isPresent() ? check.downRounds() + 1 : 0;
+        Optional<String> reason = down.filter(_ -> rounds >= DOWN_ROUNDS_MIN)
+                .or(() -> check.lost() ? Optional.of(target.describeSilence()) : Optional.empty());
+        return check.with().downRounds(rounds).fault(reason.map(target::fault)).build();
+    }
+
+    /** Returns a message if the link has no carrier now. */
+    public static Optional<String> checkCarrier(SwitchState datapath, Attachment link) {
+        return datapath.setup().isLinkDown(link.port())
                 ? Optional.of("the link of port %s is down".formatted(link.port()))
                 : Optional.empty();
     }

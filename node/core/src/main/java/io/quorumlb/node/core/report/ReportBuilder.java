@@ -89,7 +89,8 @@ public final class ReportBuilder {
                         state.settings().hasWitness()
                                 ? state.settings().nextHops().values()
                                 : List.<IpAddress>of()),
-                state.settings().hasWitness() ? uplinkNetworks(state) : List.of());
+                state.settings().hasWitness() ? uplinkNetworks(state) : List.of(),
+                state.network().links().report());
     }
 
     private static List<InterfacePrefix> uplinkNetworks(NodeState state) {

@@ -45,6 +45,7 @@ import io.quorumlb.node.core.memo.CheckTimer;
 import io.quorumlb.node.core.memo.Deadlines;
 import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.network.state.KnownNeighbours;
+import io.quorumlb.node.core.network.state.LinkChecks;
 import io.quorumlb.node.core.network.state.NetworkState;
 import io.quorumlb.node.core.network.state.RedirectState;
 import io.quorumlb.node.core.proposal.state.ProposalState;
@@ -305,6 +306,10 @@ public final class StepContext {
     }
 
     public void setRedirects(RedirectState next) {
+        network = network.with(next);
+    }
+
+    public void setLinkChecks(LinkChecks next) {
         network = network.with(next);
     }
 

@@ -89,11 +89,6 @@ public record Neighbour(
      */
     public record Claim(MacAddress mac, MonotonicTime receivedAt) {}
 
-    /** Returns true if a host that responded before has stopped responding. */
-    public boolean fellSilent() {
-        return confirmed.isPresent() && polling.unanswered() >= SILENT_AFTER;
-    }
-
     /** Returns true if the address needs resolution and its host does not respond. */
     public boolean isAbsent() {
         return configured.isEmpty() && polling.unanswered() >= SILENT_AFTER;

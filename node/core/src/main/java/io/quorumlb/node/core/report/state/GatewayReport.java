@@ -27,6 +27,7 @@ import java.util.TreeSet;
  * @param uplinkMac its MAC address on the uplink; empty if its version does not report it
  * @param nextHops its next hops; reported only for the witnesses
  * @param uplinkNetworks the networks that are directly connected to its uplink; reported only for the witnesses
+ * @param linkChecks whether each of its segments and routers responds to ARP or ND, by target name
  */
 @RecordBuilder
 public record GatewayReport(
@@ -39,7 +40,8 @@ public record GatewayReport(
         VipReport vips,
         Optional<MacAddress> uplinkMac,
         SortedSet<IpAddress> nextHops,
-        List<InterfacePrefix> uplinkNetworks)
+        List<InterfacePrefix> uplinkNetworks,
+        SortedMap<String, Boolean> linkChecks)
         implements GatewayReportBuilder.With {
     /** The empty report. */
     public static final GatewayReport NONE =
@@ -54,6 +56,7 @@ public record GatewayReport(
         links = Collections.unmodifiableSortedMap(new TreeMap<>(links));
         nextHops = Collections.unmodifiableSortedSet(new TreeSet<>(nextHops));
         uplinkNetworks = List.copyOf(uplinkNetworks);
+        linkChecks = Collections.unmodifiableSortedMap(new TreeMap<>(linkChecks));
     }
 
     /** Creates the report of a version that reports neither links nor owned VIPs. */
@@ -72,7 +75,8 @@ public record GatewayReport(
                 VipReport.NONE,
                 Optional.empty(),
                 new TreeSet<>(),
-                List.of());
+                List.of(),
+                new TreeMap<>());
     }
 
     /** Returns true if the address is in one of the uplink's networks. */
