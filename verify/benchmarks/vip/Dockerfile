@@ -1,6 +1,6 @@
-# The peer of bench-vip: keepalived with its default timers, and HAProxy in TCP mode.
+# The peer of bench-vip: keepalived, and HAProxy in TCP mode.
 FROM quorumlb/base
-RUN apt-get update && apt-get install -y --no-install-recommends keepalived haproxy && apt-get clean && rm -rf /var/lib/apt/lists/*
+RUN apt-get update && apt-get install -y --no-install-recommends keepalived haproxy iputils-ping && apt-get clean && rm -rf /var/lib/apt/lists/*
 COPY haproxy.cfg keepalived.conf leastconn.cfg /opt/lab/
 # cluster-compose/down removes containers with this label.
 LABEL quorumlb.benchmark=vip

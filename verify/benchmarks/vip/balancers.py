@@ -8,6 +8,8 @@ from collections.abc import Callable, Iterator
 from typing import Any, Protocol
 
 READY_SECONDS = 90
+# If a measurement began this long ago, keepalived has recovered from its fault while another balancer was measured.
+RESTED_SECONDS = 30
 
 
 def run(*command: str) -> str:
@@ -44,6 +46,7 @@ def unplugged(link: str) -> Iterator[None]:
 class Balancer(Protocol):
     name: str
     target: str
+    hosts: tuple[str, ...]
 
     def prepare(self, on_leader: bool) -> str:
         """Waits until all three hosts are ready, and returns the VIP's owner."""
@@ -51,8 +54,13 @@ class Balancer(Protocol):
     def move(self, owner: str) -> None:
         """Moves the VIP away from a healthy owner, as an operator would."""
 
+    def owns(self, host: str) -> bool:
+        """Returns true if the host has the VIP."""
+
 
 class Quorumlb:
+    hosts: tuple[str, ...] = ("n1", "n2", "n3")
+
     def __init__(self, mode: str, vip: str, port: int) -> None:
         self.name = "quorumlb, " + mode
         self.vip = vip
@@ -67,6 +75,10 @@ class Quorumlb:
 
     def move(self, owner: str) -> None:
         on("n1", "lbctl", "vip", "move", self.vip, self.other(owner))
+
+    def owns(self, host: str) -> bool:
+        vips = json.loads(on(host, "lbctl", "-o", "json", "vip", "list"))["vips"]
+        return any(vip["address"] == self.vip and vip["owner"] == host for vip in vips)
 
     @staticmethod
     def other(node: str) -> str:
@@ -92,10 +104,15 @@ def query(*arguments: str) -> Any:
 
 
 class Keepalived:
-    name = "keepalived with HAProxy"
-    vip = "172.30.0.60"
-    target = vip + ":80"
-    hosts = ("k1", "k2", "k3")
+    def __init__(self, name: str = "keepalived with HAProxy", variant: str = "plain", group: int = 0) -> None:
+        """The variants are those of keepalived.conf. Different groups can run at the same time."""
+        self.name = name
+        self.variant = variant
+        self.group = group
+        self.vip = f"172.30.0.6{group}"
+        self.target = self.vip + ":80"
+        self.hosts = tuple(f"k{3 * group + number}" for number in (1, 2, 3))
+        self.prepared = 0.0
 
     def start(self) -> None:
         self.stop()
@@ -103,20 +120,27 @@ class Keepalived:
             run("docker", "run", "--detach", "--init", "--name", "quorumlb-" + host, "--network", "quorumlb_control",
                 "--ip", "172.30.0.4" + host[1], "--cap-add", "NET_ADMIN", "--cap-add", "NET_RAW", "quorumlb/keepalived")
             on(host, "ip", "route", "replace", "default", "via", "172.30.0.1")
+            on(host, "sed", "-i", f"1i $GROUP={self.group}", "/opt/lab/keepalived.conf")
 
     def stop(self) -> None:
         subprocess.run(["docker", "rm", "--force", *("quorumlb-" + host for host in self.hosts)], capture_output=True)
 
     def prepare(self, on_leader: bool) -> str:
-        for host in self.hosts:
-            on(host, "bash", "-c", "[[ -e /run/keepalived.pid ]] || keepalived -f /opt/lab/keepalived.conf")
-        wait_until(f"one host has {self.vip}", lambda: len(self.owners()) == 1)
-        time.sleep(5)  # a new owner repeats its gratuitous ARP after five seconds
+        stopped = [host for host in self.hosts if not on(host, "find", "/run", "-name", "keepalived.pid")]
+        for host in stopped:
+            on(host, "keepalived", "--use-file", "/opt/lab/keepalived.conf", "--config-id", self.variant)
+        if stopped or time.monotonic() - self.prepared < RESTED_SECONDS or len(self.owners()) != 1:
+            wait_until(f"one host has {self.vip}", lambda: len(self.owners()) == 1)
+            time.sleep(5)  # a new owner repeats its gratuitous ARP after five seconds
+        self.prepared = time.monotonic()
         return self.owners()[0]
 
     def move(self, owner: str) -> None:
         # A stopping keepalived advertises priority 0, so that a backup takes over without waiting. HAProxy keeps running.
         on(owner, "bash", "-c", 'kill "$(< /run/keepalived.pid)"')
 
+    def owns(self, host: str) -> bool:
+        return bool(on(host, "ip", "-o", "address", "show", "to", self.vip))
+
     def owners(self) -> list[str]:
-        return [host for host in self.hosts if on(host, "ip", "-o", "address", "show", "to", self.vip)]
+        return [host for host in self.hosts if self.owns(host)]
