@@ -146,6 +146,57 @@ class TableCompletenessTest {
     }
 
     @Test
+    void lastForwarderWaitsForTheTableOfANodeThatIsOutOfService() {
+        takeOutOfService(N1, N2);
+
+        assertLastForwarderWaitsFor(N1, N2);
+    }
+
+    @Test
+    void tableThatWasRefilledOutOfServiceIsUsable() {
+        takeOutOfService(N1, N2);
+        restartSwitch(sim.node(N1));
+        sim.node(N2).muted.add(NodeEffect.PullTable.class);
+        restartSwitch(sim.node(N2));
+        sim.run(Duration.ofSeconds(2));
+
+        assertLastForwarderWaitsFor(N1);
+    }
+
+    @Test
+    void nodeOutOfServiceRefillsItsTableWhenItsLinkReturns() {
+        takeOutOfService(N3);
+        linkState("x-p2", "down");
+        sim.run(SECOND);
+        assertEquals(FILLING, status(N3));
+
+        linkState("x-p2", "up");
+
+        sim.until(() -> status(N3) == UNCONFIRMED, LIMIT);
+    }
+
+    /** A planned stop leaves service, and the test never ends the process. */
+    private void takeOutOfService(NodeId... nodes) {
+        for (NodeId node : nodes) {
+            sim.node(node).deliver(new NodeEvent.StopRequested());
+            sim.until(() -> !sim.log.state().inService(node), LIMIT);
+            sim.run(Duration.ofSeconds(3));
+        }
+    }
+
+    private void assertLastForwarderWaitsFor(NodeId... usable) {
+        sim.forget();
+        n3().muted.add(NodeEffect.PullTable.class);
+        restartSwitch(n3());
+        sim.until(() -> !pulls(N3).isEmpty(), LIMIT);
+        assertTrue(dropsUnknown(N3));
+        assertTrue(List.of(usable).contains(pulls(N3).getLast().peer()));
+
+        n3().deliver(new NodeEvent.TableTransferred(pulls(N3).getLast().number(), 10, false));
+        sim.until(() -> exports(N3) && !dropsUnknown(N3), SECOND);
+    }
+
+    @Test
     void lastForwarderWaitsOnlyTenSeconds() {
         restartSwitchOfLastForwarder();
 
@@ -311,7 +362,6 @@ class TableCompletenessTest {
         sim.restartControllers(N3);
         var neighbours = n3().network.neighbours();
         neighbours.keySet().forEach(link -> n3().neighbours(link, Map::clear));
-        n3().muted.add(NodeEffect.ResolveNeighbours.class);
         sim.run(Duration.ofSeconds(3));
         assertFalse(has(n3().ovs.flows.values(), Cookie.Kind.MARKER));
         assertEquals(List.of(), pulls(N3));
@@ -336,7 +386,6 @@ class TableCompletenessTest {
         sim.restartControllers(N3);
         var neighbours = n3().network.neighbours();
         neighbours.keySet().forEach(link -> n3().neighbours(link, Map::clear));
-        n3().muted.add(NodeEffect.ResolveNeighbours.class);
         sim.until(() -> !pulls(N3).isEmpty() && status(N3) == COMPLETE, LIMIT);
         assertFalse(has(n3().ovs.flows.values(), Cookie.Kind.MARKER));
 

@@ -203,9 +203,10 @@ final class TableGaps {
         Optional<TableGap> gap = step.datapath().table().gap();
         if (cause.isPresent()) {
             Kind kind = cause.get().kind();
-            if (gap.filter(known -> known.ongoing() && known.kind().compareTo(kind) >= 0)
+            if (gap.filter(known -> known.lasting().equals(Optional.of(kind))
+                            && known.kind().compareTo(kind) >= 0)
                     .isEmpty()) {
-                update(step, open(step, kind, cause.get().reason()).withOngoing(true));
+                update(step, open(step, kind, cause.get().reason()).withLasting(Optional.of(kind)));
             }
         } else if (gap.isPresent()) {
             TableGap known =

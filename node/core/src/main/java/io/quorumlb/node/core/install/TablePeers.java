@@ -78,8 +78,7 @@ final class TablePeers {
                 || reports.entrySet().stream()
                         .anyMatch(peer -> step.log().cluster().nodes().isForwarding(peer.getKey())
                                 && peer.getValue().announced()
-                                && (status(peer.getValue()) == TableStatus.COMPLETE
-                                        || status(peer.getValue()) == TableStatus.UNCONFIRMED));
+                                && isUsable(peer.getKey()));
     }
 
     /**
@@ -146,6 +145,12 @@ final class TablePeers {
     boolean isComplete(NodeId peer) {
         NodeReport report = reports.get(peer);
         return report != null && status(report) == TableStatus.COMPLETE;
+    }
+
+    /** Returns true if the peer's table is not known to lack entries. A node that is out of service still gets copies. */
+    boolean isUsable(NodeId peer) {
+        NodeReport report = reports.get(peer);
+        return isComplete(peer) || (report != null && status(report) == TableStatus.UNCONFIRMED);
     }
 
     private static TableStatus status(NodeReport report) {

@@ -44,8 +44,8 @@ public final class TableTransfers {
     private TableTransfers() {}
 
     /**
-     * Returns true if the first transfer can still close the gap soon, for example from a node in maintenance. A short
-     * wait only delays the connections that forwarding without their entries would reset.
+     * Returns true if the first transfer can still supply the entries soon, from a node in maintenance or out of service.
+     * A short wait only delays the connections that forwarding without their entries would reset.
      */
     static boolean isWorthAnOutage(StepContext step, TableGap gap, TablePeers peers) {
         boolean first = gap.failureCount() == 0 && gap.merged().isEmpty();
@@ -56,7 +56,7 @@ public final class TableTransfers {
                 && !gap.ongoing()
                 && step.log().caughtUp()
                 && !peers.areAheadOfStalledLog()
-                && peers.sources().stream().anyMatch(peers::isComplete);
+                && peers.sources().stream().anyMatch(peers::isUsable);
     }
 
     public static void onTransferred(StepContext step, NodeEvent.TableTransferred result) {
@@ -72,7 +72,9 @@ public final class TableTransfers {
             if (result.complete() && !gap.ongoing()) {
                 close(step);
             } else {
-                TableGaps.update(step, gap.afterMerge(peer, step.now));
+                // After a complete table, only the cause that still lasts can make this one miss entries.
+                Kind kind = gap.lasting().filter(_ -> result.complete()).orElse(gap.kind());
+                TableGaps.update(step, gap.afterMerge(peer, step.now).withKind(kind));
             }
         });
     }
@@ -155,7 +157,7 @@ public final class TableTransfers {
         }
     }
 
-    /** Prefers the peers that failed least, and among those a complete one. Nodes that start together spread evenly. */
+    /** Prefers the peers that failed least, and among those the best table. Nodes that start together spread evenly. */
     private static Optional<NodeId> nextSource(StepContext step, TableGap gap, TablePeers peers) {
         List<NodeId> candidates = new ArrayList<>(peers.sources());
         candidates.removeAll(gap.merged());
@@ -173,7 +175,8 @@ public final class TableTransfers {
                         step.settings().self().value(), step.datapath().table().revision(), candidates.size()));
         return candidates.stream()
                 .min(Comparator.comparingInt((NodeId peer) -> gap.failures().getOrDefault(peer, 0))
-                        .thenComparing(peer -> !peers.isComplete(peer)));
+                        .thenComparing(peer -> !peers.isComplete(peer))
+                        .thenComparing(peer -> !peers.isUsable(peer)));
     }
 
     private static void start(StepContext step, TableGap gap, Replication replication, NodeId peer, TablePeers peers) {

@@ -14,7 +14,7 @@ import java.util.TreeSet;
  * A period in which the switch missed copies of connections, and the progress of its repair.
  *
  * @param reason the cause, as a clause
- * @param ongoing true while the cause lasts, so that no transfer can close the gap
+ * @param lasting the kind of the cause that still lasts, which may be milder than an earlier one; empty if none does
  * @param since the time at which the cause began or ended, or at which the Raft log was last stalled
  * @param merged the peers whose tables were written since then
  * @param failures the number of failed transfers since then, by peer
@@ -25,7 +25,7 @@ import java.util.TreeSet;
 public record TableGap(
         Kind kind,
         String reason,
-        boolean ongoing,
+        Optional<Kind> lasting,
         MonotonicTime since,
         SortedSet<NodeId> merged,
         SortedMap<NodeId, Integer> failures,
@@ -49,7 +49,13 @@ public record TableGap(
 
     /** Returns a gap whose cause has just ended. */
     public static TableGap of(Kind kind, String reason, MonotonicTime now) {
-        return new TableGap(kind, reason, false, now, new TreeSet<>(), new TreeMap<>(), Optional.empty(), now);
+        return new TableGap(
+                kind, reason, Optional.empty(), now, new TreeSet<>(), new TreeMap<>(), Optional.empty(), now);
+    }
+
+    /** Returns true while a cause lasts, so that no transfer can close the gap. */
+    public boolean ongoing() {
+        return lasting.isPresent();
     }
 
     /** Returns the number of failed transfers from all peers. */
