@@ -140,6 +140,12 @@ class GatewayFailoverTest {
     /** A kernel that sends the looks to an old MAC address makes a dead node of a dead controller. */
     @Test
     void macAddressOfASilentNodeIsResolvedAgain() {
+        // Without responding members, the link checks would resolve the peers too.
+        for (int member : List.of(1, 2)) {
+            cluster.node(N1).hosts.put(ClusterFixture.key(member).address(), List.of(ClusterFixture.mac(member)));
+        }
+        cluster.run(Duration.ofSeconds(2));
+        cluster.forget();
         cluster.node(N3).frozen = true;
         cluster.run(Duration.ofSeconds(3));
         assertEquals(

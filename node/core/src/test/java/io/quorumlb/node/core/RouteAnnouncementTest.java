@@ -84,7 +84,7 @@ class RouteAnnouncementTest {
         SimCluster cluster = SimCluster.started();
         NodeDriver n1 = cluster.node(ClusterFixture.N1);
         n1.neighbours("uplink", SortedMap::clear);
-        n1.hosts.remove(ClusterFixture.ROUTER);
+        cluster.nodes().forEach(node -> node.hosts.remove(ClusterFixture.ROUTER));
         ClusterFixture.configure(cluster.log);
         cluster.log.elect(ClusterFixture.N2);
         cluster.until(() -> cluster.verified(ClusterFixture.FOUR_UP, ClusterFixture.N1), Duration.ofSeconds(5));

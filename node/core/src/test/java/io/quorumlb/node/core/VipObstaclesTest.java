@@ -105,13 +105,10 @@ class VipObstaclesTest {
     }
 
     @Test
-    void linkWithoutOwnedVipsIsLeftToTheHealthChecks() {
+    void vipFailsOverWhenTheLinkToItsMembersIsDown() {
         setLink(N3, "x-p2", "down");
 
-        sim.run(Duration.ofSeconds(5));
-
-        assertEquals(N3, cluster.owner(OF_N3).node());
-        assertTrue(sim.log.state().inService(N3));
+        cluster.awaitMovedFrom(OF_N3, N3, Duration.ofSeconds(4));
     }
 
     @Test
