@@ -107,6 +107,11 @@ public enum Feature {
 
     /** A voter reports the ports of other voters that it cannot reach. */
     PORT_CHECKS(5),
+    /** A leaving node reports that it has drained, and a replacement ends the maintenance that it has started. */
+    CONFIRMED_DEPARTURES(5),
+    /** A member of a direct pool may become a node. */
+    DIRECT_MEMBERS_JOIN(5),
+
     /** An owned VIP may have preferred nodes. */
     PREFERRED_NODES(5);
 

@@ -2,7 +2,6 @@ package io.quorumlb.lbctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.TextFormat;
 import io.grpc.Status;
@@ -23,6 +22,9 @@ class NodeMaintenanceTest {
     private static final String IN = "answered_by: 'n1' node: 'n2' reachable: true maintenance { node: 'n2' } ";
     private static final String GIVEN_AWAY = IN
             + "leader: 'n3' gateways { segment: 'p2' addresses: '10.20.0.252' home: 'n2' owner: 'n1' answered: true } ";
+
+    private static final String ROUTES =
+            IN + "departure_phase: DEPARTURE_PHASE_ROUTES departure_detail: 'its routes are still announced'";
 
     private final FakeNode node = new FakeNode();
 
@@ -45,20 +47,12 @@ class NodeMaintenanceTest {
     @ParameterizedTest
     @ValueSource(strings = {"on n2", "n2 on", "ON n2", "on n2 --wait"})
     void actionAndNodeMayComeInAnyOrder(String words) throws TextFormat.ParseException {
-        progress(
-                IN + "announced: true leader: 'n2' packets: 7 packets_age_millis: 9000",
-                GIVEN_AWAY + "packets: 7 packets_age_millis: 9000",
-                GIVEN_AWAY + "packets: 7");
+        progress(ROUTES, ROUTES, IN + "departure_phase: DEPARTURE_PHASE_DONE");
         CommandResult ran = run("node maintenance " + words + " --reason disk").endsWith(ExitCode.SUCCESS);
         assertEquals("""
             n2 can be restarted; it stays in maintenance until 'lbctl node maintenance off n2'
             """, ran.out());
-        assertEquals("""
-            lbctl: routes withdrawn
-            lbctl: gateways moved to n1
-            lbctl: n3 is the leader
-            lbctl: no traffic for 5 s
-            """, ran.err());
+        assertEquals("lbctl: waiting: its routes are still announced\n", ran.err());
         assertEquals(
                 SetNodeMaintenanceRequest.newBuilder()
                         .setNode("n2")
@@ -69,31 +63,17 @@ class NodeMaintenanceTest {
     }
 
     @Test
-    void maintenanceWaitsForTheNewVipOwner() throws TextFormat.ParseException {
-        String vip = GIVEN_AWAY + "vips { address: '10.20.0.50' owner: '%s' state: VIP_STATE_%s } packets: 7 ";
-        progress(
-                vip.formatted("n2", "ANSWERED") + "packets_age_millis: 9000",
-                vip.formatted("n3", "UNANSWERED"),
-                vip.formatted("n3", "ANSWERED"));
-
-        CommandResult ran = run("node maintenance on n2").endsWith(ExitCode.SUCCESS);
-
-        assertTrue(ran.err().contains("lbctl: VIPs moved to n3\n"), ran.err());
-        assertEquals("n2 can be restarted; it stays in maintenance until 'lbctl node maintenance off n2'\n", ran.out());
+    void brokenNodeLeavesWithAWarning() throws TextFormat.ParseException {
+        progress(IN + "departure_phase: DEPARTURE_PHASE_UNCONFIRMED departure_detail: 'it is unreachable'");
+        run("node maintenance on n2")
+                .endsWith(ExitCode.SUCCESS)
+                .prints("warning: its remaining traffic is unknown: it is unreachable");
     }
 
     @Test
-    void nodeWithoutRoutesReportsNoWithdrawal() throws TextFormat.ParseException {
-        progress(
-                IN + "without_bgp: true announced: true leader: 'n2' packets: 7 packets_age_millis: 9000",
-                GIVEN_AWAY + "without_bgp: true packets: 7 packets_age_millis: 9000",
-                GIVEN_AWAY + "without_bgp: true packets: 7");
-        CommandResult ran = run("node maintenance on n2").endsWith(ExitCode.SUCCESS);
-        assertEquals("""
-            lbctl: gateways moved to n1
-            lbctl: n3 is the leader
-            lbctl: no traffic for 5 s
-            """, ran.err());
+    void nodeOfAnOlderReleaseHasLeftOnceItIsIdle() throws TextFormat.ParseException {
+        progress(GIVEN_AWAY + "packets: 7 packets_age_millis: 9000", GIVEN_AWAY + "packets: 7");
+        run("node maintenance on n2").endsWith(ExitCode.SUCCESS).prints("waiting: ");
     }
 
     @Test
@@ -106,28 +86,26 @@ class NodeMaintenanceTest {
 
     @Test
     void timeoutListsThePendingSteps() throws TextFormat.ParseException {
-        progress(IN + "announced: true leader: 'n2' packets: 7");
+        progress(ROUTES);
         CommandResult ran = run("node maintenance on n2 --timeout 600ms").endsWith(ExitCode.FAILURE);
         assertEquals("""
-            do not restart n2 yet: its routes are still announced; it is still the leader. It stays in maintenance; repeat the command to keep waiting
+            do not restart n2 yet: its routes are still announced. It stays in maintenance; repeat the command to keep waiting
             """, ran.out());
     }
 
-    @Test
-    void nodeMustNotRestartWhileAnotherConnectionTableIsIncomplete() throws TextFormat.ParseException {
-        String gap = GIVEN_AWAY + "incomplete_tables: 'n3 is filling its connection table' packets: 7";
-        progress(gap + " packets_age_millis: 9000", gap);
-        CommandResult ran = run("node maintenance on n2 --timeout 3s").endsWith(ExitCode.FAILURE);
-        assertTrue(ran.out().startsWith("do not restart n2 yet: n3 is filling its connection table."), ran.out());
-    }
-
-    @Test
-    void missingCountersAreNotReportedAsTraffic() throws TextFormat.ParseException {
-        progress(GIVEN_AWAY);
-        CommandResult ran = run("node maintenance on n2 --timeout 3s").endsWith(ExitCode.FAILURE);
-        assertEquals("""
-            do not restart n2 yet: node n1 receives no traffic counters from it; query another node with --endpoints. It stays in maintenance; repeat the command to keep waiting
-            """, ran.out());
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "leader: 'n3'",
+                "packets: 7 leader: 'n2'",
+                "packets: 7 leader: 'n3' announced: true",
+                "packets: 7 leader: 'n3' incomplete_tables: 'n3 is filling'"
+            })
+    void nodeOfAnOlderReleaseMustNotRestartEarly(String fields) throws TextFormat.ParseException {
+        progress(IN + fields + " packets_age_millis: 9000", IN + fields);
+        run("node maintenance on n2 --timeout 1500ms")
+                .endsWith(ExitCode.FAILURE)
+                .prints("do not restart n2 yet");
     }
 
     @Test

@@ -12,7 +12,15 @@ import java.util.List;
  * @param by the requester; empty if unknown
  */
 public record Maintenance(String reason, long sinceMillis, String by) {
+    /** The reason with which a removal or replacement starts. The state machine recognises this exact text. */
+    public static final String REMOVAL = "being removed or replaced";
+
     private static final long MILLIS_PER_SECOND = 1000;
+
+    /** Returns true if a removal or replacement has started this maintenance. */
+    public boolean precedesRemoval() {
+        return reason.equals(REMOVAL);
+    }
 
     /** Returns a description such as {@code maintenance (new disk, since 2026-12-24T04:12:00Z, by admin)}. */
     public String describe() {

@@ -45,8 +45,9 @@ public record NatStatus(
      * @param missing the number of this node's connections that it lacks
      * @param behind whether it awaits a listing of all connections
      * @param failure the reason why it does not store copies, if there is one
+     * @param pending whether it has yet to confirm any connection, however young
      */
-    public record Peer(long missing, boolean behind, Optional<String> failure) {}
+    public record Peer(long missing, boolean behind, Optional<String> failure, boolean pending) {}
 
     /**
      * The counters since the controller's start.

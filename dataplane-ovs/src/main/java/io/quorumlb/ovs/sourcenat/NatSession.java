@@ -305,7 +305,7 @@ final class NatSession implements AutoCloseable {
     NatStatus status() {
         SortedMap<String, NatStatus.Peer> states = new TreeMap<>();
         long uncopied = announcer.backlog() + backlog.unqueued();
-        peers.forEach((name, peer) -> states.put(name, peer.status(uncopied)));
+        peers.forEach((name, peer) -> states.put(name, peer.status(uncopied, announcer.waiting() > 0)));
         long unprotected = states.entrySet().stream()
                 .filter(peer -> context.scope().rules().peers().get(peer.getKey()) != SourceNatRules.Peer.FAILED)
                 .mapToLong(peer -> peer.getValue().missing())

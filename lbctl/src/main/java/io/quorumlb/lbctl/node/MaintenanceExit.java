@@ -2,7 +2,9 @@ package io.quorumlb.lbctl.node;
 
 import io.quorumlb.proto.v1.GetNodeMaintenanceResponse;
 import io.quorumlb.proto.v1.NodeGateway;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Tracks a node leaving maintenance: slot tables, routes, gateways. */
 final class MaintenanceExit extends MaintenanceProgress {
@@ -37,6 +39,16 @@ final class MaintenanceExit extends MaintenanceProgress {
         boolean restored = preferredGateways(response).stream().allMatch(MaintenanceExit::isWithPreferredOwner);
         reportOnce(restored ? "gateways returned" : "gateways return once the node has been healthy for 10 s");
         return restored;
+    }
+
+    private static List<NodeGateway> preferredGateways(GetNodeMaintenanceResponse response) {
+        return response.getGatewaysList().stream()
+                .filter(gateway -> gateway.getHome().equals(response.getNode()))
+                .toList();
+    }
+
+    private static String owners(List<NodeGateway> gateways) {
+        return gateways.stream().map(NodeGateway::getOwner).distinct().sorted().collect(Collectors.joining(", "));
     }
 
     private static boolean isWithPreferredOwner(NodeGateway gateway) {

@@ -1,12 +1,9 @@
 package io.quorumlb.lbctl.node;
 
 import io.quorumlb.proto.v1.GetNodeMaintenanceResponse;
-import io.quorumlb.proto.v1.NodeGateway;
-import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /** Reports each step of a node entering or leaving maintenance once, as the responses show it. */
 abstract sealed class MaintenanceProgress permits MaintenanceEntry, MaintenanceExit {
@@ -39,20 +36,5 @@ abstract sealed class MaintenanceProgress permits MaintenanceEntry, MaintenanceE
         if (reported.add(message)) {
             reporter.accept(message);
         }
-    }
-
-    /** Reports a message, even if it was reported before. */
-    final void report(String message) {
-        reporter.accept(message);
-    }
-
-    static List<NodeGateway> preferredGateways(GetNodeMaintenanceResponse response) {
-        return response.getGatewaysList().stream()
-                .filter(gateway -> gateway.getHome().equals(response.getNode()))
-                .toList();
-    }
-
-    static String owners(List<NodeGateway> gateways) {
-        return gateways.stream().map(NodeGateway::getOwner).distinct().sorted().collect(Collectors.joining(", "));
     }
 }

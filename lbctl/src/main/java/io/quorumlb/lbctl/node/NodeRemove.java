@@ -12,13 +12,13 @@ import picocli.CommandLine.Parameters;
 /** Removes a node permanently. */
 @Command(
         description = {
-            "Remove a node permanently. It withdraws its routes and exits, and the other nodes take over its gateway addresses and VIPs.",
-            "Rejected if the remaining nodes cannot continue without it. To move its traffic gracefully, run 'lbctl node maintenance on NODE' first."
+            "Remove a node permanently. It hands its traffic over as for maintenance, and exits.",
+            "Rejected if the remaining nodes cannot continue without it. Repeat an interrupted command to resume it."
         },
         footer = "lbctl node remove n4")
 public final class NodeRemove implements WriteCommand {
-    /** The responding node first waits up to 3 s for the new owners of the VIPs; three endpoints share this time. */
-    static final Duration VIP_TAKEOVER = Duration.ofSeconds(10);
+    /** The responding node first waits up to 10 s for the handover; three endpoints share this time. */
+    static final Duration HANDOVER = Duration.ofSeconds(55);
 
     @Parameters(paramLabel = "NODE", converter = NodeIdConverter.class, description = "Node ID.")
     private String node = "";
@@ -26,7 +26,7 @@ public final class NodeRemove implements WriteCommand {
     @Override
     public ExitCode run(Session session) {
         var request = RemoveNodeRequest.newBuilder().setId(node).build();
-        session.allowLongerRequests(VIP_TAKEOVER);
+        session.allowLongerRequests(HANDOVER);
         return session.write(
                 stub -> stub.removeNode(request), (_, page) -> page.line("node %s removed".formatted(node)));
     }

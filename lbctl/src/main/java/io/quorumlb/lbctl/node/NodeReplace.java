@@ -40,7 +40,7 @@ public final class NodeReplace implements WriteCommand {
                 address.isEmpty() ? Optional.empty() : NodeCredentials.issue(caDirectory, node, address);
         var request =
                 ReplaceNodeRequest.newBuilder().setId(node).setAddress(address).build();
-        session.allowLongerRequests(NodeRemove.VIP_TAKEOVER);
+        session.allowLongerRequests(NodeRemove.HANDOVER);
         ExitCode done = session.write(
                 stub -> stub.replaceNode(request),
                 (_, page) -> page.line(

@@ -2,6 +2,8 @@ package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Command.Service;
+import io.quorumlb.node.core.departure.Departure;
+import io.quorumlb.node.core.departure.DepartureGuards;
 import io.quorumlb.node.core.query.RemainingNodes;
 import java.time.Duration;
 import java.util.Optional;
@@ -9,7 +11,9 @@ import java.util.TreeSet;
 
 /** Puts a node into maintenance as the API does, restarts its host, and returns it to traffic. */
 final class MaintenanceScenario {
+    /** The usual length of a departure. */
     static final Duration LEAVES = Duration.ofSeconds(3);
+
     private static final Duration AGAIN = Duration.ofMillis(300);
 
     /** A write that nobody was told of may come so late. */
@@ -23,7 +27,7 @@ final class MaintenanceScenario {
         this.operators = operators;
     }
 
-    /** Returns the work on a node; its machine is restarted a while after it was asked to leave. */
+    /** Returns the work on a node; its machine is restarted once its departure is over. */
     Fault on(SimNode node, Duration restartTakes) {
         return new Fault("maintenance of " + node.id, () -> begin(node, restartTakes), () -> end(node, world.now()));
     }
@@ -35,17 +39,26 @@ final class MaintenanceScenario {
     private void begin(SimNode node, Duration restartTakes) {
         queried().ifPresent(queried -> {
             RemainingNodes others = RemainingNodes.without(queried.state(), node.id, queried.now());
-            if (others.quorumProblem(node.id).isEmpty()) {
+            if (new DepartureGuards(queried.state(), node.id, queried.now())
+                    .objection(DepartureGuards.Kind.MAINTENANCE)
+                    .isEmpty()) {
                 var leave = new Command.SetMaintenance(
                         node.id, Service.OUT, "new disk", "admin", others.staying(), others.required());
-                operators.write(queried, leave, _ -> {});
-                world.scheduler.after(LEAVES, () -> restart(node, restartTakes));
+                operators.write(queried, leave, _ -> restart(node, restartTakes));
             }
         });
     }
 
     private void restart(SimNode node, Duration takes) {
-        if (world.checks.canon.latest().nodes().maintenance(node.id).isPresent()) {
+        if (world.checks.canon.latest().nodes().maintenance(node.id).isEmpty()) {
+            return;
+        }
+        if (queried()
+                .filter(queried ->
+                        Departure.of(queried.state(), node.id, queried.now()).isOver())
+                .isEmpty()) {
+            world.scheduler.after(AGAIN, () -> restart(node, takes));
+        } else {
             node.stop();
             node.ovs.stop();
             world.scheduler.after(takes, () -> {

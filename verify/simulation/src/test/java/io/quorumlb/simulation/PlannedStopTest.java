@@ -11,11 +11,13 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
+import io.quorumlb.node.core.departure.Departure;
 import io.quorumlb.simulation.ClientConnection.Fate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -25,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Stops nodes without maintenance, under clients that tolerate no lost packet. */
+/** Stops and removes nodes, under clients that tolerate no lost packet. */
 @Tag("slow")
 @Tag("simulation")
 class PlannedStopTest {
@@ -175,11 +177,43 @@ class PlannedStopTest {
         site.awaitRecovery();
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, SOURCE_NAT", "false, SOURCE_NAT", "false, NAT"})
+    void removalOfARunningNodeLosesNoPacket(boolean ownedVip, Forwarding mode) {
+        var site = new Site(ownedVip, mode, false);
+        SimNode node = ownedVip ? site.receiver(0) : site.cluster.leader();
+        site.serveFor(1);
+        site.serveUntil(site.remove(node)::isDone, 3);
+        node.ovs.stop();
+        site.serveFor(2);
+        site.exchangeOnAll();
+    }
+
+    @Test
+    void departureWaitsWhileAClientIgnoresTheMove() {
+        var site = new Site(true, Forwarding.SOURCE_NAT, false);
+        SimNode node = site.receiver(0);
+        site.pinned = Optional.of(node);
+        Shutdown reboot = site.shutDown(node, true);
+        site.serveFor(6);
+        for (SimNode observer : site.world.nodes()) {
+            assertEquals(
+                    Departure.Phase.CONNECTIONS,
+                    Departure.of(observer.state(), node.id, observer.now()).phase());
+        }
+        site.pinned = Optional.empty();
+        site.serveUntil(reboot::hasExited, 2);
+        site.exchangeOnAll();
+    }
+
     /** A cluster whose clients open a connection in every step, and use an old one and the last one. */
     private static final class Site {
         final ScriptedCluster cluster;
         final World world;
         private final List<ClientConnection> connections = new ArrayList<>();
+
+        /** The node to which the clients send, whatever is announced. */
+        Optional<SimNode> pinned = Optional.empty();
 
         Site(boolean ownedVip, Forwarding mode, boolean witness) {
             cluster = new ScriptedCluster(WorldSettings.measured(3, 3)
@@ -193,13 +227,18 @@ class PlannedStopTest {
             return shutdown;
         }
 
+        Removal remove(SimNode node) {
+            var removal = new Removal(world, new Operators(world, new SeededRandom(1)), node);
+            removal.begin();
+            return removal;
+        }
+
         int logged(String event) {
             return world.logged().getOrDefault(event, 0);
         }
 
         SimNode receiver(int connection) {
-            return new SimRoutes(world)
-                    .towards(world.topology.vip(), connection)
+            return pinned.or(() -> new SimRoutes(world).towards(world.topology.vip(), connection))
                     .orElseThrow();
         }
 

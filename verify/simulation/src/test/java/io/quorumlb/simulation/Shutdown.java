@@ -1,7 +1,7 @@
 package io.quorumlb.simulation;
 
+import io.quorumlb.node.core.departure.PlannedStop;
 import io.quorumlb.node.core.state.NodeEvent;
-import io.quorumlb.node.core.stop.PlannedStop;
 import java.time.Duration;
 
 /** A plain reboot or {@code systemctl stop}: the controller is asked to exit, and a reboot then ends the switch too. */

@@ -237,7 +237,7 @@ class SourceNatTest {
         world.run(Duration.ofSeconds(2));
         assertEquals(2, status(opener).unprotected());
         assertEquals(
-                new NatStatus.Peer(2, true, Optional.of(TableFullException.REASON)),
+                new NatStatus.Peer(2, true, Optional.of(TableFullException.REASON), true),
                 status(opener).peers().get(third.id.value()));
 
         // The peer still gets the ends of its connections, while listing after listing fails.

@@ -14,6 +14,7 @@ import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.feature.Feature;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import java.util.Map;
@@ -196,25 +197,29 @@ public final class AddressChecks {
     }
 
     /** Returns the reason why a node cannot get an address, if the configuration uses it for something else. */
-    public static Optional<String> checkNodeAddress(ClusterState state, IpAddress address) {
+    public static Optional<String> checkNodeAddress(ClusterState state, ClusterNode node) {
+        IpAddress address = node.address();
         if (isExempt(state, address)) {
             return Optional.empty();
         }
         Model model = state.model();
+        boolean mayBeDirect = state.supports(Feature.DIRECT_MEMBERS_JOIN) && !node.witness();
         return describeAnswered(state, address)
                 .map(user -> "%s is %s: give the host's own address".formatted(address, user))
                 .or(() -> model.members().values().stream()
                         .filter(member -> !member.retired()
                                 && member.key().address().equals(address)
                                 && model.forwardingOf(member.poolId()).returnsDirectly())
+                        .filter(member -> !mayBeDirect || model.forwardingOf(member.poolId()) != Forwarding.DIRECT)
                         .findFirst()
                         .map(member ->
-                                "%s is also %s, and a member of a %s pool cannot become a node: delete the member and remove the VIPs from its host first"
+                                "%s is also %s, and a member of a %s pool cannot become a %s: delete the member and remove the VIPs from its host first"
                                         .formatted(
                                                 address,
                                                 describe(model, member),
                                                 model.forwardingOf(member.poolId())
-                                                        .label())));
+                                                        .label(),
+                                                node.witness() ? "witness" : "node")));
     }
 
     /**

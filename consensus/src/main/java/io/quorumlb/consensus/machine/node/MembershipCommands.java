@@ -10,6 +10,7 @@ import io.quorumlb.consensus.machine.state.ClusterNodes;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.GatewayId;
+import io.quorumlb.consensus.model.Maintenance;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
@@ -80,7 +81,7 @@ public final class MembershipCommands {
                     "%s is the address of node %s: each node needs its own address"
                             .formatted(node.address(), sameAddress.get().id()));
         }
-        Optional<String> taken = AddressChecks.checkNodeAddress(state, node.address());
+        Optional<String> taken = AddressChecks.checkNodeAddress(state, node);
         if (taken.isPresent()) {
             return ApplyResults.rejected(state, Cause.INVALID, "node.address", taken.get());
         }
@@ -104,8 +105,17 @@ public final class MembershipCommands {
                             .formatted(VOTERS_MAX));
         }
         return members.values().stream().anyMatch(other -> other.role() == VotingRole.VOTER)
-                ? withMembership(state, members)
+                ? withMembership(endReplacement(state, node), members)
                 : rejectLastVoter(state, node.id());
+    }
+
+    /** A replaced node's successor inherits only an operator's maintenance. */
+    private static ClusterState endReplacement(ClusterState state, ClusterNode node) {
+        SortedMap<NodeId, Maintenance> next = new TreeMap<>(state.nodes().maintenance());
+        if (node.isAwaited() && state.supports(Feature.CONFIRMED_DEPARTURES)) {
+            next.computeIfPresent(node.id(), (_, maintenance) -> maintenance.precedesRemoval() ? null : maintenance);
+        }
+        return state.withNodes(state.nodes().withMaintenance(next));
     }
 
     private static Optional<Outcome.Rejected> checkWitness(Optional<ClusterNode> before, ClusterNode node) {

@@ -166,6 +166,23 @@ class ForwardingRulesTest {
     }
 
     @Test
+    void directMemberBecomesANodeOnlyFromItsFeatureLevelOn() {
+        var add = new Command.SetNode(Optional.empty(), node("n2", "192.0.2.21"));
+        net.commit(
+                new Command.SetFeatureLevel(Feature.DIRECT_NODE_MEMBERS.level()),
+                createPool("d", DIRECT),
+                member("d", "m", "192.0.2.21", 80));
+        net.assertRejected(add, "node.address", "member 'd/m'");
+
+        net.commit(new Command.SetFeatureLevel(Feature.DIRECT_MEMBERS_JOIN.level()), setMode("d", Forwarding.TUNNEL));
+        net.assertRejected(add, "node.address", "tunnel pool");
+        net.commit(setMode("d", DIRECT));
+        net.assertRejected(
+                new Command.SetNode(Optional.empty(), add.after().withWitness(true)), "node.address", "witness");
+        net.commit(add, new Command.RemoveNode(add.after().id()), add);
+    }
+
+    @Test
     void nodeIsADirectMemberOnlyFromItsFeatureLevelOn() {
         net.commit(createPool("s", SOURCE_NAT), member("s", "self", "192.0.2.11", 80), createPool("d", DIRECT));
         net.assertRejected(member("d", "self", "192.0.2.11", 80), "member.address", "is node n1");

@@ -231,17 +231,20 @@ public final class PeerQueue implements AutoCloseable {
      * Returns the peer's state.
      *
      * @param uncopied the unprotected connections that have not reached this queue yet
+     * @param young whether any connection waits for its first copy
      */
-    public NatStatus.Peer status(long uncopied) {
+    public NatStatus.Peer status(long uncopied, boolean young) {
         Queued oldest = oldestUnconfirmed();
         boolean late = uncopied > 0 || isBehind() || (oldest != null && context.now() - oldest.nanos() > LAG_MAX);
         // The count is approximate, so only the end of a listing may take it to zero.
         long least = full || (phase == Phase.LISTING && missing.isAnyExposed()) ? 1 : 0;
+        long lacking = late ? uncopied + Math.max(least, missing.count()) : 0;
         return new NatStatus.Peer(
-                late ? uncopied + Math.max(least, missing.count()) : 0,
+                lacking,
                 isBehind(),
                 failure.map(NatPeers.Failed::reason)
-                        .or(() -> Optional.of(TableFullException.REASON).filter(_ -> full)));
+                        .or(() -> Optional.of(TableFullException.REASON).filter(_ -> full)),
+                young || lacking > 0 || (oldest != null && missing.count() > 0));
     }
 
     /** Sends what is due. Returns true if it has advanced a listing. */

@@ -2,6 +2,7 @@ package io.quorumlb.node.core;
 
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.node.core.departure.PlannedStop;
 import io.quorumlb.node.core.discovery.DnsDiscovery;
 import io.quorumlb.node.core.forwarding.RouteAnnouncement;
 import io.quorumlb.node.core.gossip.GossipExchange;
@@ -33,7 +34,6 @@ import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.Step;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.node.core.stop.PlannedStop;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.core.vip.AddressConflicts;
 import io.quorumlb.node.core.webhook.StatusEvents;

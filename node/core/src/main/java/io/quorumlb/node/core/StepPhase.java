@@ -1,6 +1,8 @@
 package io.quorumlb.node.core;
 
 import io.quorumlb.node.core.balance.LoadBalancing;
+import io.quorumlb.node.core.departure.DrainWatch;
+import io.quorumlb.node.core.departure.PlannedStop;
 import io.quorumlb.node.core.discovery.DnsDiscovery;
 import io.quorumlb.node.core.forwarding.RouteAnnouncement;
 import io.quorumlb.node.core.gateway.GatewayArp;
@@ -38,7 +40,6 @@ import io.quorumlb.node.core.sourcenat.NodeSourceNatRules;
 import io.quorumlb.node.core.sourcenat.SourceNatProtection;
 import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.node.core.stop.PlannedStop;
 import io.quorumlb.node.core.vip.AddressConflicts;
 import io.quorumlb.node.core.vip.VipFailover;
 import io.quorumlb.node.core.vip.VipVerification;
@@ -126,7 +127,8 @@ enum StepPhase {
             Task.onForwarder("gateway announcement", GatewayArp::tick),
             Task.onForwarder("address conflict detection", AddressConflicts::tick),
             Task.onForwarder("VIP claims", VipClaims::tick),
-            Task.onForwarder("route announcement", RouteAnnouncement::tick)),
+            Task.onForwarder("route announcement", RouteAnnouncement::tick),
+            Task.onForwarder("drain watch", DrainWatch::tick)),
 
     /**
      * Gossips this node's record. It runs last, so that the report reflects every change of the step.

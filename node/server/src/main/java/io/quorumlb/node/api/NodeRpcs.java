@@ -8,7 +8,7 @@ import io.quorumlb.node.access.JoinOffers;
 import io.quorumlb.node.api.cluster.LeadershipTransferHandler;
 import io.quorumlb.node.api.cluster.MaintenanceHandler;
 import io.quorumlb.node.api.cluster.MembershipHandler;
-import io.quorumlb.node.api.cluster.VipEvacuation;
+import io.quorumlb.node.api.cluster.RemovalHandler;
 import io.quorumlb.node.api.cluster.VipListing;
 import io.quorumlb.node.api.cluster.VipMoveHandler;
 import io.quorumlb.node.api.request.Commands;
@@ -36,7 +36,7 @@ record NodeRpcs(
     private static final Logger LOG = LoggerFactory.getLogger(NodeRpcs.class);
 
     void register() {
-        var evacuation = new VipEvacuation(watch, writes, rpcs::now);
+        var removals = new RemovalHandler(watch, writes, rpcs::now);
         var moves = new VipMoveHandler(watch, rpcs::now);
         rpcs.read(ControlServiceGrpc.getListNodesMethod(), _ -> MembershipHandler.list(watch.current()));
         rpcs.write(ControlServiceGrpc.getAddNodeMethod(), request -> MembershipHandler.of(request, rpcs.applied()));
@@ -45,14 +45,14 @@ record NodeRpcs(
                 request -> MembershipHandler.of(request, rpcs.applied(), rpcs.now()));
         rpcs.plan(ControlServiceGrpc.getReplaceNodeMethod(), (request, origin) -> {
             Command.SetNode command = MembershipHandler.of(request, rpcs.applied(), rpcs.now());
-            List<String> warnings = evacuation.evacuate(command.after().id(), new Command.Requested(origin, command));
+            List<String> warnings = removals.depart(command.after().id(), origin, command);
             return WritePlan.of(
                     command,
                     ReplaceNodeResponse.newBuilder().addAllWarnings(warnings).build());
         });
         rpcs.plan(ControlServiceGrpc.getRemoveNodeMethod(), (request, origin) -> {
             Command.RemoveNode command = MembershipHandler.of(request, rpcs.applied(), rpcs.now());
-            List<String> warnings = evacuation.evacuate(command.node(), new Command.Requested(origin, command));
+            List<String> warnings = removals.depart(command.node(), origin, command);
             return WritePlan.of(
                     command,
                     RemoveNodeResponse.newBuilder().addAllWarnings(warnings).build());

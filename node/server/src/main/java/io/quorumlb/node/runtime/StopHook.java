@@ -1,7 +1,7 @@
 package io.quorumlb.node.runtime;
 
+import io.quorumlb.node.core.departure.PlannedStop;
 import io.quorumlb.node.core.state.NodeEvent;
-import io.quorumlb.node.core.stop.PlannedStop;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -243,6 +243,7 @@ public final class ReportCodec {
                 .setRestarts(report.restarts())
                 .setLastOutageMillis(report.lastOutage().toMillis())
                 .setFlowModsSent(report.flowModsSent())
+                .setDrained(report.drained())
                 .setFailClosedPackets(report.failClosedPackets())
                 .setReadBackAgeMillis(WireField.millis(report.readBackAge()));
         report.fingerprint().ifPresent(known -> message.setFingerprint(toWire(known)));
@@ -300,7 +301,8 @@ public final class ReportCodec {
                         : Optional.empty(),
                 message.hasSourceNat()
                         ? Optional.of(SourceNatCodec.fromWire(message.getSourceNat()))
-                        : Optional.empty());
+                        : Optional.empty(),
+                message.getDrained());
     }
 
     static io.quorumlb.proto.v1.PoolReport toWire(PoolReport report) {

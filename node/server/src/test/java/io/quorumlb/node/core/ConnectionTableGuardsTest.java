@@ -23,6 +23,7 @@ import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.proto.v1.GetNodeMaintenanceRequest;
 import io.quorumlb.proto.v1.GetNodeMaintenanceResponse;
 import io.quorumlb.proto.v1.RemoveNodeRequest;
+import io.quorumlb.proto.v1.ReplaceNodeRequest;
 import io.quorumlb.proto.v1.SetNodeMaintenanceRequest;
 import java.time.Duration;
 import java.util.List;
@@ -83,6 +84,16 @@ class ConnectionTableGuardsTest {
 
         assertTrue(error.contains("n3 " + GAP), error);
         assertEquals(new Command.RemoveNode(N3), remove("n3"));
+    }
+
+    @Test
+    void replacementHasTheGuardsOfARemoval() {
+        var request = ReplaceNodeRequest.newBuilder().setId("n2").build();
+        String error = assertThrows(
+                        StatusRuntimeException.class,
+                        () -> MembershipHandler.of(request, sim.node(N1).state(), sim.now()))
+                .toString();
+        assertTrue(error.contains("n3 " + GAP), error);
     }
 
     private Command remove(String node) {

@@ -200,9 +200,9 @@ class SourceNatProtectionTest {
     private void observe(long missing) {
         var peers = Map.of(
                 "n1",
-                new NatStatus.Peer(0, false, Optional.empty()),
+                new NatStatus.Peer(0, false, Optional.empty(), false),
                 "n3",
-                new NatStatus.Peer(missing, true, Optional.of("not connected")));
+                new NatStatus.Peer(missing, true, Optional.of("not connected"), false));
         sim.node(N2)
                 .deliver(new NodeEvent.SourceNatObserved(new NatStatus(
                         missing, Optional.empty(), new TreeMap<>(peers), EntryCounts.NONE, NatStatus.NONE.totals())));

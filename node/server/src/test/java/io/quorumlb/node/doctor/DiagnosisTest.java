@@ -92,7 +92,8 @@ class DiagnosisTest {
                 Optional.of(new Fingerprint(tables.getOrDefault(node, TABLE), TABLE)),
                 TableReport.NONE,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                false);
         var report = new NodeReport(
                 leads ? new Leadership.Leading(7) : new Leadership.Following(7, N1),
                 1,

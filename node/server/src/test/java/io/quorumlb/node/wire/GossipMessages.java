@@ -233,7 +233,8 @@ public final class GossipMessages {
                                 count(random),
                                 new TreeSet<>(List.of(new NodeId("n2"))),
                                 random.nextBoolean() ? "" : "copying has stalled"))
-                        .filter(_ -> random.nextBoolean()));
+                        .filter(_ -> random.nextBoolean()),
+                true);
         return new NodeReport(
                 leadership,
                 count(random),

@@ -230,7 +230,7 @@ final class PackageTable {
                 "raft", "proposal", "discovery", "webhook", "gateway", "gossip", "health", "install", "leader", "vip");
         coreLogic("query", "vip", "ranking", "webhook", "forwarding", "gateway", "leader", "network", "report");
         coreLogic("sourcenat", "ranking", "forwarding", "gateway", "query");
-        coreLogic("stop", "ranking", "health", "leader", "query", "report");
+        coreLogic("departure", "ranking", "health", "leader", "query", "report", "sourcenat", "vip");
         coreLogic("balance", "proposal", "forwarding", "leader", "report", "sourcenat");
         pure("node.core", with(new String[] {"node.core"}, OUTSIDE_CORE));
 

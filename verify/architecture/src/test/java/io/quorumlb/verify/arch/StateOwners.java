@@ -41,6 +41,7 @@ final class StateOwners {
         owners("ProbeScheduler", "SuspicionHandler").write("putProbe");
         owners("SuspicionHandler").write("setSuspicions");
         owners("ServiceReadiness").write("setService");
+        owners("DrainWatch").write("setDrain");
         owners("BlindObservers").write("setBlindObservers");
         owners("WitnessCoverage").write("setWitnessGaps");
         owners("NetworkPolling").write("setNetwork");

@@ -50,6 +50,9 @@ public final class FlowReconciler {
     /** Finds the ports that a restarted switch, or the host for the lease gate, is about to create. */
     private static final Duration RECOVERY_AUDIT_PERIOD = Duration.ofMillis(100);
 
+    /** A leaving node waits for its packet counters to stop. */
+    private static final Duration DRAIN_AUDIT_PERIOD = Duration.ofMillis(250);
+
     private static final int SHOWN_MAX = 3;
 
     private FlowReconciler() {}
@@ -376,9 +379,11 @@ public final class FlowReconciler {
         boolean awaitsGate = !LeaseIntent.hasPort(step.datapath())
                 && !LeaseIntent.awaitingGrant(step.log().cluster(), step.datapath())
                         .isEmpty();
+        boolean draining =
+                step.service().drain().filter(drain -> !drain.drained()).isPresent();
         Duration period = awaitsGate || step.datapath().outage().isRecent(step.now)
                 ? RECOVERY_AUDIT_PERIOD
-                : auditPeriod(step.datapath().dump().took());
+                : auditPeriod(step.datapath().dump().took(), draining ? DRAIN_AUDIT_PERIOD : AUDIT_PERIOD);
         return step.now.reached(step.datapath().dump().at().plus(period));
     }
 
@@ -386,10 +391,10 @@ public final class FlowReconciler {
      * The flow monitor reports external changes at once. The audit is only a safety net, so an expensive one may run
      * less often.
      */
-    private static Duration auditPeriod(Duration took) {
+    private static Duration auditPeriod(Duration took, Duration min) {
         Duration pause = took.multipliedBy(AUDIT_PAUSE_FACTOR);
         Duration bounded = pause.compareTo(AUDIT_PERIOD_MAX) < 0 ? pause : AUDIT_PERIOD_MAX;
-        return bounded.compareTo(AUDIT_PERIOD) > 0 ? bounded : AUDIT_PERIOD;
+        return bounded.compareTo(min) > 0 ? bounded : min;
     }
 
     private static void requestFullDump(StepContext step) {

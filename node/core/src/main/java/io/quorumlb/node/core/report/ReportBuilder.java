@@ -5,6 +5,7 @@ import io.quorumlb.consensus.ownership.NodeLink;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.state.RouteState;
+import io.quorumlb.node.core.health.state.DrainState;
 import io.quorumlb.node.core.install.state.SwitchSetup;
 import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.network.AddressRedirects;
@@ -147,6 +148,7 @@ public final class ReportBuilder {
                 state.fingerprint().known(),
                 datapath.table().report(),
                 Optional.of(datapath.revisions().verified()),
-                datapath.sourceNat().protection().report());
+                datapath.sourceNat().protection().report(),
+                state.service().drain().filter(DrainState::drained).isPresent());
     }
 }

@@ -18,6 +18,7 @@ import io.quorumlb.node.core.gateway.state.VipOwnerState;
 import io.quorumlb.node.core.gossip.state.GossipState;
 import io.quorumlb.node.core.gossip.state.RecordVersion;
 import io.quorumlb.node.core.health.state.BlindObserver;
+import io.quorumlb.node.core.health.state.DrainState;
 import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.health.state.ProbeSchedule;
 import io.quorumlb.node.core.health.state.RecheckBudget;
@@ -339,6 +340,10 @@ public final class StepContext {
 
     public void setBlindObservers(SortedMap<NodeId, BlindObserver> next) {
         service = service.withBlind(next);
+    }
+
+    public void setDrain(Optional<DrainState> drain) {
+        setService(service().withDrain(drain));
     }
 
     public void setWitnessGaps(WitnessGaps next) {

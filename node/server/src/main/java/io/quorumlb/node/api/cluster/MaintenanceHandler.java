@@ -10,11 +10,14 @@ import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.wire.NodesCodec;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.MemberCommands;
 import io.quorumlb.node.api.request.NodeNames;
 import io.quorumlb.node.api.write.WritePlan;
+import io.quorumlb.node.core.departure.Departure;
+import io.quorumlb.node.core.departure.DepartureGuards;
 import io.quorumlb.node.core.query.RemainingNodes;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;
@@ -29,6 +32,7 @@ import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.peer.PeerRequest;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.node.wire.CountersCodec;
+import io.quorumlb.proto.v1.DeparturePhase;
 import io.quorumlb.proto.v1.GetCountersRequest;
 import io.quorumlb.proto.v1.GetNodeMaintenanceRequest;
 import io.quorumlb.proto.v1.GetNodeMaintenanceResponse;
@@ -80,13 +84,10 @@ public final class MaintenanceHandler {
             return new Command.SetMaintenance(node, Service.IN, "", by, new TreeSet<>(), 0);
         }
         RemainingNodes remaining = RemainingNodes.without(state, node, now());
-        if (!request.getForce() && state.cluster().nodes().maintenance(node).isEmpty()) {
-            tableProblem(state, node, now())
-                    .or(() -> remaining.quorumProblem(node))
-                    .ifPresent(reason -> {
-                        throw ApiErrors.rejected(new Outcome.Rejected(
-                                Cause.LIMIT, "node", reason + "; use force (--force) to proceed anyway"));
-                    });
+        Optional<String> objection =
+                new DepartureGuards(state, node, now()).objection(DepartureGuards.Kind.MAINTENANCE);
+        if (objection.isPresent() && !request.getForce()) {
+            throw ApiErrors.rejected(new Outcome.Rejected(Cause.LIMIT, "node", objection.get()));
         }
         return new Command.SetMaintenance(
                 node,
@@ -95,21 +96,6 @@ public final class MaintenanceHandler {
                 by,
                 remaining.staying(),
                 request.getForce() ? 0 : remaining.required());
-    }
-
-    /** Returns a message if taking a running node out now could break connections; empty if it could not. */
-    static Optional<String> tableProblem(NodeState state, NodeId node, MonotonicTime now) {
-        List<String> incomplete = RemainingNodes.incompleteTables(state, node, now);
-        return incomplete.isEmpty() || !ClusterViews.view(state, node, now).reachable()
-                ? Optional.empty()
-                : Optional.of(
-                        "%s, so connections could break without %s: retry once 'lbctl cluster status' shows CONVERGED%s"
-                                .formatted(
-                                        String.join("; ", incomplete),
-                                        node,
-                                        SourceNatGaps.without(state, node, now).isEmpty()
-                                                ? ""
-                                                : " and no unprotected connections"));
     }
 
     public GetNodeMaintenanceResponse get(GetNodeMaintenanceRequest request) {
@@ -145,6 +131,13 @@ public final class MaintenanceHandler {
                                 record.report().announced()
                                         ? gap.orElse("")
                                         : record.report().notAnnouncedReason()));
+        if (ClusterViews.isLeaving(state, node)
+                && view.freshReport().stream()
+                        .allMatch(report -> Feature.CONFIRMED_DEPARTURES.isEnabledAt(report.featureLevel()))) {
+            Departure departure = Departure.of(state, node, now());
+            response.setDeparturePhase(DeparturePhase.valueOf("DEPARTURE_PHASE_" + departure.phase()))
+                    .setDepartureDetail(departure.detail());
+        }
         gateways(state, node).forEach(response::addGateways);
         response.addAllIncompleteTables(RemainingNodes.incompleteTables(state, node, now()));
         response.addAllVips(VipListing.involving(state, node, now()));

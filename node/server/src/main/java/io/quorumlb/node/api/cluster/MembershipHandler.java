@@ -4,7 +4,6 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.Enrollment;
-import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
@@ -15,9 +14,8 @@ import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.NodeNames;
+import io.quorumlb.node.core.departure.DepartureGuards;
 import io.quorumlb.node.core.query.LinkCheck;
-import io.quorumlb.node.core.query.RemainingNodes;
-import io.quorumlb.node.core.report.ForwardingNodes;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.proto.v1.AddNodeRequest;
@@ -29,7 +27,6 @@ import java.security.SecureRandom;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeSet;
 
 /** Handles the RPCs that list and change the cluster's membership. */
@@ -91,14 +88,14 @@ public final class MembershipHandler {
             return new Command.SetNode(Optional.of(node), node);
         }
         if (role == VotingRole.NON_VOTER) {
-            requireMajority(state, node.id(), now);
+            reject(new DepartureGuards(state, node.id(), now).votes());
         }
         return new Command.SetNode(Optional.of(node), node.with(role));
     }
 
     public static Command.SetNode of(ReplaceNodeRequest request, NodeState state, MonotonicTime now) {
         ClusterNode node = requireNode(state, request.getId());
-        requireMajority(state, node.id(), now);
+        reject(new DepartureGuards(state, node.id(), now).objection(DepartureGuards.Kind.REMOVAL));
         IpAddress address = request.getAddress().isEmpty() ? node.address() : address(request.getAddress());
         VotingRole role = node.role() == VotingRole.NON_VOTER ? VotingRole.NON_VOTER : VotingRole.JOINING;
         boolean moves = !address.equals(node.address());
@@ -114,6 +111,9 @@ public final class MembershipHandler {
                                     Feature.ENROLLMENTS.level(),
                                     state.cluster().featureLevel())));
         }
+        if (moves) {
+            requireNoDirectMember(state, node);
+        }
         boolean repeated = node.isAwaited() && !moves && !node.enrollment().isNone();
         Enrollment enrollment = repeated ? node.enrollment() : newEnrollment(state);
         return new Command.SetNode(
@@ -126,50 +126,27 @@ public final class MembershipHandler {
 
     public static Command.RemoveNode of(RemoveNodeRequest request, NodeState state, MonotonicTime now) {
         ClusterNode node = requireNode(state, request.getId());
-        requireMajority(state, node.id(), now);
-        if (state.settings().nodes().size() > 1) {
-            ForwardingNodes.of(state, now).forwardedOnlyBy(node.id()).ifPresent(listener -> {
-                throw ApiErrors.rejected(new Outcome.Rejected(
-                        Outcome.Cause.LIMIT,
-                        "id",
-                        ("only node %1$s forwards listener %2$s, which would go down: 'lbctl doctor' shows why the other nodes do not."
-                                        + " To remove it anyway, run 'lbctl node maintenance on %1$s --force' first")
-                                .formatted(node.id(), listener.name())));
-            });
-        }
-        if (state.cluster().nodes().isForwarding(node.id())) {
-            MaintenanceHandler.tableProblem(state, node.id(), now).ifPresent(reason -> {
-                throw ApiErrors.rejected(new Outcome.Rejected(
-                        Outcome.Cause.LIMIT,
-                        "id",
-                        "%s. To remove it anyway, run 'lbctl node maintenance on %s --force' first"
-                                .formatted(reason, node.id())));
-            });
-        }
-        requireNoDirectMember(state, node.id());
+        reject(new DepartureGuards(state, node.id(), now).objection(DepartureGuards.Kind.REMOVAL));
+        requireNoDirectMember(state, node);
         return new Command.RemoveNode(node.id());
     }
 
     /** The other nodes would no longer mark its packets as balanced, so the member would fail. */
-    private static void requireNoDirectMember(NodeState state, NodeId node) {
+    private static void requireNoDirectMember(NodeState state, ClusterNode node) {
         Model model = state.cluster().model();
-        for (Member member : model.members().values()) {
-            if (LinkCheck.preparingNode(state, model, member)
-                    .filter(node::equals)
-                    .isPresent()) {
-                throw ApiErrors.rejected(new Outcome.Rejected(
-                        Outcome.Cause.LIMIT,
-                        "id",
+        reject(model.members().values().stream()
+                .filter(member -> !node.isAwaited()
+                        && LinkCheck.preparingNode(state, model, member).equals(Optional.of(node.id())))
+                .findFirst()
+                .map(member ->
                         "node %s is a member of a direct pool, and would stop serving it: run 'lbctl member delete %s/%s' first"
                                 .formatted(
-                                        node,
+                                        node.id(),
                                         model.pools()
                                                 .find(member.poolId())
                                                 .orElseThrow()
                                                 .name(),
                                         member.name())));
-            }
-        }
     }
 
     /** Returns the target of a leadership transfer; empty if any node will do. */
@@ -200,14 +177,9 @@ public final class MembershipHandler {
         return Optional.of(node);
     }
 
-    private static void requireMajority(NodeState state, NodeId without, MonotonicTime now) {
-        SortedSet<NodeId> voters = state.settings().voters();
-        if (voters.contains(without) && voters.size() > 1) {
-            RemainingNodes.withoutVoteOf(state, without, now)
-                    .quorumProblem(without)
-                    .ifPresent(reason -> {
-                        throw ApiErrors.rejected(new Outcome.Rejected(Outcome.Cause.LIMIT, "id", reason));
-                    });
+    private static void reject(Optional<String> objection) {
+        if (objection.isPresent()) {
+            throw ApiErrors.rejected(new Outcome.Rejected(Outcome.Cause.LIMIT, "id", objection.get()));
         }
     }
 

@@ -22,6 +22,7 @@ import java.util.TreeMap;
  * @param blind the nodes that cannot reach any member of a pool that the others see up
  * @param witnessGaps the members that this node cannot check as a witness
  * @param stop empty unless the controller was asked to exit
+ * @param drain empty unless the node is leaving and attracts no traffic
  */
 @RecordBuilder
 public record ServiceState(
@@ -32,7 +33,8 @@ public record ServiceState(
         boolean returning,
         SortedMap<NodeId, BlindObserver> blind,
         WitnessGaps witnessGaps,
-        Optional<StopState> stop)
+        Optional<StopState> stop,
+        Optional<DrainState> drain)
         implements ServiceStateBuilder.With {
     public ServiceState {
         faults = Collections.unmodifiableSortedMap(faults);
@@ -41,7 +43,15 @@ public record ServiceState(
 
     public static ServiceState initial(MonotonicTime now) {
         return new ServiceState(
-                now, new TreeMap<>(), Optional.empty(), "", false, new TreeMap<>(), WitnessGaps.NONE, Optional.empty());
+                now,
+                new TreeMap<>(),
+                Optional.empty(),
+                "",
+                false,
+                new TreeMap<>(),
+                WitnessGaps.NONE,
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Returns the faults for the node's report, worst first. */

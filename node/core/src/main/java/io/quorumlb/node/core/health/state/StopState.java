@@ -6,10 +6,9 @@ import io.quorumlb.node.core.time.MonotonicTime;
  * The progress of a planned stop.
  *
  * @param deadline the time at which the controller exits in any case
- * @param quietAt the time by which the last packets that this node has attracted have passed
  * @param finished true once the controller may exit
  */
-public record StopState(MonotonicTime deadline, MonotonicTime nextCheck, MonotonicTime quietAt, boolean finished) {
+public record StopState(MonotonicTime deadline, MonotonicTime nextCheck, boolean finished) {
     /** The reason with which a stopping node leaves service. Peers and later releases recognise this exact text. */
     public static final String REASON = "its controller was stopped";
 }

@@ -25,6 +25,7 @@ import java.util.Optional;
  * @param table the completeness of its connection table
  * @param revision the configuration revision that it has verified; empty for versions that do not report it
  * @param sourceNat the copies of its source NAT connections; empty without source NAT, and for the same versions
+ * @param drained true if the node is leaving, receives no client packets and has copied its last connections
  */
 @RecordBuilder
 public record SwitchReport(
@@ -44,7 +45,8 @@ public record SwitchReport(
         Optional<Fingerprint> fingerprint,
         TableReport table,
         Optional<VerifiedRevision> revision,
-        Optional<SourceNatReport> sourceNat)
+        Optional<SourceNatReport> sourceNat,
+        boolean drained)
         implements SwitchReportBuilder.With {
     /** Returns true if the switch could not be read. */
     public boolean failed() {

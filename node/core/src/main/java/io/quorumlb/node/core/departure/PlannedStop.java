@@ -1,12 +1,12 @@
-package io.quorumlb.node.core.stop;
+package io.quorumlb.node.core.departure;
 
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.health.ServiceReadiness;
 import io.quorumlb.node.core.health.state.StopState;
 import io.quorumlb.node.core.leader.LeaderStepDown;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -18,16 +18,13 @@ public final class PlannedStop {
     /** The longest delay of a shutdown. */
     public static final Duration LIMIT = Duration.ofSeconds(20);
 
-    /** Covers four advertisements of the new owners, and the report on the copies of the last new connections. */
-    private static final Duration QUIET = Duration.ofSeconds(3);
-
     private static final Duration PERIOD = Duration.ofMillis(100);
 
     private PlannedStop() {}
 
     public static void onRequested(StepContext step) {
         if (step.service().stop().isEmpty()) {
-            ServiceReadiness.recordStop(step, new StopState(step.now.plus(LIMIT), step.now, step.now, false));
+            ServiceReadiness.recordStop(step, new StopState(step.now.plus(LIMIT), step.now, false));
             LeaderStepDown.allowTransferNow(step);
             step.logEvent(Severity.INFO, "stop-requested", "handing over traffic and leadership before the exit");
             step.markDirty();
@@ -47,26 +44,29 @@ public final class PlannedStop {
     }
 
     private static void check(StepContext step, StopState stop) {
-        var duties = new NodeDuties(step.state(), step.now);
-        if (!step.service().wantsOut().equals(StopState.REASON) && duties.mayLeaveService()) {
-            ServiceReadiness.leaveForStop(step);
+        NodeState state = step.state();
+        NodeId self = step.settings().self();
+        Optional<String> objection = Optional.empty();
+        if (!step.service().wantsOut().equals(StopState.REASON)
+                && state.cluster().nodes().maintenance(self).isEmpty()) {
+            objection = new DepartureGuards(state, self, step.now).objection(DepartureGuards.Kind.STOP);
+            if (objection.isEmpty() && step.log().caughtUp()) {
+                ServiceReadiness.leaveForStop(step);
+            }
         }
-        Optional<String> traffic = duties.traffic();
-        MonotonicTime quietAt = traffic.isPresent() ? step.now.plus(QUIET) : stop.quietAt();
-        boolean hasSuccessor = duties.hasSuccessor();
-        Optional<String> awaited = traffic.or(duties::connections)
-                .or(() -> Optional.of("its traffic has only just moved").filter(_ -> !step.now.reached(quietAt)))
-                .filter(_ -> hasSuccessor)
-                .or(duties::raft);
+        var duties = new NodeDuties(state, self, step.now);
+        Departure departure = duties.progress();
+        boolean last = step.settings().forwarders().stream().noneMatch(duties::isSuccessor)
+                && duties.leadership().isEmpty();
         boolean frozen = step.log().frozen(step.now);
-        boolean finished = awaited.isEmpty() || frozen || step.now.reached(stop.deadline());
-        ServiceReadiness.recordStop(step, new StopState(stop.deadline(), step.now.plus(PERIOD), quietAt, finished));
+        boolean finished = departure.isOver() || last || frozen || step.now.reached(stop.deadline());
+        ServiceReadiness.recordStop(step, new StopState(stop.deadline(), step.now.plus(PERIOD), finished));
         if (finished) {
+            String reason = last ? "no other node can take its traffic" : objection.orElse(departure.detail());
             logEnd(
                     step,
-                    frozen
-                            ? Optional.of("the cluster has no quorum")
-                            : awaited.or(() -> traffic.map(_ -> "no other node can take its traffic")));
+                    Optional.of(frozen ? "the cluster has no quorum" : reason)
+                            .filter(_ -> departure.phase() != Departure.Phase.DONE));
         }
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.IpPrefix;
+import io.quorumlb.consensus.model.Maintenance;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.model.VotingRole;
@@ -20,10 +21,12 @@ import io.quorumlb.proto.v1.ClusterEvent;
 import io.quorumlb.proto.v1.CreateLoadBalancerRequest;
 import io.quorumlb.proto.v1.DryRunRequest;
 import io.quorumlb.proto.v1.DryRunResponse;
+import io.quorumlb.proto.v1.GetNodeMaintenanceRequest;
 import io.quorumlb.proto.v1.ListChangesRequest;
 import io.quorumlb.proto.v1.ListNodesRequest;
 import io.quorumlb.proto.v1.RemoveNodeRequest;
 import io.quorumlb.proto.v1.ReplaceNodeRequest;
+import io.quorumlb.proto.v1.SetNodeMaintenanceRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -33,18 +36,19 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node's VIPs move before it is removed or replaced. Node n4 is a non-voter that never starts. */
 @Tag("slow")
-class VipEvacuationTest {
+class RemovalHandlerTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final IpAddress VIP = IpAddress.parse("10.20.0.50");
     private static final NodeId N4 = new NodeId("n4");
 
     private final StandaloneCluster site = StandaloneCluster.serving();
 
-    VipEvacuationTest() throws IOException, InterruptedException {
+    RemovalHandlerTest() throws IOException, InterruptedException {
         var _ = site.node.commit(new Command.SetFeatureLevel(Feature.VIP_OWNERSHIP.level()));
         var _ = site.node.commit(new Command.BootstrapCluster(List.of(
                 new ClusterNode(StandaloneNode.N1, IpAddress.parse("192.0.2.11"), VotingRole.VOTER, "disk"),
@@ -105,13 +109,36 @@ class VipEvacuationTest {
         assertEquals(List.of("n1", "n4", "n1"), owners);
     }
 
-    @Test
-    void formerOwnerGetsASecondToCopyItsLastConnections() {
-        long start = System.nanoTime();
-        var _ = site.api().removeNode(RemoveNodeRequest.newBuilder().setId("n4").build());
+    @ParameterizedTest
+    @CsvSource({"VIP_OWNERSHIP, true", "CONFIRMED_DEPARTURES, true", "CONFIRMED_DEPARTURES, false"})
+    void resumedReplacementEndsOnlyItsOwnMaintenance(Feature level, boolean own) {
+        var _ = site.node.commit(new Command.SetFeatureLevel(level.level()));
+        var _ = site.api()
+                .setNodeMaintenance(SetNodeMaintenanceRequest.newBuilder()
+                        .setNode("n4")
+                        .setMaintenance(true)
+                        .setForce(true)
+                        .setReason(own ? Maintenance.REMOVAL : "new disk")
+                        .build());
 
-        Duration waited = Duration.ofNanos(System.nanoTime() - start);
-        assertTrue(waited.compareTo(Duration.ofSeconds(1)) >= 0, waited::toString);
+        var _ = site.api()
+                .replaceNode(ReplaceNodeRequest.newBuilder().setId("n4").build());
+
+        assertEquals(
+                !own,
+                site.api()
+                        .getNodeMaintenance(GetNodeMaintenanceRequest.newBuilder()
+                                .setNode("n4")
+                                .build())
+                        .hasMaintenance());
+    }
+
+    @Test
+    void removalOfAnUnreachableNodeWarns() {
+        var response =
+                site.api().removeNode(RemoveNodeRequest.newBuilder().setId("n4").build());
+
+        assertTrue(response.getWarnings(0).startsWith("n4 may still attract traffic"), response::toString);
     }
 
     @Test

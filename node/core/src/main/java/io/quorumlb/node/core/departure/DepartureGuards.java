@@ -1,0 +1,87 @@
+package io.quorumlb.node.core.departure;
+
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.model.Maintenance;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.query.RemainingNodes;
+import io.quorumlb.node.core.report.ClusterViews;
+import io.quorumlb.node.core.report.ForwardingNodes;
+import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** Decides whether the cluster can spare a node. */
+public record DepartureGuards(NodeState state, NodeId node, MonotonicTime now) {
+    /** The ways to leave. */
+    public enum Kind {
+        /** It cannot be rejected, so an objection only keeps the node's switch in service. */
+        STOP,
+        MAINTENANCE,
+        /** Includes a replacement. */
+        REMOVAL
+    }
+
+    /** Returns the reason why the node must not leave now, and the next step; empty if it may. */
+    public Optional<String> objection(Kind kind) {
+        Optional<Maintenance> maintenance = state.cluster().nodes().maintenance(node);
+        return switch (kind) {
+            case STOP -> listeners();
+            case MAINTENANCE ->
+                connections()
+                        .or(() -> RemainingNodes.without(state, node, now).quorumProblem(node))
+                        .filter(_ -> maintenance.isEmpty())
+                        .map(reason -> reason + "; use force (--force) to proceed anyway");
+            case REMOVAL ->
+                votes().or(() -> listeners()
+                        .filter(_ -> state.settings().nodes().size() > 1
+                                && maintenance.stream().allMatch(Maintenance::precedesRemoval))
+                        .or(() -> connections()
+                                .filter(_ -> state.cluster().nodes().isForwarding(node)))
+                        .map(reason -> "%s. To proceed anyway, run 'lbctl node maintenance on %s --force' first"
+                                .formatted(reason, node)));
+        };
+    }
+
+    /** Returns the reason why the node must keep its vote; empty if it need not. */
+    public Optional<String> votes() {
+        SortedSet<NodeId> voters = state.settings().voters();
+        return voters.contains(node) && voters.size() > 1
+                ? RemainingNodes.withoutVoteOf(state, node, now).quorumProblem(node)
+                : Optional.empty();
+    }
+
+    /** Returns the command that starts a removal. The Raft log rejects it if all other forwarders leave first. */
+    public Command startRemoval(String by) {
+        SortedSet<NodeId> others = new TreeSet<>(state.settings().forwarders());
+        others.removeIf(other -> other.equals(node) || !state.cluster().nodes().isForwarding(other));
+        return new Command.SetMaintenance(
+                node, Command.Service.OUT, Maintenance.REMOVAL, by, others, Math.min(1, others.size()));
+    }
+
+    /** Returns the fault that keeps the node from handing anything over; empty if it has none. */
+    Optional<String> fault() {
+        return ClusterViews.caughtUp(state, node, now).isPresent()
+                ? Optional.empty()
+                : Optional.of("it is unreachable");
+    }
+
+    private Optional<String> listeners() {
+        return ForwardingNodes.of(state, now)
+                .forwardedOnlyBy(node)
+                .map(listener ->
+                        "only node %s forwards listener %s, which would go down: 'lbctl doctor' shows why the other nodes do not"
+                                .formatted(node, listener.name()));
+    }
+
+    private Optional<String> connections() {
+        List<String> gaps = RemainingNodes.incompleteTables(state, node, now);
+        return gaps.isEmpty() || fault().isPresent()
+                ? Optional.empty()
+                : Optional.of(
+                        "%s, so connections could break without %s: retry once 'lbctl cluster status' shows CONVERGED and no unprotected connections"
+                                .formatted(String.join("; ", gaps), node));
+    }
+}
