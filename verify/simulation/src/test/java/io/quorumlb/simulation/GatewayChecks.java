@@ -36,9 +36,13 @@ final class GatewayChecks {
         }
         for (AddressFrame frame : send.frames()) {
             if (frame instanceof VipClaim claim) {
-                if (!ownsVip(node, index, claim.vip())) {
-                    throw broken(
-                            "%s sends %s for a VIP that it does not own at index %d".formatted(node.id, claim, index));
+                if (!ownsVip(node, index, claim.vip())
+                        && canon.at(index).model().segmentOf(claim.vip()).stream()
+                                .noneMatch(segment -> canon.at(index)
+                                        .gatewaysOf(segment, node.id)
+                                        .contains(claim.vip()))) {
+                    throw broken("%s sends %s for an address that it does not own at index %d"
+                            .formatted(node.id, claim, index));
                 }
                 continue;
             }

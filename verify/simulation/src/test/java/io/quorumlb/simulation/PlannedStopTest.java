@@ -8,7 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.Enrollment;
+import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.departure.Departure;
@@ -17,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -204,6 +209,35 @@ class PlannedStopTest {
         site.pinned = Optional.empty();
         site.serveUntil(reboot::hasExited, 2);
         site.exchangeOnAll();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void switchWithoutAControllerStopsAnsweringOnceItsNodeHasLeft(boolean replaced) {
+        var site = new Site(true, Forwarding.SOURCE_NAT, false);
+        SimNode node = site.cluster.followers().getFirst();
+        IpAddress source = site.cluster
+                .latest()
+                .model()
+                .segmentOf(site.world.topology.vip())
+                .orElseThrow()
+                .sourcesOf(node.id)
+                .first();
+        node.stop();
+        site.cluster.run(10);
+        assertEquals(2, site.world.lan.answering(source).size());
+
+        if (replaced) {
+            ClusterNode before = Objects.requireNonNull(
+                    site.cluster.latest().nodes().members().get(node.id));
+            site.cluster.commit(new Command.SetNode(
+                    Optional.of(before),
+                    new ClusterNode(node.id, IpAddress.parse("192.0.2.99"), VotingRole.JOINING, "", Enrollment.of(7))));
+        } else {
+            site.serveUntil(site.remove(node)::isDone, 1);
+        }
+        site.serveUntil(() -> !site.world.lan.answers(node, source), 6);
+        assertEquals(1, site.world.lan.answering(source).size());
     }
 
     /** A cluster whose clients open a connection in every step, and use an old one and the last one. */

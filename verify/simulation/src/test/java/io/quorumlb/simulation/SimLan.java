@@ -106,13 +106,23 @@ final class SimLan {
         }
     }
 
-    /** Returns the responses of the {@link #intruders}. */
+    /** Returns the responses of the {@link #intruders}, and of the switches of removed nodes. */
     List<NeighbourUpdate> otherHosts(List<NeighbourRequest> requests) {
         return requests.stream()
-                .flatMap(request -> Stream.ofNullable(intruders.get(request.target()))
+                .flatMap(request -> Stream.concat(
+                                Stream.ofNullable(intruders.get(request.target())), removedSwitches(request))
                         .map(mac -> new NeighbourUpdate(
                                 request.interfaceName(), request.target(), mac, NeighbourUpdate.Origin.NETWORK)))
                 .toList();
+    }
+
+    private Stream<MacAddress> removedSwitches(NeighbourRequest request) {
+        var members = world.checks.canon.latest().nodes().members();
+        return world.forwarders().stream()
+                .filter(node -> !members.isEmpty()
+                        && !members.containsKey(node.id)
+                        && answers(node, request.interfaceName(), request.target()))
+                .map(node -> SimTopology.ownMac(node.id, request.interfaceName()));
     }
 
     /** Returns the node in the clients' ARP cache: the one that announced the address last. */

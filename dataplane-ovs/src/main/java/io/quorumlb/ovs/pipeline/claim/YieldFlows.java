@@ -47,8 +47,11 @@ public final class YieldFlows {
 
     private YieldFlows() {}
 
-    /** Adds the flows of a segment that has owned VIPs. */
+    /** Adds the flows of a segment. */
     public static void add(SegmentPort segment, FlowList flows) {
+        if (!segment.sources().isEmpty()) {
+            addSources(segment, flows);
+        }
         if (segment.vips().isEmpty()) {
             return;
         }
@@ -92,14 +95,31 @@ public final class YieldFlows {
         return yielded;
     }
 
-    private static void addVip(Port port, IpAddress vip, long revision, FlowList flows) {
-        Match toNode = requestFor(vip)
+    /**
+     * A claim to the node's first gateway or source address ends the responses for all of them. It needs no revision: only
+     * a node that has left the cluster gets one, and a running controller removes the learned flows.
+     */
+    private static void addSources(SegmentPort segment, FlowList flows) {
+        Match claim = claim(segment.port(), segment.sources().first());
+        var learnAll = Instruction.ApplyActions.of(
+                segment.sources().stream().map(source -> learn(source, 0)).toArray(Action[]::new));
+        segment.peers()
+                .forEach(peer ->
+                        flows.add(IngressPriority.CLAIM, claim.with(Field.ETH_SRC, peer.value()), COOKIE, learnAll));
+    }
+
+    private static Match claim(Port port, IpAddress address) {
+        return requestFor(address)
                 .with(Field.IN_PORT, port.number())
-                .with(Field.ETH_DST, port.mac().value());
+                .with(Field.ETH_DST, port.mac().value())
+                .with(Headers.term(address.family() == IpFamily.IPV4 ? Field.ARP_SPA : Field.IPV6_SRC, address));
+    }
+
+    private static void addVip(Port port, IpAddress vip, long revision, FlowList flows) {
         boolean ipv4 = vip.family() == IpFamily.IPV4;
         flows.add(
                 IngressPriority.CLAIM,
-                toNode.with(Headers.term(ipv4 ? Field.ARP_SPA : Field.IPV6_SRC, vip)),
+                claim(port, vip),
                 COOKIE,
                 Instruction.ApplyActions.of(
                         new Action.SetField(Field.REG4, revision),

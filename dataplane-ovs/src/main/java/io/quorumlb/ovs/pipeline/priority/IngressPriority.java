@@ -43,7 +43,7 @@ public final class IngressPriority {
     /** Claims: drops requests for a yielded VIP. Above the claims, so that later ones are dropped at once. */
     public static final Priority YIELDED = Priority.of(INGRESS, 995);
 
-    /** Claims: another node's claim to a VIP that this node owns. */
+    /** Claims: another node's claim to an address of this node. */
     public static final Priority CLAIM = Priority.of(INGRESS, 993);
 
     /** Neighbour solicitations from the unspecified address. */

@@ -191,9 +191,7 @@ public class OwnedVipPacketsTest {
 
         stale.stopController();
         owner.datapath().packetOut(FlatFixture.PORT, new VipClaim(nodeMac(1), nodeMac(2), vip, REVISION + 1).bytes());
-        await(
-                "the learned flow",
-                () -> stale.ovs().ofctl("dump-flows", "table=0").contains("priority=995"));
+        await("the learned flow", () -> learnedFlows(stale) > 0);
         // With a controller, because the kernel datapath leaves solicitations to it.
         assertEquals(Set.of(vip), yielded(stale, old));
         await("a single owner", () -> network.client().resolve(vip, 1).equals(List.of(nodeMac(2))));
@@ -210,6 +208,38 @@ public class OwnedVipPacketsTest {
         stale.datapath().install(FlowDelta.between(before, Pipeline.flows(renewed)));
         assertEquals(new FlowDelta(List.of(), List.of()), stale.delta(renewed));
         assertEquals(List.of(nodeMac(1), nodeMac(2)), network.client().resolve(vip, 2));
+    }
+
+    @Test
+    void peerSilencesTheSourceAddressesOfASwitchUntilItsControllerReturns() throws DatapathException {
+        FlatNode removed = network.node(1);
+        FlatNode owner = network.node(2);
+        SwitchIntent old = intent(IpFamily.IPV4, 1, 2, REVISION);
+        SortedSet<IpAddress> sources = old.segments().firstEntry().getValue().sources();
+        removed.install(old);
+        owner.install(FlatFixture.withSegment(
+                intent(IpFamily.IPV4, 2, 2, REVISION), segment -> segment.withGateways(sources)));
+        network.client().send(new VipClaim(nodeMac(1), FlatFixture.mac(50), sources.first(), 1).bytes());
+        assertEquals(List.of(nodeMac(1), nodeMac(2)), network.client().resolve(sources.first(), 2));
+
+        removed.stopController();
+        owner.datapath().packetOut(FlatFixture.PORT, new VipClaim(nodeMac(1), nodeMac(2), sources.first(), 1).bytes());
+        await("the learned flows", () -> learnedFlows(removed) == sources.size());
+        for (IpAddress source : sources) {
+            await("a single owner", () -> network.client().resolve(source, 1).equals(List.of(nodeMac(2))));
+        }
+
+        removed.install(old);
+        assertEquals(new FlowDelta(List.of(), List.of()), removed.delta(old));
+        assertEquals(List.of(nodeMac(1), nodeMac(2)), network.client().resolve(sources.first(), 2));
+    }
+
+    private static long learnedFlows(FlatNode node) {
+        return node.ovs()
+                .ofctl("dump-flows", "table=0")
+                .lines()
+                .filter(flow -> flow.contains("priority=995") && !flow.contains("learn("))
+                .count();
     }
 
     private static SortedSet<IpAddress> yielded(FlatNode node, SwitchIntent intent) throws DatapathException {

@@ -57,6 +57,7 @@ class VipYieldTest {
     private Flow learn(NodeId node) {
         FakeSwitch ovs = sim.node(node).ovs;
         Flow learned = ovs.flows.values().stream()
+                .filter(flow -> flow.key().table() != 0)
                 .flatMap(flow -> flow.instructions().stream())
                 .flatMap(instruction -> instruction instanceof Instruction.ApplyActions(var actions)
                         ? actions.stream()

@@ -1,7 +1,11 @@
 package io.quorumlb.node.core.gateway;
 
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.ownership.NodeLink;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
 import io.quorumlb.node.core.ranking.PeerPathProbe;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -58,6 +62,9 @@ public final class VipClaims {
         int sent = 0;
         for (Map.Entry<String, SegmentPort> segment : verified.segments().entrySet()) {
             List<AddressFrame> claims = claims(step, segment.getKey(), segment.getValue());
+            if (step.log().caughtUp() && !step.log().isLeaderless()) {
+                claimFromFormerNodes(step, segment.getKey(), segment.getValue(), claims);
+            }
             if (!claims.isEmpty()) {
                 step.emit(new NodeEffect.SendFrames(segment.getValue().port().number(), claims));
                 sent += claims.size();
@@ -86,6 +93,35 @@ public final class VipClaims {
             });
         });
         return claims;
+    }
+
+    /**
+     * Claims the gateway and source addresses of removed and replaced nodes, whose switches may have outlived their
+     * controllers. The Raft log forgets a removed node's MAC address, but its responses show up as conflicts.
+     */
+    private static void claimFromFormerNodes(
+            StepContext step, String name, SegmentPort segment, List<AddressFrame> frames) {
+        ClusterState cluster = step.log().cluster();
+        MacAddress own = segment.port().mac();
+        cluster.movedGateways().forEach((gateway, owner) -> {
+            IpAddress address = cluster.addressesOf(gateway).first();
+            ClusterNode home = cluster.nodes().members().get(gateway.home());
+            if (!owner.equals(step.settings().self())
+                    || !segment.gateways().contains(address)
+                    || (home != null && !home.isAwaited())) {
+                return;
+            }
+            cluster.ownership()
+                    .mac(gateway.home(), name)
+                    .ifPresent(mac -> frames.add(new VipClaim(mac, own, address, 1)));
+            step.gateways().vips().conflictRounds().forEach((conflict, round) -> {
+                if (conflict.vip().equals(address)
+                        && round == step.gateways().vips().round()) {
+                    frames.add(new VipClaim(conflict.mac(), own, address, 1));
+                    cluster.addressesOf(gateway).forEach(each -> frames.addAll(AddressFrame.announcements(own, each)));
+                }
+            });
+        });
     }
 
     /** Returns the ownership revision up to which the node has verified its switch; 0 if its report may be outdated. */
