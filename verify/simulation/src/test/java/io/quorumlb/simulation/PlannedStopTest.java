@@ -11,11 +11,15 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.Enrollment;
 import io.quorumlb.consensus.model.VotingRole;
+import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.departure.Departure;
+import io.quorumlb.node.core.departure.DepartureGuards;
+import io.quorumlb.node.core.ranking.NodeRanking;
+import io.quorumlb.node.core.report.state.Fitness;
 import io.quorumlb.simulation.ClientConnection.Fate;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -238,6 +242,30 @@ class PlannedStopTest {
         }
         site.serveUntil(() -> !site.world.lan.answers(node, source), 6);
         assertEquals(1, site.world.lan.answering(source).size());
+    }
+
+    @Test
+    void poolThatIsBrokenOnAllNodesBlocksNoDeparture() {
+        var site = new Site(true, Forwarding.SOURCE_NAT, false);
+        SimTopology topology = site.world.topology;
+        int absent = 99;
+        site.cluster.commit(new Command.CreatePool(topology.pool("broken")));
+        site.cluster.commit(topology.createMember("broken", absent, 1));
+        site.cluster.commit(new Command.CreateListener("broken", topology.listener("broken", topology.vip(1))));
+        site.cluster.commit(new Command.HoldMember("broken", SimTopology.hostName(absent), Health.UP, 600_000, ""));
+        site.cluster.run(8);
+        SimNode node = site.receiver(0);
+        assertNotEquals(
+                Fitness.FIT,
+                NodeRanking.of(node.state(), node.now()).rank(node.id).fitness());
+        assertEquals(
+                Optional.empty(),
+                new DepartureGuards(node.state(), node.id, node.now()).objection(DepartureGuards.Kind.MAINTENANCE));
+
+        site.serveUntil(site.remove(node)::isDone, 3);
+        site.serveUntil(site.shutDown(site.receiver(0), true)::hasExited, 4);
+        assertEquals(1, site.logged("stop-complete"));
+        site.exchangeOnAll();
     }
 
     /** A cluster whose clients open a connection in every step, and use an old one and the last one. */

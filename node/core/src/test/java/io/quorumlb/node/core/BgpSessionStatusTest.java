@@ -124,11 +124,13 @@ class BgpSessionStatusTest {
         setSessions(false, N1);
         assertEquals(
                 Optional.empty(),
-                ForwardingNodes.of(cluster.node(N2).state(), cluster.now()).forwardedOnlyBy(N3));
+                ForwardingNodes.of(cluster.node(N2).state(), cluster.now()).forwardedOnlyBy(N3, _ -> true));
         setSessions(false, N2);
         ForwardingNodes carriers = ForwardingNodes.of(cluster.node(N2).state(), cluster.now());
-        assertEquals("web-http", carriers.forwardedOnlyBy(N3).orElseThrow().name());
-        assertEquals(Optional.empty(), carriers.forwardedOnlyBy(N1));
+        assertEquals(
+                "web-http",
+                carriers.forwardedOnlyBy(N3, _ -> true).orElseThrow().name());
+        assertEquals(Optional.empty(), carriers.forwardedOnlyBy(N1, _ -> true));
     }
 
     @Test

@@ -11,6 +11,8 @@ import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Command.Service;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.departure.Departure;
+import io.quorumlb.node.core.departure.DepartureGuards;
 import io.quorumlb.node.core.query.RemainingNodes;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.NodeHealth;
@@ -24,6 +26,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that an operator takes out of traffic, in a cluster led by n1. */
 @Tag("slow")
@@ -127,6 +131,31 @@ class MaintenanceTest {
         assertEquals(
                 new NodeHealth(N3, false, true, 0, "maintenance (new disk, by admin)"),
                 NodeHealthEvaluator.of(state, cluster.now()).getLast());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"log", "controller", "switch"})
+    void brokenNodeMayLeaveButSubstitutesForNoOther(String lost) {
+        switch (lost) {
+            case "log" -> {
+                cluster.log.cutOff.add(N3);
+                set(N1, Service.IN);
+            }
+            case "controller" -> cluster.node(N3).frozen = true;
+            default -> cluster.node(N3).ovs.reachable = false;
+        }
+        cluster.run(Duration.ofSeconds(7));
+        assertTrue(objection(N1, N2).orElseThrow().contains("n3"));
+        for (DepartureGuards.Kind kind : DepartureGuards.Kind.values()) {
+            assertEquals(
+                    Optional.empty(), new DepartureGuards(cluster.node(N1).state(), N3, cluster.now()).objection(kind));
+        }
+
+        set(N3, Service.OUT);
+        cluster.until(
+                () -> Departure.of(cluster.node(N2).state(), N3, cluster.now()).phase() == Departure.Phase.UNCONFIRMED,
+                SOON);
+        assertFalse(ownsGateways(N3));
     }
 
     @Test

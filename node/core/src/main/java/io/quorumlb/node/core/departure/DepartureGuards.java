@@ -4,6 +4,7 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.Maintenance;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.query.RemainingNodes;
+import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.ForwardingNodes;
 import io.quorumlb.node.core.state.NodeState;
@@ -63,14 +64,18 @@ public record DepartureGuards(NodeState state, NodeId node, MonotonicTime now) {
 
     /** Returns the fault that keeps the node from handing anything over; empty if it has none. */
     Optional<String> fault() {
-        return ClusterViews.caughtUp(state, node, now).isPresent()
-                ? Optional.empty()
-                : Optional.of("it is unreachable");
+        return NodeRanking.of(state, now)
+                .confirmedRank(node)
+                .inService()
+                .obstacle()
+                .map("it "::concat);
     }
 
     private Optional<String> listeners() {
+        NodeRanking ranking = NodeRanking.of(state, now);
         return ForwardingNodes.of(state, now)
-                .forwardedOnlyBy(node)
+                .forwardedOnlyBy(
+                        node, other -> ranking.confirmedRank(other).obstacle().isEmpty())
                 .map(listener ->
                         "only node %s forwards listener %s, which would go down: 'lbctl doctor' shows why the other nodes do not"
                                 .formatted(node, listener.name()));
@@ -78,7 +83,7 @@ public record DepartureGuards(NodeState state, NodeId node, MonotonicTime now) {
 
     private Optional<String> connections() {
         List<String> gaps = RemainingNodes.incompleteTables(state, node, now);
-        return gaps.isEmpty() || fault().isPresent()
+        return gaps.isEmpty() || !ClusterViews.view(state, node, now).reachable() || fault().isPresent()
                 ? Optional.empty()
                 : Optional.of(
                         "%s, so connections could break without %s: retry once 'lbctl cluster status' shows CONVERGED and no unprotected connections"

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.Maintenance;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.net.EmptyPolicy;
@@ -412,6 +413,14 @@ public final class RouteAnnouncement {
         if (step.log().caughtUp()
                 && !step.settings().nodes().contains(step.settings().self())) {
             return Optional.of("this node was removed from the cluster");
+        }
+        ClusterNode member =
+                step.log().cluster().nodes().members().get(step.settings().self());
+        if (step.log().caughtUp()
+                && member != null
+                && member.isAwaited()
+                && !member.accepts(step.settings().disk())) {
+            return Optional.of("this node was replaced");
         }
         Optional<String> out = Optional.ofNullable(
                 step.log().cluster().outOfService().get(step.settings().self()));

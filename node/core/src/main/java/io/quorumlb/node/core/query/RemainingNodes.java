@@ -2,6 +2,7 @@ package io.quorumlb.node.core.query;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.ForwardingNodes;
 import io.quorumlb.node.core.report.NodeHealth;
@@ -43,32 +44,28 @@ public record RemainingNodes(
         SortedSet<NodeId> staying = new TreeSet<>();
         List<String> missing = new ArrayList<>();
         ForwardingNodes forwarding = ForwardingNodes.of(state, now);
+        NodeRanking ranking = NodeRanking.of(state, now);
         boolean takesTraffic = state.settings().membership().isWitness(node);
         for (NodeHealth status : NodeHealthEvaluator.of(state, now)) {
             if (status.node().equals(node)) {
                 continue;
             }
-            if (status.witness()) {
-                if (!status.serving()) {
-                    missing.add("witness %s is unavailable (%s)".formatted(status.node(), status.reason()));
-                } else if (state.settings().voters().contains(status.node())) {
-                    staying.add(status.node());
-                }
-            } else {
-                Optional<String> missingListener =
-                        forwarding.missingListener(status.node(), new TreeSet<>(List.of(node)));
-                if (!status.serving()) {
-                    missing.add("%s is not forwarding (%s)".formatted(status.node(), status.reason()));
-                } else if (missingListener.isPresent()) {
-                    missing.add(missingListener.get());
-                } else {
-                    takesTraffic = true;
-                    if (state.settings().voters().contains(status.node())) {
-                        staying.add(status.node());
-                    }
-                }
+            NodeId other = status.node();
+            Optional<String> problem = Optional.empty();
+            if (!status.serving()) {
+                problem = Optional.of(
+                        status.witness()
+                                ? "witness %s is unavailable (%s)".formatted(other, status.reason())
+                                : "%s is not forwarding (%s)".formatted(other, status.reason()));
+            } else if (!status.witness()) {
+                problem = forwarding
+                        .missingListener(other, new TreeSet<>(List.of(node)))
+                        .or(() -> ranking.confirmedRank(other).obstacle().map(reason -> other + " " + reason));
+                takesTraffic |= problem.isEmpty();
             }
+            problem.ifPresentOrElse(missing::add, () -> staying.add(other));
         }
+        staying.retainAll(state.settings().voters());
         return new RemainingNodes(
                 staying, state.settings().majority(), state.settings().voters().size(), missing, takesTraffic);
     }

@@ -30,6 +30,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -262,10 +263,13 @@ public final class ForwardingNodes {
                                         .orElse("see 'lbctl cluster status'")));
     }
 
-    /** Returns the first listener that only this node forwards. */
-    public Optional<Listener> forwardedOnlyBy(NodeId node) {
+    /** Returns the first listener that this node forwards, and no other that can take its traffic. */
+    public Optional<Listener> forwardedOnlyBy(NodeId node, Predicate<NodeId> takes) {
         return cluster.model().listeners().values().stream()
-                .filter(listener -> List.copyOf(nodes(listener)).equals(List.of(node)))
+                .filter(listener -> nodes(listener).stream()
+                        .filter(takes.or(node::equals))
+                        .toList()
+                        .equals(List.of(node)))
                 .findFirst();
     }
 
