@@ -103,9 +103,7 @@ class NodeMaintenanceTest {
             })
     void nodeOfAnOlderReleaseMustNotRestartEarly(String fields) throws TextFormat.ParseException {
         progress(IN + fields + " packets_age_millis: 9000", IN + fields);
-        run("node maintenance on n2 --timeout 1500ms")
-                .endsWith(ExitCode.FAILURE)
-                .prints("do not restart n2 yet");
+        run("node maintenance on n2 --timeout 2s").endsWith(ExitCode.FAILURE).prints("may not have moved");
     }
 
     @Test

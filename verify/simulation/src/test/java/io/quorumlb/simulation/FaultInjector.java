@@ -15,7 +15,6 @@ import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.proto.v1.MoveVipRequest;
-import io.quorumlb.proto.v1.RemoveNodeRequest;
 import io.quorumlb.proto.v1.SetNodeMaintenanceRequest;
 import java.time.Duration;
 import java.util.List;
@@ -37,6 +36,7 @@ final class FaultInjector {
 
     private final ScriptedCluster cluster;
     private final World world;
+    private final Operators operators;
     private final ApiClients api;
     private final SortedMap<NodeId, NodeRole> roles = new TreeMap<>();
     private long lastChangeAt;
@@ -45,7 +45,8 @@ final class FaultInjector {
         this.cluster = cluster;
         world = cluster.world;
         var dice = new SeededRandom(world.settings.seed()).fork("lasting faults");
-        api = new ApiClients(world, new Operators(world, dice.fork("operators")), world::count);
+        this.operators = new Operators(world, dice.fork("operators"));
+        api = new ApiClients(world, operators, world::count);
         for (NodeRole role : layout.roles()) {
             roles.put(
                     switch (role) {
@@ -222,9 +223,9 @@ final class FaultInjector {
 
     /** The simulated log keeps its three voters. With one switched off, it needs the other two, as a log of two does. */
     private void remove(SimNode node) {
-        BooleanSupplier removed = () -> !cluster.latest().nodes().members().containsKey(node.id);
-        request(RemoveNodeRequest.newBuilder().setId(node.id.value()).build(), removed, ATTEMPTS);
-        when(removed, () -> switchOff(node));
+        var removal = new Removal(world, operators, node);
+        removal.begin();
+        when(removal::isDone, () -> switchOff(node));
     }
 
     private void moveVip() {
