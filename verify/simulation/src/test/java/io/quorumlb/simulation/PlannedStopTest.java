@@ -11,7 +11,6 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.Enrollment;
 import io.quorumlb.consensus.model.VotingRole;
-import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
@@ -247,12 +246,11 @@ class PlannedStopTest {
     @Test
     void poolThatIsBrokenOnAllNodesBlocksNoDeparture() {
         var site = new Site(true, Forwarding.SOURCE_NAT, false);
-        SimTopology topology = site.world.topology;
-        int absent = 99;
-        site.cluster.commit(new Command.CreatePool(topology.pool("broken")));
-        site.cluster.commit(topology.createMember("broken", absent, 1));
-        site.cluster.commit(new Command.CreateListener("broken", topology.listener("broken", topology.vip(1))));
-        site.cluster.commit(new Command.HoldMember("broken", SimTopology.hostName(absent), Health.UP, 600_000, ""));
+        var injector = new FaultInjector(site.cluster, ClusterLayout.FLAT);
+        var fault = new LastingFault(FaultKind.POOL_WITHOUT_MAC, LastingFault.Scope.NONE, List.of());
+        injector.prepare(fault);
+        site.cluster.run(3);
+        injector.start(fault);
         site.cluster.run(8);
         SimNode node = site.receiver(0);
         assertNotEquals(
