@@ -271,7 +271,7 @@ groups:
         annotations:
           summary: >-
             Node {{ with printf "last_over_time(quorumlb_node_identity{job=%q,instance=%q}[1h])" $labels.job $labels.instance | query }}{{ . | first | label "node" }}{{ else }}{{ $labels.instance }}{{ end }}
-            has {{ humanize1024 $value }}B free on the file system of {{ $labels.path }}. The node stops when the disk is full.
+            has {{ humanize1024 $value }}B free on the file system of {{ $labels.path }}. A full disk limits configuration changes.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbdisknearlyfull'
 
       - alert: QuorumlbApiOverloaded

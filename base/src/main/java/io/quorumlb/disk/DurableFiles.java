@@ -1,12 +1,12 @@
 package io.quorumlb.disk;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.CopyOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
@@ -20,6 +20,8 @@ import java.util.Set;
  * File operations whose result is on disk when they return. A new name is durable only after an fsync of its directory.
  */
 public final class DurableFiles {
+    private static final int WRITE_BYTES = 64 << 10;
+
     private DurableFiles() {}
 
     /**
@@ -27,7 +29,14 @@ public final class DurableFiles {
      * {@link #forceName}.
      */
     public static void write(Path file, byte[] content) throws IOException {
-        force(Files.write(file, content));
+        try (FileChannel channel = ReservedFiles.open(
+                file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+            // In pieces, because the JDK keeps a direct buffer of each write's size.
+            for (int at = 0; at < content.length; ) {
+                at += channel.write(ByteBuffer.wrap(content, at, Math.min(WRITE_BYTES, content.length - at)));
+            }
+            channel.force(true);
+        }
     }
 
     /** Like {@link #write}, for secrets: the file has mode 0600 before it has any content. */
@@ -53,7 +62,8 @@ public final class DurableFiles {
     public static void replace(Path file, byte[] content) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".new");
         write(temporary, content);
-        move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        ReservedFiles.rename(temporary, file);
+        forceName(file);
     }
 
     /** Moves a file or directory and forces both parent directories. The content must have been forced before. */

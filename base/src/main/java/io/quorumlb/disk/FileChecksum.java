@@ -61,6 +61,13 @@ public enum FileChecksum {
      * @throws DamagedFileException if the file has a checksum that does not match
      */
     public void appendTo(Path file) throws IOException {
+        // A reserve must not reuse the replaced file while it is open here.
+        synchronized (ReservedFiles.reserveOf(file).map(Object.class::cast).orElse(file)) {
+            append(file);
+        }
+    }
+
+    private void append(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             byte[] stored = Channels.newInputStream(channel).readAllBytes();
             byte[] content = content(file, stored);

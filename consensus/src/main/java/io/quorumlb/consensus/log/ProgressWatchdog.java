@@ -61,14 +61,22 @@ public final class ProgressWatchdog {
         }
     }
 
-    private final Consumer<LogEvent> events;
+    private final Consumer<String> onStalled;
+    private final Consumer<String> onStuck;
     private final StallClock clock = new StallClock();
     private final Map<Part, Stall> stalls = new EnumMap<>(Part.class);
     private String reported = "";
     private boolean failed;
 
-    public ProgressWatchdog(Consumer<LogEvent> events) {
-        this.events = events;
+    /**
+     * Creates a watchdog.
+     *
+     * @param onStalled receives the description of a stall, and an empty one at its end
+     * @param onStuck receives the reason for a restart, once
+     */
+    public ProgressWatchdog(Consumer<String> onStalled, Consumer<String> onStuck) {
+        this.onStalled = onStalled;
+        this.onStuck = onStuck;
     }
 
     /**
@@ -92,14 +100,13 @@ public final class ProgressWatchdog {
                 stall.blocked().compareTo(REPORT_BLOCKED) >= 0 || stall.total().compareTo(REPORT_ANY) >= 0);
         if (!stalled.equals(reported)) {
             reported = stalled;
-            events.accept(new LogEvent.ConditionChanged(LogCondition.STALLED, stalled));
+            onStalled.accept(stalled);
         }
         String stuck = describe((part, stall) -> stall.blocked().toSeconds() >= part.restartSeconds
                 || (part != Part.COMMITTER && stall.running().compareTo(RESTART_RUNNING) >= 0));
         if (!stuck.isEmpty() && !failed) {
             failed = true;
-            events.accept(
-                    new LogEvent.Failed(LogFault.OTHER, stuck + ", and is not waiting for its disk: restart the node"));
+            onStuck.accept(stuck + ", and is not waiting for its disk: restart the node");
         }
     }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
  * The replicated log.
  *
  * <p>The consumer that was passed when opening it receives every {@link LogEvent} in order, from one thread at a time,
- * and must not block.
+ * and must not block. Only a condition or a failure can arrive concurrently.
  */
 public interface ReplicatedLog extends AutoCloseable {
     /**

@@ -3,17 +3,18 @@ package io.quorumlb.consensus.raft;
 import io.quorumlb.consensus.log.DiskLatency;
 import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.LogFault;
+import io.quorumlb.disk.DiskReserve;
 import io.quorumlb.disk.DurableFiles;
+import io.quorumlb.disk.ReservedFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Monitors the disk of the Raft log. It writes a few bytes periodically, to detect an unwritable disk before the next
- * commit, and measures the latency of that write and of the log's own writes.
+ * commit, and measures the latency of that write and of the log's own writes. It also refills the reserve.
  */
 final class DiskMonitor implements AutoCloseable {
     static final Duration SLOW = Duration.ofSeconds(1);
@@ -27,6 +28,7 @@ final class DiskMonitor implements AutoCloseable {
     private final Path directory;
     private final Path log;
     private final EventStream events;
+    private final LogReserve reserve;
     private final Thread writer;
     /** The start of the periodic write in progress. */
     private volatile OptionalLong writingSince = OptionalLong.empty();
@@ -47,48 +49,57 @@ final class DiskMonitor implements AutoCloseable {
      * @param log the subdirectory with the log files
      * @param events receives changes of disk speed and write failures
      */
-    DiskMonitor(Path directory, Path log, EventStream events) {
+    DiskMonitor(Path directory, Path log, LogReserve reserve, EventStream events) {
+        this.reserve = reserve;
         this.directory = directory;
         this.log = log;
         this.events = events;
         this.writer = Thread.ofPlatform().daemon().name("disk-watch").unstarted(this::write);
     }
 
+    /** Creates the reserve, and starts the periodic writes. */
     void start() {
-        writer.start();
+        try {
+            reserve.start();
+            writer.start();
+        } catch (IOException e) {
+            events.fail(LogFault.DISK, LogDisk.describeFailure(directory, e));
+        }
     }
 
     private void write() {
         try {
             while (true) {
                 TimeUnit.SECONDS.sleep(PERIOD_SECONDS);
-                writingSince = OptionalLong.of(System.nanoTime());
-                Optional<String> error = tryToWrite();
-                writingSince = OptionalLong.empty();
-                if (error.isPresent() && !Thread.currentThread().isInterrupted()) {
-                    events.fail(LogFault.DISK, error.get());
-                    return;
-                }
+                probe();
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
+        } catch (IOException e) {
+            if (!Thread.currentThread().isInterrupted()) {
+                events.fail(LogFault.DISK, LogDisk.describeFailure(directory, e));
+            }
         }
     }
 
-    /**
-     * Returns the write error, if any. A full disk is not an error: the log continues while its preallocated files have
-     * space.
-     */
-    private Optional<String> tryToWrite() {
+    /** Writes to the disk and refills the reserve. A full disk is not an error. */
+    synchronized void probe() throws IOException {
+        writingSince = OptionalLong.of(System.nanoTime());
         try {
             // Ratis has no callback for a term in which no leader emerges.
             MetaFiles.addVoteChecksum(log);
             MetaFiles.backUpVoters(log);
-            DurableFiles.write(directory.resolve(FILE), new byte[] {'\n'});
-            return Optional.empty();
+            ReservedFiles.overwrite(directory.resolve(FILE), new byte[] {'\n'});
+            DurableFiles.force(directory.resolve(FILE));
         } catch (IOException e) {
-            return LogDisk.isFull(e) ? Optional.empty() : Optional.of(LogDisk.describeFailure(directory, e));
+            if (!DiskReserve.isNoSpace(e)) {
+                throw e;
+            }
+        } finally {
+            writingSince = OptionalLong.empty();
         }
+        reserve.measure();
+        reserve.refill();
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.raft;
 
+import io.quorumlb.disk.DiskReserve;
 import io.quorumlb.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -46,7 +47,9 @@ public final class LogDisk {
             restrict(directory);
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of(describeFailure(directory, e));
+            return DiskReserve.isNoSpace(e) && LogReserve.allowsStart(directory)
+                    ? Optional.empty()
+                    : Optional.of(describeFailure(directory, e));
         }
     }
 
@@ -78,12 +81,6 @@ public final class LogDisk {
                 .formatted(directory, reason(failure), remedy(directory, failure));
     }
 
-    /** Returns true if the write failed for lack of space. */
-    static boolean isFull(Throwable failure) {
-        String reason = reason(failure);
-        return reason.contains("No space left") || reason.contains("quota exceeded");
-    }
-
     private static Throwable rootCause(Throwable failure) {
         return Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
                 .reduce((_, deeper) -> deeper)
@@ -101,7 +98,7 @@ public final class LogDisk {
     }
 
     private static String remedy(Path directory, Throwable failure) {
-        if (isFull(failure)) {
+        if (DiskReserve.isNoSpace(failure)) {
             return "free space on the disk, but do not move or delete the log. The node then resumes automatically";
         }
         if (rootCause(failure) instanceof AccessDeniedException) {

@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.raft;
 
 import io.quorumlb.disk.DamagedFileException;
+import io.quorumlb.disk.DurableFiles;
 import io.quorumlb.disk.FileChecksum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -73,6 +74,20 @@ final class LogFiles {
             segments.torn().get().moveTo(settings.directory());
         }
         MetaFiles.addChecksum(FileChecksum.TEXT, ClusterBootstrap.file(settings.directory()));
+    }
+
+    /** Closes the open segment of a verified log. Ratis would truncate its padding before it appends to it. */
+    static void closeOpenSegment(Path log) throws IOException {
+        for (Segment segment : segments(log)) {
+            int entries = segment.last().isEmpty() ? verify(segment).entries().size() : 0;
+            if (entries > 0) {
+                // After a crash of the process, the last entries may not be on disk yet.
+                DurableFiles.force(segment.file());
+                DurableFiles.move(
+                        segment.file(),
+                        log.resolve("log_%d-%d".formatted(segment.first(), segment.first() + entries - 1)));
+            }
+        }
     }
 
     /** Returns the index of the first entry in a log's segments; empty if there is no segment. */

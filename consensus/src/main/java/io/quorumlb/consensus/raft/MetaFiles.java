@@ -3,6 +3,7 @@ package io.quorumlb.consensus.raft;
 import io.quorumlb.disk.DamagedFileException;
 import io.quorumlb.disk.DurableFiles;
 import io.quorumlb.disk.FileChecksum;
+import io.quorumlb.disk.ReservedFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Protects the two metadata files of a Ratis log: the term and vote, and the voter configuration. If the disk is full,
- * Ratis 3.3 replaces either with an empty file. It then fails to start, or starts with the wrong voters, even after
- * space is freed. Ratis writes no checksums for them, so this class appends one to each new version.
+ * Protects the two metadata files of a Ratis log: the term and vote, and the voter configuration. Up to release 1.1.0, a
+ * full disk could replace either with an empty file, after which Ratis fails to start, or starts with the wrong
+ * voters. Ratis writes no checksums for them, so this class appends one to each new version.
  */
 final class MetaFiles {
     private static final Logger LOG = LoggerFactory.getLogger(MetaFiles.class);
@@ -140,7 +141,7 @@ final class MetaFiles {
         Path voters = log.resolve(VOTERS);
         Path backup = log.resolve(VOTERS_BACKUP);
         if (Files.exists(voters) && !isEmpty(voters) && !(Files.exists(backup) && Files.isSameFile(voters, backup))) {
-            Files.deleteIfExists(backup);
+            ReservedFiles.delete(backup);
             Files.createLink(backup, voters);
             DurableFiles.forceName(backup);
         }

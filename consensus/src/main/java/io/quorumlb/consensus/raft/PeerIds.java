@@ -5,7 +5,10 @@ import io.quorumlb.consensus.model.Enrollment;
 import io.quorumlb.consensus.model.NodeId;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
 
 /**
  * Maps nodes to Ratis peer IDs and back.
@@ -51,5 +54,14 @@ final class PeerIds {
     static String nodeName(String peer) {
         int separator = peer.indexOf(SEPARATOR);
         return separator < 0 ? peer : peer.substring(0, separator);
+    }
+
+    /** Returns the header of a request from a server to its peer. */
+    static RaftRpcRequestProto.Builder requestHeader(RaftServer.Division from, RaftPeerId to) {
+        return RaftRpcRequestProto.newBuilder()
+                .setRequestorId(from.getId().toByteString())
+                .setReplyId(to.toByteString())
+                .setRaftGroupId(RaftGroupIdProto.newBuilder()
+                        .setId(from.getMemberId().getGroupId().toByteString()));
     }
 }

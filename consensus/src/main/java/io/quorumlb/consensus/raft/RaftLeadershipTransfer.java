@@ -11,12 +11,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,6 +64,45 @@ final class RaftLeadershipTransfer {
         // Without a target, try each voter in turn: Ratis would only step down, and this node might be re-elected.
         return toFirstOf(target.map(List::of)
                 .orElseGet(() -> otherVoters().stream().map(PeerIds::node).toList()));
+    }
+
+    /**
+     * Like {@link #to}, for a stalled leader. Ratis' own transfer needs the server's lock and a leader that has applied an
+     * entry, so this first requests an election from the voter directly.
+     */
+    CompletableFuture<Boolean> force(Optional<NodeId> target) {
+        return CompletableFuture.supplyAsync(
+                        () -> otherVoters().stream()
+                                .filter(voter ->
+                                        target.map(PeerIds.node(voter)::equals).orElse(true))
+                                .filter(voter -> isLeader() && requestElection(voter))
+                                .findFirst(),
+                        threads)
+                .thenComposeAsync(
+                        candidate -> candidate.isPresent()
+                                ? CompletableFuture.completedFuture(awaitLateTakeover(List.of(candidate.get())))
+                                : to(target),
+                        threads);
+    }
+
+    /** Returns true if the voter starts an election. It refuses if it lacks an entry that this node has stored. */
+    private boolean requestElection(RaftPeerId voter) {
+        try {
+            RaftServer.Division division = server.getDivision(RatisServers.groupId(settings));
+            var request = StartLeaderElectionRequestProto.newBuilder()
+                    .setServerRequest(PeerIds.requestHeader(division, voter))
+                    .setLeaderLastEntry(TermIndex.valueOf(
+                                    division.getInfo().getCurrentTerm(),
+                                    division.getRaftLog().getFlushIndex())
+                            .toProto());
+            return server.getServerRpc()
+                    .startLeaderElection(request.build())
+                    .getServerReply()
+                    .getSuccess();
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("{} did not start an election", voter, e);
+            return false;
+        }
     }
 
     /**

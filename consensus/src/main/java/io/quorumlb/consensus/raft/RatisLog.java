@@ -97,6 +97,8 @@ public final class RatisLog implements ReplicatedLog {
     private final ElectionGate elections;
     private final ReadBarrier barrier;
     private final DiskMonitor disk;
+    private final LogReserve reserve;
+    private final ServerWatchdog watchdog;
     private final StalledConnections connections;
     private final IdleSnapshots idleSnapshots;
     private final MonitorFailures monitorFailures = new MonitorFailures();
@@ -133,13 +135,17 @@ public final class RatisLog implements ReplicatedLog {
                 settings.self(), events, settings.electionMax().multipliedBy(2));
         submissions = new PendingProposals();
         membership = new RaftMembership(settings, submissions, threads);
+        reserve = new LogReserve(settings.groupDirectory(), events);
         stateMachine = new RatisStateMachine(
                 new SnapshotStore(settings.directory(), settings.identity()),
+                reserve,
                 tuning,
                 events,
                 leadership,
                 submissions,
                 membership);
+        var calls = new PeerCalls(new LostCommits(stateMachine, events)::onAppend);
+        watchdog = new ServerWatchdog(stateMachine, calls, events);
         var emptyLog = new EmptyLogGate(settings.start(), stateMachine::hasEntries, isFirstLog);
         // The port opens before the start is complete, so the first requests wait; see ListenerTimer.
         var started = new CompletableFuture<Boolean>();
@@ -150,10 +156,13 @@ public final class RatisLog implements ReplicatedLog {
                 sender -> started.join() && emptyLog.test(sender),
                 rejectionListener);
         try {
-            server = RatisServers.start(settings, tuning, READ_TIMEOUT, stateMachine, tls, authenticator);
+            server = RatisServers.start(
+                    settings, tuning, READ_TIMEOUT, stateMachine, reserve, calls, tls, authenticator);
             started.complete(true);
         } finally {
-            started.complete(false);
+            if (started.complete(false)) {
+                reserve.close();
+            }
         }
         storedCommitIndex = commitIndex();
         leadershipTransfer = new RaftLeadershipTransfer(settings, server, stateMachine, submissions, threads);
@@ -162,7 +171,7 @@ public final class RatisLog implements ReplicatedLog {
         idleSnapshots = new IdleSnapshots(stateMachine, submissions, tuning.idleAfter());
         barrier = new ReadBarrier(this::applyReadIndex, threads);
         Path log = settings.groupDirectory().resolve("current");
-        disk = new DiskMonitor(settings.directory(), log, events);
+        disk = new DiskMonitor(settings.directory(), log, reserve, events);
     }
 
     /**
@@ -182,7 +191,7 @@ public final class RatisLog implements ReplicatedLog {
      * @param isFirstLog asks the named node whether this may be the local node's first log; called only while the log is
      *     empty, from many threads, and may block
      * @param rejectionListener receives each caller rejected at the Raft port; called from many threads, must not block
-     * @param events receives every event, one at a time, on Raft threads; must neither block nor close the log
+     * @param events receives every event on Raft threads; must neither block nor close the log
      * @throws RaftStartException naming the directory or port and the next step; nothing is left running
      */
     public static RatisLog open(
@@ -205,6 +214,7 @@ public final class RatisLog implements ReplicatedLog {
             throws RaftStartException {
         RatisLog log = new RatisLog(settings, tuning, tls, isFirstLog, rejectionListener, events);
         log.disk.start();
+        log.watchdog.start();
         long period = Math.max(1, settings.electionMin().toMillis() / CHECKS_PER_ELECTION);
         var _ = log.monitor.scheduleWithFixedDelay(log::check, 0, period, TimeUnit.MILLISECONDS);
         LOG.info(
@@ -233,6 +243,15 @@ public final class RatisLog implements ReplicatedLog {
     /** Serves further gRPC services on the Raft port, in place of earlier ones. They must authenticate their callers. */
     public void serve(List<ServerServiceDefinition> services, int requestBytesMax) {
         authenticator.bridged().serve(services, requestBytesMax);
+    }
+
+    /** Lets the node's other files below a directory use the log's reserved space. */
+    public void shareReserve(Path directory) throws IOException {
+        reserve.cover(directory);
+    }
+
+    DiskMonitor disk() {
+        return disk;
     }
 
     private long commitIndex() {
@@ -374,7 +393,9 @@ public final class RatisLog implements ReplicatedLog {
 
     @Override
     public CompletableFuture<Boolean> transferLeadership(Optional<NodeId> to) {
-        return leadershipTransfer.to(to);
+        boolean unready =
+                stateMachine.info().filter(DivisionInfo::isLeaderReady).isEmpty();
+        return events.isStalled() || unready ? leadershipTransfer.force(to) : leadershipTransfer.to(to);
     }
 
     CompletableFuture<RaftClientReply> submit(long call, Message message, RaftClientRequest.Type type) {
@@ -441,7 +462,10 @@ public final class RatisLog implements ReplicatedLog {
         events.close();
         disk.close();
         monitor.shutdownNow();
-        RatisServers.close(server);
+        watchdog.close();
+        RatisServers.close(
+                server, events.isStalled() ? RatisServers.STALLED_CLOSE_TIMEOUT : RatisServers.CLOSE_TIMEOUT);
         MetaFiles.addVoteChecksum(settings.groupDirectory().resolve("current"));
+        reserve.close();
     }
 }

@@ -2,6 +2,7 @@ package io.quorumlb.consensus.raft;
 
 import io.quorumlb.consensus.log.LogFault;
 import io.quorumlb.consensus.wire.UnreadableEntryException;
+import io.quorumlb.disk.DiskReserve;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -30,7 +31,10 @@ final class RatisServers {
     private static final Logger LOG = LoggerFactory.getLogger(RatisServers.class);
 
     /** Closing can deadlock if the server is shutting itself down at the same time. */
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+    static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+
+    /** A stalled server may never close, and the wait delays its restart. */
+    static final Duration STALLED_CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
     private static final int BACKLOG = 1;
 
@@ -46,6 +50,8 @@ final class RatisServers {
             RaftTuning tuning,
             Duration readTimeout,
             RatisStateMachine stateMachine,
+            LogReserve reserve,
+            PeerCalls calls,
             Optional<RaftTls> tls,
             RaftPortAuthenticator authenticator)
             throws RaftStartException {
@@ -54,13 +60,15 @@ final class RatisServers {
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
-                (builder, types) ->
-                        authenticator.customize(builder.intercept(new DurableReplies(stateMachine)), types));
+                (builder, types) -> authenticator.customize(
+                        builder.intercept(new DurableReplies(stateMachine)).intercept(calls), types));
         tls.filter(secured -> secured.stage().connectsWithTls())
                 .ifPresent(secured -> GrpcConfigKeys.TLS.setConf(parameters, clientTlsConfig(secured)));
         RaftServer server;
         try {
+            reserve.cover(settings.directory());
             LogFiles.prepare(settings);
+            reserve.prepareStart();
             server = RaftServer.newBuilder()
                     .setServerId(PeerIds.of(settings))
                     .setGroup(group(settings))
@@ -77,7 +85,7 @@ final class RatisServers {
             ListenerTimer.stop(server.getDivision(groupId(settings)));
             return server;
         } catch (IOException | RuntimeException e) {
-            close(server);
+            close(server, CLOSE_TIMEOUT);
             throw failure(settings, e);
         }
     }
@@ -121,11 +129,11 @@ final class RatisServers {
     }
 
     /** Closes a server. Errors are only logged, because no caller could handle them. */
-    static void close(RaftServer server) {
+    static void close(RaftServer server, Duration timeout) {
         Thread closing = Thread.ofPlatform().name("raft-close").daemon().start(() -> closeNow(server));
         try {
-            if (!closing.join(CLOSE_TIMEOUT)) {
-                LOG.warn("the Raft server did not close within {} s; continuing anyway", CLOSE_TIMEOUT.toSeconds());
+            if (!closing.join(timeout)) {
+                LOG.warn("the Raft server did not close within {} s; continuing anyway", timeout.toSeconds());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -196,8 +204,9 @@ final class RatisServers {
         }
         // The disk may have failed since the first check.
         Optional<String> disk = LogDisk.checkWritable(settings.directory());
-        if (disk.isPresent()) {
-            return new RaftStartException(LogFault.DISK, disk.get(), thrown);
+        if (disk.isPresent() || DiskReserve.isNoSpace(thrown)) {
+            return new RaftStartException(
+                    LogFault.DISK, disk.orElse(LogDisk.describeFailure(settings.directory(), thrown)), thrown);
         }
         return new RaftStartException(
                 LogFault.STORED,

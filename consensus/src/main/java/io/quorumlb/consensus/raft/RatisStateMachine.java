@@ -62,6 +62,7 @@ final class RatisStateMachine extends BaseStateMachine {
     private final PendingProposals submissions;
     private final RaftMembership membership;
     private final SnapshotStore snapshots;
+    private final LogReserve reserve;
     private final RaftTuning tuning;
     /** Set by {@link #initialize}, before Ratis starts its threads. */
     private volatile @Nullable StorageSync sync;
@@ -83,12 +84,14 @@ final class RatisStateMachine extends BaseStateMachine {
 
     RatisStateMachine(
             SnapshotStore snapshots,
+            LogReserve reserve,
             RaftTuning tuning,
             EventStream events,
             LeadershipTracker leadership,
             PendingProposals submissions,
             RaftMembership membership) {
         this.snapshots = snapshots;
+        this.reserve = reserve;
         this.tuning = tuning;
         this.events = events;
         this.leadership = leadership;
@@ -99,6 +102,10 @@ final class RatisStateMachine extends BaseStateMachine {
     /** Returns the feature level in the state that this node has applied. */
     int featureLevel() {
         return state.featureLevel();
+    }
+
+    long revision() {
+        return state.revision();
     }
 
     /** Returns the server's division info; empty until the server is running. */
@@ -120,7 +127,7 @@ final class RatisStateMachine extends BaseStateMachine {
                 .orElse(PeerStatus.UNKNOWN);
     }
 
-    private Optional<RaftServer.Division> division() {
+    Optional<RaftServer.Division> division() {
         RaftServer server = getServer().getNow(null);
         try {
             return server == null ? Optional.empty() : Optional.of(server.getDivision(getGroupId()));
@@ -194,6 +201,8 @@ final class RatisStateMachine extends BaseStateMachine {
         Optional<SnapshotStore.Snapshot> snapshot = snapshots.load();
         if (snapshot.isPresent()) {
             state = snapshot.get().state();
+            reserve.onApplied(
+                    state, snapshots.storage().getLatestSnapshot().getFile().getFileSize());
             indexOffset = snapshot.get().indexOffset();
             snapshotIndex = snapshot.get().index();
             events.publish(new LogEvent.Advanced(snapshotIndex, state));
@@ -218,7 +227,8 @@ final class RatisStateMachine extends BaseStateMachine {
         TermIndex at = getLastAppliedTermIndex();
         var snapshot = new SnapshotStore.Snapshot(at, indexOffset, state);
         long commands = (snapshot.index() - snapshotIndex) * (at.getIndex() == idleAt ? IDLE_FACTOR : 1);
-        if (commands < tuning.snapshotEntries() || !SnapshotStore.isWorthSaving(state, commands)) {
+        boolean due = commands >= tuning.snapshotEntries() && SnapshotStore.isWorthSaving(state, commands);
+        if (!due && !reserve.needsSnapshot()) {
             return RaftLog.INVALID_LOG_INDEX;
         }
         return encode(snapshot).map(encoded -> save(encoded, now)).orElse(RaftLog.INVALID_LOG_INDEX);
@@ -294,6 +304,7 @@ final class RatisStateMachine extends BaseStateMachine {
             results.add(StateMachine.applyCommitted(state, command));
             state = results.getLast().state();
         }
+        reserve.onApplied(state, entry.getSerializedSize());
         // Published together, so that the node handles the entry in one step.
         for (ApplyResult earlier : results.subList(0, results.size() - 1)) {
             events.publish(new LogEvent.Advanced(entry.getIndex() + indexOffset, earlier.state()));

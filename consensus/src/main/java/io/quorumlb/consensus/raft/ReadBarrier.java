@@ -12,8 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -113,11 +111,7 @@ final class ReadBarrier {
     private static long requestTerm(RaftServer.Division division, RaftPeerId voter) {
         var request = RequestVoteRequestProto.newBuilder()
                 .setPreVote(true)
-                .setServerRequest(RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(division.getId().toByteString())
-                        .setReplyId(voter.toByteString())
-                        .setRaftGroupId(RaftGroupIdProto.newBuilder()
-                                .setId(division.getMemberId().getGroupId().toByteString())));
+                .setServerRequest(PeerIds.requestHeader(division, voter));
         var rpc = division.getRaftServer().getServerRpc();
         try {
             return rpc.requestVote(request.build()).getTerm();

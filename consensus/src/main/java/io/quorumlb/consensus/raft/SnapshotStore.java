@@ -6,6 +6,7 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.disk.DamagedFileException;
 import io.quorumlb.disk.DurableFiles;
+import io.quorumlb.disk.ReservedFiles;
 import io.quorumlb.proto.v1.ClusterSnapshot;
 import java.io.File;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -99,7 +101,7 @@ final class SnapshotStore {
         try (Stream<Path> paths = Files.walk(group)) {
             for (Path path : paths.toList().reversed()) {
                 if (unfinished.matches(group.relativize(path))) {
-                    Files.delete(path);
+                    ReservedFiles.delete(path);
                 }
             }
         }
@@ -213,15 +215,32 @@ final class SnapshotStore {
         Path temporary = file.toPath().resolveSibling(file.getName() + ".tmp");
         MD5Hash digest = encoded.digest;
         try {
-            DurableFiles.writeOwnerOnly(temporary, encoded.bytes);
+            DurableFiles.write(temporary, encoded.bytes);
+            // Only the owner can enter the directory. Creating the file with this mode would need a free inode.
+            Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rw-------"));
+            if (Files.size(temporary) > encoded.bytes.length) {
+                // The file is a padded spare.
+                digest = digest(Files.readAllBytes(temporary));
+            }
             // Write the checksum first, so that a snapshot under its final name always has one.
             MD5FileUtil.saveMD5File(file, digest);
             DurableFiles.move(temporary, file.toPath(), StandardCopyOption.ATOMIC_MOVE);
         } finally {
             // A part of a snapshot would keep a nearly full disk full.
-            Files.deleteIfExists(temporary);
+            ReservedFiles.delete(temporary);
         }
         storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), snapshot.at()));
+    }
+
+    /** Updates the checksum of a received snapshot, which Ratis has verified, if its file is a padded spare. */
+    static void updateChecksum(Path file) throws IOException {
+        MD5Hash received = MD5FileUtil.readStoredMd5ForFile(file.toFile());
+        if (received != null) {
+            MD5Hash stored = digest(Files.readAllBytes(file));
+            if (!stored.equals(received)) {
+                MD5FileUtil.saveMD5File(file.toFile(), stored);
+            }
+        }
     }
 
     private static MD5Hash digest(byte[] bytes) {

@@ -50,7 +50,7 @@ public final class StoppedLog {
         return !groups(directory).isEmpty();
     }
 
-    private static List<Path> groups(Path directory) throws IOException {
+    static List<Path> groups(Path directory) throws IOException {
         List<Path> groups = new ArrayList<>();
         if (Files.isDirectory(directory)) {
             try (DirectoryStream<Path> directories =

@@ -74,10 +74,11 @@ final class StorageSync {
             return;
         }
         try (Stream<Path> paths = Files.walk(staging)) {
-            for (Path path : paths.toList()) {
+            for (Path path : paths.toList().reversed()) {
                 if (Files.isDirectory(path)) {
                     DurableFiles.forceDirectory(path);
                 } else {
+                    SnapshotStore.updateChecksum(path);
                     DurableFiles.force(path);
                 }
             }

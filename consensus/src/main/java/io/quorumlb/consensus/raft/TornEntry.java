@@ -1,11 +1,10 @@
 package io.quorumlb.consensus.raft;
 
 import io.quorumlb.disk.DurableFiles;
+import io.quorumlb.disk.ReservedFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,9 +25,8 @@ record TornEntry(Path segment, int from, int to) {
         Path kept = directory.resolve("torn-%s-%d-%08x".formatted(segment.getFileName(), from, Arrays.hashCode(bytes)));
         DurableFiles.writeOwnerOnly(kept, bytes);
         DurableFiles.forceName(kept);
-        try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
-            channel.truncate(from).force(true);
-        }
+        ReservedFiles.truncate(segment, from);
+        DurableFiles.force(segment);
         LOG.warn(
                 "{}: truncated the last entry, at byte {}, which is incomplete; its bytes are kept in {}. Unless the node crashed or lost power, check the disk",
                 segment,

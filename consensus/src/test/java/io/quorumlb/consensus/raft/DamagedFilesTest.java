@@ -82,7 +82,9 @@ class DamagedFilesTest {
     @BeforeEach
     void copyLog() throws IOException {
         try (Stream<Path> paths = Files.walk(recorded)) {
-            for (Path path : paths.skip(1).toList()) {
+            for (Path path : paths.skip(1)
+                    .filter(file -> !file.getFileName().toString().startsWith("reserve"))
+                    .toList()) {
                 Files.copy(path, directory.resolve(recorded.relativize(path)));
             }
         }

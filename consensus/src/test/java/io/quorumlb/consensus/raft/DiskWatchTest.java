@@ -12,8 +12,9 @@ import org.junit.jupiter.api.Test;
 
 class DiskWatchTest {
     private final List<LogEvent> heard = new ArrayList<>();
-    private final DiskMonitor watch =
-            new DiskMonitor(Path.of("nowhere"), Path.of("nowhere"), new EventStream(heard::add));
+    private final EventStream events = new EventStream(heard::add);
+    private final Path nowhere = Path.of("nowhere");
+    private final DiskMonitor watch = new DiskMonitor(nowhere, nowhere, new LogReserve(nowhere, events), events);
     private long nanos = -7;
 
     private void poll(Duration later, long stored, long last) {

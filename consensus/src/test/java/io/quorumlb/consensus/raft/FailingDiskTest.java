@@ -7,12 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.log.DiskLatency;
+import io.quorumlb.consensus.log.LogCondition;
 import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.LogFault;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Outcome;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,17 +40,6 @@ class FailingDiskTest {
         return new TestCluster(tuning, settings);
     }
 
-    private static void fill(Path filler) throws IOException {
-        try (var out = Files.newOutputStream(filler)) {
-            byte[] block = new byte[4096];
-            assertThrows(IOException.class, () -> {
-                while (true) {
-                    out.write(block);
-                }
-            });
-        }
-    }
-
     private static Optional<LogEvent.Failed> failure(TestNode node) {
         return node.events().stream()
                 .filter(LogEvent.Failed.class::isInstance)
@@ -67,12 +55,6 @@ class FailingDiskTest {
         }
     }
 
-    private static void lead(TestCluster cluster, TestNode node) throws Exception {
-        while (cluster.leader() != node) {
-            cluster.leader().handOver(Optional.of(node.id()));
-        }
-    }
-
     @Test
     void nodeRestartsOnASmallDisk() throws Exception {
         try (var disk = SmallDisk.inMemory(directory.resolve("disk"), 24);
@@ -84,15 +66,15 @@ class FailingDiskTest {
         }
     }
 
-    /** The leader's disk is the one that is full; once there is room again its log goes on as it was. */
+    /** The disk never had room for a reserve. The log continues once space is freed. */
     @Test
-    void clusterContinuesWithoutANodeWhoseDiskIsFull() throws Exception {
-        try (var disk = SmallDisk.inMemory(directory.resolve("disk"), 16);
+    void clusterContinuesWithoutANodeThatHasNeitherSpaceNorAReserve() throws Exception {
+        try (var disk = SmallDisk.inMemory(directory.resolve("disk"), 2);
                 var cluster = cluster(disk.path(), TestCluster.SMALL).open()) {
             TestNode full = cluster.nodes().getFirst();
-            lead(cluster, full);
+            cluster.elect(full);
             cluster.commit(TestCluster.segment(1));
-            fill(disk.path().resolve("filler"));
+            disk.fill();
             int written = 1;
             while (failure(full).isEmpty()) {
                 written++;
@@ -111,7 +93,7 @@ class FailingDiskTest {
             assertEquals(
                     Optional.ofNullable(refused.getMessage()),
                     LogDisk.checkWritable(full.settings().directory()));
-            Files.delete(disk.path().resolve("filler"));
+            disk.resize(16);
             assertEquals(Optional.empty(), LogDisk.checkWritable(full.settings().directory()));
             full.restart();
             full.awaitState(cluster.leader().state());
@@ -147,7 +129,7 @@ class FailingDiskTest {
                 var cluster = cluster(disk.path(), RaftTuning.DEFAULT).open()) {
             TestNode stuck = cluster.nodes().getFirst();
             TestNode next = cluster.nodes().getLast();
-            lead(cluster, stuck);
+            cluster.elect(stuck);
             cluster.commit(TestCluster.segment(1));
             try (var _ = disk.freeze()) {
                 long begun = System.nanoTime();
@@ -158,6 +140,7 @@ class FailingDiskTest {
                 var _ = stuck.log().transferLeadership(Optional.of(next.id()));
                 next.await("leads", TestNode::leads);
                 assertInstanceOf(ProposeOutcome.Committed.class, next.propose(TestCluster.segment(3)));
+                stuck.awaitCondition(LogCondition.STALLED);
                 LOG.warn("without commits for {} ms", (System.nanoTime() - begun) / 1_000_000);
             }
             assertTrue(stuck.events().contains(new LogEvent.DiskLatencyChanged(DiskLatency.SLOW)));

@@ -1,18 +1,25 @@
 package io.quorumlb.consensus.raft;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorumlb.disk.DiskReserve;
 import io.quorumlb.testing.Prerequisites;
 import java.io.Closeable;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 
 /** A private file system of a few MiB for one test. It needs root; without root the test is skipped with a message. */
 final class SmallDisk implements AutoCloseable {
     private final Path mounted;
+    private Optional<Thread> competitor = Optional.empty();
 
     private SmallDisk(Path mounted) {
         this.mounted = mounted;
@@ -55,6 +62,42 @@ final class SmallDisk implements AutoCloseable {
         return mounted;
     }
 
+    /** Fills the disk, and keeps taking every block that becomes free. */
+    void fill() {
+        takeFreeSpace();
+        competitor = Optional.of(Thread.ofPlatform().daemon().start(() -> {
+            while (!Thread.currentThread().isInterrupted()) {
+                takeFreeSpace();
+                LockSupport.parkNanos(Duration.ofMillis(2).toNanos());
+            }
+        }));
+    }
+
+    private void takeFreeSpace() {
+        try (var out = new FileOutputStream(mounted.resolve("filler").toFile(), true)) {
+            while (true) {
+                out.write(new byte[1024]);
+            }
+        } catch (IOException e) {
+            assertTrue(DiskReserve.isNoSpace(e), e::toString);
+        }
+    }
+
+    /** Reverts {@link #fill}. */
+    void free() throws IOException {
+        if (competitor.isPresent()) {
+            competitor.get().interrupt();
+            assertDoesNotThrow(() -> competitor.get().join());
+            Files.deleteIfExists(mounted.resolve("filler"));
+        }
+    }
+
+    /** Frees and resizes a disk in memory. */
+    void resize(int mebibytes) throws IOException {
+        free();
+        assertTrue(run("mount", "-o", "remount,size=%dm".formatted(mebibytes), mounted.toString()));
+    }
+
     /** Has the kernel find an error in the file system, which it answers by writing no more. */
     void makeReadOnly() throws IOException {
         String device = Files.getFileStore(mounted).name();
@@ -78,6 +121,7 @@ final class SmallDisk implements AutoCloseable {
     /** Ratis leaves a file of a log whose disk was full to the garbage collector: the kernel is through with it when that is. */
     @Override
     public void close() throws IOException {
+        free();
         assertTrue(run("umount", "--lazy", mounted.toString()));
     }
 }

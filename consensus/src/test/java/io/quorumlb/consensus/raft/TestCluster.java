@@ -120,6 +120,12 @@ final class TestCluster implements AutoCloseable {
         return agreed().orElseGet(() -> running().getFirst());
     }
 
+    void elect(TestNode node) throws Exception {
+        while (leader() != node) {
+            leader().handOver(Optional.of(node.id()));
+        }
+    }
+
     private Optional<TestNode> agreed() {
         List<TestNode> healthy =
                 running().stream().filter(node -> !node.failed()).toList();

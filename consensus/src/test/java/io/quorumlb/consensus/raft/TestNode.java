@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.raft;
 
 import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.log.LogCondition;
 import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
@@ -33,6 +34,7 @@ final class TestNode {
     private Leadership leadership = new Leadership.Searching(0);
     private ClusterState state = ClusterState.empty();
     private volatile @Nullable RatisLog log;
+    private volatile Runnable onApply = () -> {};
 
     TestNode(RaftSettings settings, RaftTuning tuning, ConditionSignal bell) {
         this(settings, tuning, bell, _ -> {});
@@ -101,11 +103,34 @@ final class TestNode {
         return events().stream().anyMatch(LogEvent.Failed.class::isInstance);
     }
 
+    /** Returns the description of a condition; empty if the node does not report it. */
+    String condition(LogCondition wanted) {
+        String current = "";
+        for (LogEvent event : events()) {
+            if (event instanceof LogEvent.ConditionChanged(var condition, String detail) && condition == wanted) {
+                current = detail;
+            }
+        }
+        return current;
+    }
+
+    void awaitCondition(LogCondition wanted) throws InterruptedException {
+        await("reports " + wanted, node -> !node.condition(wanted).isEmpty());
+    }
+
+    /** Runs an action on Ratis' apply thread for each later entry. */
+    void onApply(Runnable action) {
+        onApply = action;
+    }
+
     RatisLog log() {
         return Optional.ofNullable(log).orElseThrow();
     }
 
     private void record(LogEvent event) {
+        if (event instanceof LogEvent.Advanced) {
+            onApply.run();
+        }
         synchronized (this) {
             events.add(event);
             switch (event) {

@@ -192,6 +192,16 @@ class LeaderStepDownTest {
     }
 
     @Test
+    void leaderStepsDownQuicklyIfOnlyTheNodeWithoutTheLogCanServe() {
+        for (NodeId node : List.of(ClusterFixture.N1, ClusterFixture.N3)) {
+            cluster.node(node).muted.add(NodeEffect.ReadSwitch.class);
+            cluster.node(node).deliver(new NodeEvent.SwitchLost("closed"));
+        }
+        unserved(ClusterFixture.N2);
+        cluster.until(() -> given() == 1, Duration.ofSeconds(6));
+    }
+
+    @Test
     void failedStepDownIsRetried() {
         n1.muted.add(NodeEffect.TransferLeadership.class);
         unserved(ClusterFixture.N2);

@@ -3,6 +3,7 @@ package io.quorumlb.simulated.log;
 import io.quorumlb.consensus.log.DiskLatency;
 import io.quorumlb.consensus.log.LogCondition;
 import io.quorumlb.consensus.log.LogEvent;
+import io.quorumlb.consensus.log.LogFault;
 import io.quorumlb.consensus.log.ProgressWatchdog;
 import io.quorumlb.consensus.log.StallClock;
 import java.time.Duration;
@@ -33,7 +34,9 @@ final class ReplicaMonitor {
         this.disk = disk;
         this.applyLoop = applyLoop;
         this.consumer = consumer;
-        this.watchdog = new ProgressWatchdog(consumer);
+        this.watchdog = new ProgressWatchdog(
+                detail -> consumer.accept(new LogEvent.ConditionChanged(LogCondition.STALLED, detail)),
+                reason -> consumer.accept(new LogEvent.Failed(LogFault.OTHER, reason)));
     }
 
     void start() {

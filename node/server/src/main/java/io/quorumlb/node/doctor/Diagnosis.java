@@ -78,6 +78,7 @@ public final class Diagnosis {
         diagnosis.checkLeaderGossip();
         diagnosis.checkVersions();
         diagnosis.checkPeerTls();
+        diagnosis.dropEffectsOfLostCommits();
         var response = DiagnoseResponse.newBuilder().setAnsweredBy(self.value());
         diagnosis.sorted().forEach(response::addFindings);
         for (NodeResponse node : responses) {
@@ -136,6 +137,16 @@ public final class Diagnosis {
             ClusterViews.exitReason(node)
                     .ifPresent(reason -> add(node.node().value(), FindingCode.LOG_FAILED, "the node " + reason));
         }
+    }
+
+    /** A node that cannot follow the leader has no lease either, and the advice for that would mislead. */
+    private void dropEffectsOfLostCommits() {
+        List<String> nodes = found.stream()
+                .filter(finding -> finding.getCode().equals(FindingCode.COMMITS_LOST.code()))
+                .map(Finding::getNode)
+                .toList();
+        found.removeIf(finding ->
+                nodes.contains(finding.getNode()) && finding.getCode().equals(FindingCode.NO_LEASE.code()));
     }
 
     private void checkClocks() {

@@ -92,6 +92,7 @@ final class ClusterConnection implements AutoCloseable {
             throw new IllegalStateException("cannot open the Raft log", e);
         }
         try {
+            open.shareReserve(node.configuration.data());
             LogDirectory.keepCopy(node.raft.groupDirectory());
         } catch (IOException e) {
             LOG.warn("cannot copy the ID of the Raft log directory; the next start tries again: {}", e.toString());

@@ -12,6 +12,7 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.peer.PeerAccess;
 import io.quorumlb.node.peer.PeerEndpoint;
 import io.quorumlb.node.shell.EffectPerformer;
+import io.quorumlb.node.shell.LoopWatchdog;
 import io.quorumlb.node.telemetry.NodeMeters;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -72,7 +73,8 @@ final class NodeServer {
                         controller.watch());
                 var _ = new InitialSegment(configuration.data(), controller::state, log);
                 var stop = new StopHook(controller);
-                var service = SystemdNotifier.of(System.getenv())) {
+                var service = SystemdNotifier.of(System.getenv());
+                var watchdog = LoopWatchdog.start(log)) {
 
             LOG.info("listening api={}:{} {}", configuration.address(), api.apiPort(), http);
 
@@ -80,6 +82,7 @@ final class NodeServer {
             try {
                 service.ready();
                 controller.run(performer, took -> {
+                    watchdog.onStep();
                     meters.recordStep(took);
                     onStep.run();
                     stop.onStep();

@@ -1,12 +1,12 @@
 package io.quorumlb.node.state;
 
 import io.quorumlb.disk.FileChecksum;
+import io.quorumlb.disk.ReservedFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -95,11 +95,8 @@ public final class ReportedRevision {
         for (long revision = get(); revision > stored; revision = get()) {
             try {
                 // Without truncation, a crash cannot leave the file empty. The number never gets shorter.
-                Files.write(
-                        path,
-                        FileChecksum.TEXT.add((revision + "\n").getBytes(StandardCharsets.UTF_8)),
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.WRITE);
+                ReservedFiles.overwrite(
+                        path, FileChecksum.TEXT.add((revision + "\n").getBytes(StandardCharsets.UTF_8)));
                 Files.deleteIfExists(path.resolveSibling(UNCHECKED_FILE));
             } catch (IOException e) {
                 LOG.warn("cannot write {}, so reads may be stale after a restart: {}", path, e.toString());

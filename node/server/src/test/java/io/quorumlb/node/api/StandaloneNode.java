@@ -7,6 +7,7 @@ import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.log.LogCondition;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.command.Command;
@@ -231,6 +232,13 @@ final class StandaloneNode implements AutoCloseable {
     /** Tells the node who leads now. */
     void hear(Leadership leadership) {
         inbox.deliver(new NodeEvent.LeadershipChanged(leadership));
+    }
+
+    /** Gives its Raft log a problem. */
+    void report(LogCondition condition) throws InterruptedException {
+        inbox.deliver(new NodeEvent.LogConditionChanged(condition, "reported by a test"));
+        assertTrue(
+                watch.await(state -> state.log().health().conditions().containsKey(condition), Duration.ofSeconds(60)));
     }
 
     /** Turns its link to segment p2 into one that it shares with its host. */

@@ -307,4 +307,14 @@ class DiagnosisTest {
                         .build()),
                 Diagnosis.of(N1, view(), List.of(), List.of(answer)).getUnexaminedList());
     }
+
+    @Test
+    void lostCommitsReplaceTheAdviceForAMissingLease() {
+        local.put(
+                N1,
+                List.of(
+                        Condition.ofNode("n1", FindingCode.NO_LEASE, "no lease"),
+                        Condition.ofNode("n1", FindingCode.COMMITS_LOST, "revision 8")));
+        assertEquals(List.of("n1 commits-lost: revision 8"), found());
+    }
 }

@@ -219,16 +219,16 @@ final class FaultsIT {
     }
 
     @Test
-    void aNodeWithAFullDiskComesBackWhenThereIsRoom(Lab lab) {
+    void nodeWithAFullDiskRunsOnItsReserve(Lab lab) {
         assertNothingLost(leaving(
                 lab,
                 () -> {
                     Container.Output doctor = lab.container("n1").exec("lbctl", "--timeout", "60s", "doctor");
-                    return so(doctor.out().contains("disk-nearly-full"), doctor);
+                    return so(doctor.out().contains("disk-full"), doctor);
                 },
                 "fill-disk",
                 "n3",
-                "20"));
+                "30"));
     }
 
     @Test

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 
 /**
  * Makes a leader step down within seconds if it could not commit a failover: its disk, Raft server or read barrier has
- * stalled, or it receives no gossip from a majority. No limit depends on a pool.
+ * stalled, it receives no gossip from a majority, or its log does not reach the best forwarder. No limit
+ * depends on a pool.
  *
  * <p>A leader cannot always see that the others share its fault. It concludes that if leadership keeps returning to it,
  * and then stays.
@@ -62,9 +63,11 @@ public final class LeaderFaults {
     static boolean check(StepContext step) {
         Optional<String> stall = stall(step);
         boolean deaf = isDeaf(step);
+        Optional<NodeId> needed = LeaderlessFollowers.needed(step);
         StepDowns past = step.leaderTasks().stepDowns();
         boolean cured = Proposals.leads(step)
                 && stall.isEmpty()
+                && needed.isEmpty()
                 && step.leaderTasks().noGossipQuorumSince().isEmpty()
                 && step.now.reached(past.lastAt().plus(STABLE));
         if (!past.terms().isEmpty() && (cured || followsLastingLeader(step))) {
@@ -73,6 +76,12 @@ public final class LeaderFaults {
         // Only a node that others follow has successors. That includes one that is elected and never becomes ready.
         return (stall.isPresent()
                         && stepDown(step, LeaderStepDown.STUCK, successors(step.state(), step.now), stall.get()))
+                || (needed.isPresent()
+                        && stepDown(
+                                step,
+                                LeaderStepDown.UNHEARD,
+                                successors(step.state(), step.now),
+                                LeaderlessFollowers.describe(needed.get())))
                 || (deaf
                         && stepDown(
                                 step,

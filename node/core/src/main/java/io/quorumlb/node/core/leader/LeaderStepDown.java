@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 public final class LeaderStepDown {
     static final String STUCK = "leader-stuck";
     static final String DEAF = "leader-deaf";
+    static final String UNHEARD = "leader-unheard";
     private static final String WITNESS = "leader-witness";
     private static final Duration TRANSFER_RETRY = Duration.ofSeconds(10);
     private static final Duration STOP_RETRY = Duration.ofSeconds(3);
@@ -80,10 +81,7 @@ public final class LeaderStepDown {
                         .filter(voter -> !ClusterViews.isLeaving(state, voter))
                         .findFirst()
                         .ifPresent(successor -> transferLeadership(
-                                step,
-                                "leader-unheard",
-                                Optional.of(successor),
-                                "node %s receives no Raft log from this leader".formatted(node))));
+                                step, UNHEARD, Optional.of(successor), LeaderlessFollowers.describe(node))));
         if (step.settings().isWitness() && step.now.reached(step.leaderTasks().nextTransferAt())) {
             WitnessSuccessor.claim(step)
                     .ifPresent(node -> transferLeadership(step, WITNESS, Optional.of(node), "this node is a witness"));

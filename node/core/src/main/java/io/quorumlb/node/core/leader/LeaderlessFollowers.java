@@ -2,6 +2,7 @@ package io.quorumlb.node.core.leader;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.state.NodeState;
@@ -23,6 +24,9 @@ import java.util.TreeSet;
 final class LeaderlessFollowers {
     /** A node start or an election takes a few seconds. */
     private static final Duration LIMIT = Duration.ofSeconds(20);
+
+    /** The limit while clients need the node. */
+    private static final Duration NEEDED_LIMIT = Duration.ofSeconds(3);
 
     private LeaderlessFollowers() {}
 
@@ -49,6 +53,27 @@ final class LeaderlessFollowers {
                         && !steppedDownFor.contains(entry.getKey()))
                 .map(Map.Entry::getKey)
                 .findFirst();
+    }
+
+    /** Returns a leaderless forwarder that would serve better than every node that receives the Raft log. */
+    static Optional<NodeId> needed(StepContext step) {
+        SortedMap<NodeId, MonotonicTime> leaderless = step.leaderTasks().leaderless();
+        return leaderless.entrySet().stream()
+                .filter(entry -> step.now.reached(entry.getValue().plus(NEEDED_LIMIT)))
+                .map(Map.Entry::getKey)
+                .filter(step.settings().forwarders()::contains)
+                .filter(node -> {
+                    NodeRanking ranking = NodeRanking.of(step);
+                    return ranking.forwarders().stream()
+                            .filter(other -> !leaderless.containsKey(other))
+                            .allMatch(other -> ranking.confirmedRank(other)
+                                    .hasFaultBeyond(ranking.rank(node).inService()));
+                })
+                .findFirst();
+    }
+
+    static String describe(NodeId node) {
+        return "node %s receives no Raft log from this leader".formatted(node);
     }
 
     /** Allows another step-down for the nodes that a lasting leader reaches, because the last one helped. */

@@ -60,6 +60,11 @@ public final class WriteProposer {
      * @throws io.grpc.StatusRuntimeException if there is no outcome
      */
     Outcome propose(Command.Requested write) throws InterruptedException {
+        Optional<String> fullDisk =
+                FullDiskGuard.check(watch.current(), write, new MonotonicTime(nanoTime.getAsLong()));
+        if (fullDisk.isPresent()) {
+            throw ApiErrors.rejected(new Outcome.Rejected(Outcome.Cause.LIMIT, "", fullDisk.get()));
+        }
         if (!queue.enter()) {
             throw watch.current().leader().isEmpty()
                     ? ApiErrors.noLeader(noLeaderMessage())
