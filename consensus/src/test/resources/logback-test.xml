@@ -7,7 +7,6 @@
   <logger name="org.apache.ratis" level="${ratis.level:-WARN}"/>
   <logger name="org.apache.ratis.grpc.server" level="ERROR"/>
   <logger name="org.apache.ratis.util.LifeCycle" level="OFF"/>
-  <logger name="org.apache.ratis.util.FileUtils" level="ERROR"/>
   <!-- Servers of the same name in one JVM: only the first gets its bean. -->
   <logger name="org.apache.ratis.util.JmxRegister" level="OFF"/>
   <logger name="io.quorumlb.consensus.raft" level="WARN"/>

@@ -21,7 +21,6 @@
   <logger name="org.apache.ratis.grpc.server" level="ERROR"/>
   <logger name="org.apache.ratis.grpc.GrpcUtil" level="ERROR"/>
   <logger name="org.apache.ratis.util.LifeCycle" level="OFF"/>
-  <logger name="org.apache.ratis.util.FileUtils" level="ERROR"/>
   <!-- gRPC logs a warning with a stack trace for each call that it rejects. -->
   <logger name="io.grpc" level="ERROR"/>
   <logger name="io.netty" level="WARN"/>
