@@ -244,6 +244,7 @@ class PlannedStopTest {
     }
 
     @Test
+    @Tag("long")
     void poolThatIsBrokenOnAllNodesBlocksNoDeparture() {
         var site = new Site(true, Forwarding.SOURCE_NAT, false);
         var injector = new FaultInjector(site.cluster, ClusterLayout.FLAT);
