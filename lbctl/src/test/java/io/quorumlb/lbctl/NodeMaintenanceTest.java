@@ -87,7 +87,7 @@ class NodeMaintenanceTest {
     @Test
     void timeoutListsThePendingSteps() throws TextFormat.ParseException {
         progress(ROUTES);
-        CommandResult ran = run("node maintenance on n2 --timeout 600ms").endsWith(ExitCode.FAILURE);
+        CommandResult ran = run("node maintenance on n2 --timeout 2s").endsWith(ExitCode.FAILURE);
         assertEquals("""
             do not restart n2 yet: its routes are still announced. It stays in maintenance; repeat the command to keep waiting
             """, ran.out());
