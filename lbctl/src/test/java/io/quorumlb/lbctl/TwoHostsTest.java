@@ -9,6 +9,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.testbed.FlatHost;
 import io.quorumlb.ovs.testbed.RoutedNetwork;
 import io.quorumlb.testing.Manual;
+import io.quorumlb.testing.OvsTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -218,6 +219,36 @@ class TwoHostsTest {
 
     @Test
     @Order(5)
+    void blockedPortsAreReportedAndTheRaftPortAloneCarriesAFailover() {
+        succeed(n1, "lbctl service create web 10.1.0.52:8080 10.1.0.12");
+        block(7401);
+        awaitOutput(n1, "lbctl cluster status", "without n1, quorum");
+
+        block(7402);
+        awaitOutput(n1, "lbctl doctor", "(?s)peer-port-unreachable.*any one node: yes");
+        succeed(n1, "lbctl vip move 10.1.0.52 n1");
+        setConnected(n1, false);
+        await(
+                "n2 to take over",
+                () -> client.attempt(IpAddress.parse("10.1.0.52"), CHECKED_PORT).contains(" n2 "));
+
+        setConnected(n1, true);
+        OvsTools.run(witness.host().namespace().inside("nft", "delete table ip cut"));
+        succeed(n1, "lbctl service delete web");
+        awaitOutput(n1, "lbctl cluster status", "(?s)^" + CONVERGED + "(?!.*port-unreachable).*any one node: yes");
+    }
+
+    /** Blocks only this port between n2 and the witness. */
+    private void block(int port) {
+        OvsTools.run(witness.host().namespace().inside("nft", """
+                add table ip cut; add chain ip cut in { type filter hook input priority 0; }; flush chain ip cut in
+                add rule ip cut in ip saddr 10.1.0.12 tcp dport %1$d drop
+                add rule ip cut in ip saddr 10.1.0.12 tcp sport %1$d drop
+                """.formatted(port)));
+    }
+
+    @Test
+    @Order(6)
     void witnessIsServicedRemovedAndAddedAgain() throws IOException {
         succeed(n1, "lbctl node maintenance on witness");
         assertEquals(1, n1.attempt("lbctl node maintenance on n2").status());
@@ -237,7 +268,7 @@ class TwoHostsTest {
     }
 
     @Test
-    @Order(6)
+    @Order(7)
     void witnessAloneRecoversTheConfiguration() throws IOException {
         hosts.forEach(InstalledHost::stop);
         witness.lbnode("recover --cluster lb --lost n1,n2");

@@ -8,9 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.feature.Feature;
+import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.node.core.gossip.state.NodePort;
 import io.quorumlb.node.core.query.RedundancyCheck;
+import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.report.Redundancy;
+import io.quorumlb.node.core.report.state.Fitness;
 import io.quorumlb.node.core.state.NodeEvent;
 import java.time.Duration;
 import java.util.List;
@@ -65,8 +68,14 @@ class RedundancyTest {
 
     @Test
     void poolThatIsBrokenOnAllNodesIsNoRisk() {
-        sim.answers(OwnedVipCluster.MEMBER, false);
-        sim.run(Duration.ofSeconds(5));
+        // No host has this address, but the member passes its check.
+        sim.log.operator(ClusterFixture.createMember("ghost", "p2", MemberKey.parse("10.20.0.99:8080")));
+        sim.answers(OwnedVipCluster.MEMBER + 1, true);
+        sim.run(OwnedVipCluster.LIMIT);
+
+        assertEquals(
+                Fitness.STALE,
+                NodeRanking.of(sim.node(N1).state(), sim.now()).rank(N2).fitness());
         assertEquals(REDUNDANT, answer(N1));
     }
 

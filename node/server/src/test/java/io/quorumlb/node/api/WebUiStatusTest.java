@@ -126,6 +126,24 @@ class WebUiStatusTest extends WebUiFixture {
         }
     }
 
+    @Test
+    void namesTheNodesWhoseLossTheClusterWouldNotSurvive() throws IOException {
+        close();
+        start(StandaloneNode.ofThree(new Leadership.Leading(1), new TreeMap<>()));
+        open("/");
+        browser.await("#redundancy", "redundancy unknown");
+        try (var other = Executors.newSingleThreadScheduledExecutor()) {
+            var sequence = new AtomicLong();
+            var _ = other.scheduleAtFixedRate(
+                    () -> node.hear(StandaloneNode.N2, fromSecond(sequence.incrementAndGet())),
+                    0,
+                    100,
+                    TimeUnit.MILLISECONDS);
+            browser.await("#redundancy", "would not survive the loss of n1 or n2");
+            browser.await("#problems", "no failover.*without n1, quorum .* n3 is unreachable");
+        }
+    }
+
     /** Returns the second node's heartbeat and record: it is healthy and sees the second member down. */
     private GossipMessage fromSecond(long sequence) {
         var report = ReportBuilder.report(node.watch.current(), new MonotonicTime(System.nanoTime()));

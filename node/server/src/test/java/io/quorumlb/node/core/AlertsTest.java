@@ -110,14 +110,14 @@ class AlertsTest {
             quorumlb-digest QuorumlbDigestDiffers: Node n3 disagrees with the cluster on a slot table: diverged: this node built digest 61fad93e35b79875 from generation 3 of pool web, but a majority built the committed digest 6c5bb0a164d76e61.
             quorumlb-disk QuorumlbDiskNearlyFull: Node n3 has 300MiB free on the file system of /var/lib/quorumlb. A full disk limits configuration changes.
             quorumlb-maintenance QuorumlbNotRedundant: Cluster quorumlb-maintenance has a single point of failure: without n1, quorum (2 of 3 voters) would be lost: n3 is unreachable.
-                quorumlb-member QuorumlbServiceDegraded: Service web-http (10.99.0.10) is degraded: be1: probe, seen by 3 of 3 nodes.
+            quorumlb-member QuorumlbServiceDegraded: Service web-http (10.99.0.10) is degraded: be1: probe, seen by 3 of 3 nodes.
             quorumlb-members QuorumlbServiceDown: Service web-http (10.99.0.10) is down: no healthy members: client packets are dropped; be1: probe, seen by 3 of 3 nodes; be2: probe, seen by 3 of 3 nodes; be3: probe, seen by 3 of 3 nodes; 1 more not receiving traffic.
             quorumlb-minority QuorumlbNoQuorum: Cluster quorumlb-minority has no leader: writes fail, and a failed member would keep receiving traffic. Unreachable: n2 n3.
             quorumlb-minority QuorumlbNodeOutOfService: Node n2 is not forwarding: unreachable from the other nodes. Its traffic goes to the remaining nodes.
             quorumlb-minority QuorumlbNodeOutOfService: Node n3 is not forwarding: unreachable from the other nodes. Its traffic goes to the remaining nodes.
             quorumlb-node QuorumlbNodeOutOfService: Node n3 is not forwarding: unreachable from the other nodes. Its traffic goes to the remaining nodes.
             quorumlb-node QuorumlbNotRedundant: Cluster quorumlb-node has a single point of failure: without n1, quorum (2 of 3 voters) would be lost: n3 is unreachable.
-                quorumlb-outdated QuorumlbServiceDown: Service web-http (10.99.0.10) is down: no healthy members: client packets are dropped; be1: probe, seen by 3 of 3 nodes; be2: probe, seen by 3 of 3 nodes; be3: probe, seen by 3 of 3 nodes; 1 more not receiving traffic.
+            quorumlb-outdated QuorumlbServiceDown: Service web-http (10.99.0.10) is down: no healthy members: client packets are dropped; be1: probe, seen by 3 of 3 nodes; be2: probe, seen by 3 of 3 nodes; be3: probe, seen by 3 of 3 nodes; 1 more not receiving traffic.
             quorumlb-silence QuorumlbNoQuorum: Cluster quorumlb-silence has no leader: writes fail, and a failed member would keep receiving traffic. Unreachable: n1 n2 n3.
             quorumlb-unseen QuorumlbNotWatched: Prometheus cannot scrape n2, although the other nodes reach it. Disk, clock and certificates are not monitored.
             quorumlb-vip QuorumlbVipConflict: Another host also answers for VIP 10.30.0.53, so some clients bypass the load balancer. Run lbctl doctor.

@@ -32,7 +32,12 @@ import java.util.stream.Stream;
  */
 public final class RedundancyCheck {
     /** A voter with one of these cannot be relied on to store and apply a failover. */
-    private static final List<FindingCode> LOG_FAULTS = List.of(FindingCode.LOG_FAILED, FindingCode.STATE_DIFFERS);
+    private static final List<FindingCode> LOG_FAULTS = List.of(
+            FindingCode.LOG_FAILED,
+            FindingCode.LOG_STALLED,
+            FindingCode.DISK_RESERVE_LOW,
+            FindingCode.COMMITS_LOST,
+            FindingCode.STATE_DIFFERS);
 
     private static final int CAUSES_MAX = 3;
 
