@@ -206,25 +206,21 @@ final class DoctorIT {
     }
 
     @Test
-    void leaderWithoutObservationsIsReported(Lab lab) {
-        String leader = lab.leader();
-        lab.container(leader)
-                .shell("nft 'table ip quorumlb_deaf {"
-                        + " chain in { type filter hook input priority 0; tcp dport { 7401, 7402 } drop; };"
-                        + " }'");
-        try {
-            // Only the leader can still open connections, so query it directly, before it transfers leadership.
-            PollTimer.start().until("deaf-leader is found", () -> {
-                DiagnoseResponse response =
-                        lab.api(leader).service(ANSWER).diagnose(DiagnoseRequest.getDefaultInstance());
-                return response.getFindingsList().stream()
-                                .anyMatch(finding -> finding.getCode().equals("deaf-leader"))
-                        ? Optional.empty()
-                        : Optional.of(response.toString());
-            });
-        } finally {
-            lab.container(leader).shell("nft delete table ip quorumlb_deaf");
-        }
+    void nodeWithBlockedPeerPortIsExaminedThroughItsRaftPort(Lab lab) {
+        planted(
+                lab,
+                "nft 'table ip quorumlb_cut { chain in { type filter hook input priority 0;"
+                        + " tcp dport 7402 drop; tcp sport 7402 drop; }; }'",
+                "peer-port-unreachable",
+                "cannot reach the peer port of " + ASKED,
+                "nft delete table ip quorumlb_cut");
+        PollTimer.start()
+                .until(
+                        "all nodes reach the peer port again",
+                        () -> diagnosed(lab).getFindingsList().stream()
+                                .filter(finding -> finding.getCode().equals("peer-port-unreachable"))
+                                .map(Finding::getProblem)
+                                .findFirst());
         lab.awaitConverged(Lab.ALL);
     }
 
