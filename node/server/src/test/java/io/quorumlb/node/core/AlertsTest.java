@@ -108,6 +108,7 @@ class AlertsTest {
             quorumlb-certificate QuorumlbCertificateEnds: The certificate that node n1 presents to clients expires in 3.0 days.
             quorumlb-clock QuorumlbClockOff: The clock of node n2 differs from the cluster median by 10 s: timestamps in logs and of retried writes are inconsistent.
             quorumlb-digest QuorumlbDigestDiffers: Node n3 disagrees with the cluster on a slot table: diverged: this node built digest 61fad93e35b79875 from generation 3 of pool web, but a majority built the committed digest 6c5bb0a164d76e61.
+            quorumlb-digest QuorumlbNotRedundant: Cluster quorumlb-digest has a single point of failure: without n1, quorum (2 of 3 voters) would be lost: n3 does not apply the Raft log.
             quorumlb-disk QuorumlbDiskNearlyFull: Node n3 has 300MiB free on the file system of /var/lib/quorumlb. A full disk limits configuration changes.
             quorumlb-maintenance QuorumlbNotRedundant: Cluster quorumlb-maintenance has a single point of failure: without n1, quorum (2 of 3 voters) would be lost: n3 is unreachable.
             quorumlb-member QuorumlbServiceDegraded: Service web-http (10.99.0.10) is degraded: be1: probe, seen by 3 of 3 nodes.
