@@ -92,7 +92,7 @@ final class StateOwners {
 
         // Gateways, VIPs and routes.
         owners("PeerPathProbe").write("setPeerPaths");
-        owners("GatewayArp").write("setAdvertisements", "clearAdvertisements");
+        owners("GatewayArp").write("setAdvertisements", "setArpRefresh", "clearAdvertisements");
         owners("VipClaims").write("setNextVipClaims");
         owners("RouteAnnouncement").write("setAnnouncement");
 

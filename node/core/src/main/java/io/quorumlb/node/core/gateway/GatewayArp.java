@@ -3,6 +3,7 @@ package io.quorumlb.node.core.gateway;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.gateway.state.ArpRefreshState;
 import io.quorumlb.node.core.gateway.state.GatewayArpState;
 import io.quorumlb.node.core.gateway.state.NodeStability;
 import io.quorumlb.node.core.memo.DecisionInputs;
@@ -30,6 +31,9 @@ import java.util.function.Supplier;
  * <p>Advertisements repeat for some seconds, because frames get lost and hosts may ignore a second change within one
  * second. They restart when another host may have responded for the address: for a gateway when its preferred owner
  * recovers, for a VIP when any node recovers or a partition heals, and for both when a conflict ends.
+ *
+ * <p>Afterwards a confirmed owner repeats each advertisement once a minute, for hosts that missed it or have since learned
+ * a wrong MAC address. The addresses take turns at equal intervals, because network switches limit the rate of ARP.
  */
 public final class GatewayArp {
     private static final List<Duration> SEND_OFFSETS = List.of(
@@ -39,6 +43,11 @@ public final class GatewayArp {
             Duration.ofSeconds(1),
             Duration.ofSeconds(3),
             Duration.ofSeconds(10));
+
+    private static final Duration REFRESH_PERIOD = Duration.ofMinutes(1);
+
+    /** Repeats have no timer of their own, and wait for the next tick. A longer delay postpones the cycle, to avoid a burst. */
+    private static final Duration REFRESH_DELAY_MAX = Duration.ofSeconds(1);
 
     private final StepContext step;
     private final SortedMap<IpAddress, GatewayArpState> next = new TreeMap<>();
@@ -71,6 +80,9 @@ public final class GatewayArp {
                             .isPresent()) {
                 new GatewayArp(step).advertise(verified, confirmed, inputs);
             }
+            if (isRefreshDue(step) && isOwnershipConfirmed(step) && !isBehindAPeer(step)) {
+                new GatewayArp(step).refresh(verified);
+            }
         });
     }
 
@@ -87,10 +99,60 @@ public final class GatewayArp {
                         .allMatch(report -> report.gateways().vips().verifiedRevision() <= known);
     }
 
+    /** Gateway addresses have no ownership revision, so any missing entry may have moved one. */
+    private static boolean isBehindAPeer(StepContext step) {
+        return step.gossip().peers().values().stream()
+                .flatMap(held -> held.report().stream())
+                .anyMatch(report -> report.appliedIndex() > step.log().appliedIndex());
+    }
+
+    private static boolean isRefreshDue(StepContext step) {
+        return !step.gateways().advertisements().isEmpty()
+                && step.now.reached(step.gateways().refresh().lastDue().plus(refreshSpacing(step)));
+    }
+
+    private static Duration refreshSpacing(StepContext step) {
+        return Duration.ofNanos(
+                REFRESH_PERIOD.toNanos() / step.gateways().advertisements().size());
+    }
+
+    /** Repeats the advertisements whose turn has come, without visiting the others. */
+    private void refresh(SwitchIntent verified) {
+        SortedMap<IpAddress, GatewayArpState> owned = step.gateways().advertisements();
+        while (isRefreshDue(step)) {
+            ArpRefreshState before = step.gateways().refresh();
+            IpAddress address =
+                    before.last().flatMap(last -> addressAfter(last, owned)).orElseGet(owned::firstKey);
+            step.log()
+                    .cluster()
+                    .model()
+                    .segmentOf(address)
+                    .map(segment -> verified.segments().get(segment.name()))
+                    .ifPresent(segment -> queue(
+                            segment.port(),
+                            segment.answers(address)
+                                    ? vipFrames(segment.port(), address)
+                                    : AddressFrame.announcements(segment.port().mac(), address)));
+            MonotonicTime due = before.lastDue().plus(refreshSpacing(step));
+            boolean late = step.now.since(due).compareTo(REFRESH_DELAY_MAX) > 0;
+            step.setArpRefresh(new ArpRefreshState(late ? step.now : due, Optional.of(address)));
+        }
+        send();
+    }
+
+    private static Optional<IpAddress> addressAfter(IpAddress last, SortedMap<IpAddress, GatewayArpState> owned) {
+        for (IpAddress address : owned.tailMap(last).keySet()) {
+            if (!address.equals(last)) {
+                return Optional.of(address);
+            }
+        }
+        return Optional.empty();
+    }
+
     private void advertise(SwitchIntent verified, boolean confirmed, DecisionInputs inputs) {
         advertiseGateways(verified);
         verified.segments().values().forEach(port -> advertiseVips(port, confirmed));
-        framesByPort.forEach((port, frames) -> step.emit(new NodeEffect.SendFrames(port, frames)));
+        send();
         if (!framesByPort.isEmpty()) {
             MulticastGroups.reconcile(step);
         }
@@ -180,11 +242,19 @@ public final class GatewayArp {
             IpAddress address, GatewayArpState sequence, Port port, Supplier<List<AddressFrame>> frames) {
         GatewayArpState after = sequence;
         if (due(sequence).filter(step.now::reached).isPresent()) {
-            framesByPort.computeIfAbsent(port.number(), _ -> new ArrayList<>()).addAll(frames.get());
+            queue(port, frames.get());
             after = new GatewayArpState(sequence.since(), sequence.sent() + 1, sequence.revision(), sequence.mac());
         }
         next.put(address, after);
         due(after).ifPresent(at -> nextDue = nextDue.filter(at::reached).or(() -> Optional.of(at)));
+    }
+
+    private void queue(Port port, List<AddressFrame> frames) {
+        framesByPort.computeIfAbsent(port.number(), _ -> new ArrayList<>()).addAll(frames);
+    }
+
+    private void send() {
+        framesByPort.forEach((port, frames) -> step.emit(new NodeEffect.SendFrames(port, frames)));
     }
 
     private static Optional<MonotonicTime> due(GatewayArpState sequence) {

@@ -9,6 +9,7 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.core.balance.state.BalanceState;
 import io.quorumlb.node.core.discovery.state.NameWatch;
 import io.quorumlb.node.core.forwarding.state.RouteState;
+import io.quorumlb.node.core.gateway.state.ArpRefreshState;
 import io.quorumlb.node.core.gateway.state.GatewayArpState;
 import io.quorumlb.node.core.gateway.state.GatewayState;
 import io.quorumlb.node.core.gateway.state.NodeStability;
@@ -459,6 +460,10 @@ public final class StepContext {
                 .advertisedInputs(inputs)
                 .nextAdvertisement(due)
                 .build();
+    }
+
+    public void setArpRefresh(ArpRefreshState next) {
+        gateways = gateways.withRefresh(next);
     }
 
     public void clearAdvertisements() {

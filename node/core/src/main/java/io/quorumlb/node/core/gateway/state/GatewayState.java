@@ -20,6 +20,7 @@ import java.util.TreeMap;
  * @param advertisements the gateway addresses and VIPs that this node advertises
  * @param advertisedInputs the inputs from which the advertisements were last updated
  * @param nextAdvertisement the time at which the next advertisement is due; empty if all were sent
+ * @param refresh the periodic repeats of the advertisements
  * @param nextCheck the timer of the next stability check and plan
  * @param nextClaims the time at which this node next claims its VIPs from its peers
  * @param vips this node as an owner of VIPs
@@ -33,6 +34,7 @@ public record GatewayState(
         SortedMap<IpAddress, GatewayArpState> advertisements,
         DecisionInputs advertisedInputs,
         Optional<MonotonicTime> nextAdvertisement,
+        ArpRefreshState refresh,
         CheckTimer nextCheck,
         MonotonicTime nextClaims,
         VipOwnerState vips,
@@ -53,6 +55,7 @@ public record GatewayState(
                 new TreeMap<>(),
                 DecisionInputs.NOTHING,
                 Optional.empty(),
+                new ArpRefreshState(now, Optional.empty()),
                 CheckTimer.at(now),
                 now,
                 VipOwnerState.initial(now),
