@@ -108,6 +108,7 @@ import io.quorumlb.lbctl.simulate.MaglevSimulate;
 import io.quorumlb.lbctl.top.Top;
 import io.quorumlb.lbctl.vip.VipList;
 import io.quorumlb.lbctl.vip.VipMoveCommand;
+import io.quorumlb.lbctl.vip.VipPrefer;
 import io.quorumlb.lbctl.vip.VipRebalance;
 import io.quorumlb.lbctl.webhook.WebhookCreate;
 import io.quorumlb.lbctl.webhook.WebhookDelete;
@@ -257,6 +258,7 @@ final class CommandTree {
         return List.of(
                 new Verb("list", VipList::new),
                 new Verb("move", VipMoveCommand::new),
+                new Verb("prefer", VipPrefer::new),
                 new Verb("rebalance", VipRebalance::new));
     }
 

@@ -7,7 +7,10 @@ import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Traffic;
 import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +31,7 @@ import java.util.stream.Stream;
  * @param allowList the name of the prefix list that clients must be in; empty to allow all
  * @param denyList the name of the prefix list whose clients are dropped
  * @param fragments whether fragmented packets are forwarded
+ * @param preferredNodes the nodes that should own the VIP, best first; empty to leave that to its other listeners
  * @param meta labels and the revision of the last change
  */
 @RecordBuilder
@@ -46,16 +50,30 @@ public record Listener(
         Optional<String> allowList,
         Optional<String> denyList,
         boolean fragments,
+        List<NodeId> preferredNodes,
         ObjectMeta meta)
         implements ConfigObject, ListenerBuilder.With {
     /** The maximum of {@link #connectionRate}. */
     public static final int CONNECTION_RATE_MAX = 1_000_000;
 
+    /** The path of {@link #preferredNodes} in errors. */
+    public static final String PREFERRED_NODES_FIELD = "listener.preferred_nodes";
+
     private static final String CLIENT_RATE_FIELD = "listener.max_new_connections_per_second_per_client";
 
-    /** Validates the name and the connection rates. */
+    /** Validates the name, the preferred nodes and the connection rates. */
     public Listener {
         ObjectName.require("listener name", name);
+        preferredNodes = List.copyOf(preferredNodes);
+        Set<NodeId> seen = new TreeSet<>();
+        for (NodeId node : preferredNodes) {
+            if (!seen.add(node)) {
+                throw new InvalidFieldException(
+                        PREFERRED_NODES_FIELD,
+                        "%s names node %s twice; list each node once, best first"
+                                .formatted(PREFERRED_NODES_FIELD, node));
+            }
+        }
         if (connectionRate < 0 || connectionRate > CONNECTION_RATE_MAX) {
             throw new InvalidFieldException(
                     "listener.max_new_connections_per_second",

@@ -322,6 +322,21 @@ public final class Model {
         return index.ownedVips.get();
     }
 
+    /** Returns the VIPs that have preferred nodes, grouped by their lists. */
+    public List<VipGroup> vipGroups() {
+        return index.vipGroups.get();
+    }
+
+    /** Returns a VIP's group; empty if it has no preferred nodes. */
+    public Optional<VipGroup> vipGroupOf(IpAddress vip) {
+        return Optional.ofNullable(index.groupsByVip.get().get(vip));
+    }
+
+    /** Returns the nodes that should own a VIP, best first; empty if none of its listeners names any. */
+    public List<NodeId> preferredNodes(IpAddress vip) {
+        return vipGroupOf(vip).map(VipGroup::preferredNodes).orElse(List.of());
+    }
+
     /** Returns the neighbour whose MAC address leads to a member: the member itself, or its segment's router. */
     public IpAddress nextHop(Member member) {
         IpAddress address = member.key().address();

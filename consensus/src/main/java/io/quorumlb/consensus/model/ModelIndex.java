@@ -3,6 +3,7 @@ package io.quorumlb.consensus.model;
 import io.quorumlb.net.IpAddress;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -34,6 +35,8 @@ final class ModelIndex {
     final Lazy<SortedSet<IpAddress>> foreignVips;
     final Lazy<SegmentIndex> segmentsByPrefix;
     final Lazy<SortedMap<IpAddress, Segment>> ownedVips;
+    final Lazy<List<VipGroup>> vipGroups;
+    final Lazy<SortedMap<IpAddress, VipGroup>> groupsByVip;
 
     ModelIndex(
             IdMap<Segment> segments, IdMap<Pool> pools, IdMap<Listener> listeners, IdMap<LoadBalancer> loadBalancers) {
@@ -55,6 +58,12 @@ final class ModelIndex {
         foreignVips = new Lazy<>(() -> vipsOf(loadBalancers, it -> it.overflow().only()));
         segmentsByPrefix = new Lazy<>(() -> new SegmentIndex(segments));
         ownedVips = new Lazy<>(this::findOwnedVips);
+        vipGroups = new Lazy<>(this::findVipGroups);
+        groupsByVip = new Lazy<>(() -> {
+            SortedMap<IpAddress, VipGroup> groups = new TreeMap<>();
+            vipGroups.get().forEach(group -> group.vips().forEach(vip -> groups.put(vip, group)));
+            return groups;
+        });
     }
 
     /** Returns the index of the next model: this one if only members changed. */
@@ -77,6 +86,19 @@ final class ModelIndex {
         Stream.concat(listenersByVip.get().keySet().stream(), loadBalancerVips.get().stream())
                 .forEach(vip -> segmentsByPrefix.get().containing(vip).ifPresent(segment -> owned.put(vip, segment)));
         return Collections.unmodifiableSortedMap(owned);
+    }
+
+    private List<VipGroup> findVipGroups() {
+        SortedMap<List<NodeId>, SortedSet<IpAddress>> vips = new TreeMap<>(Comparator.comparing(List::toString));
+        for (Listener listener : listeners.values()) {
+            if (!listener.preferredNodes().isEmpty()) {
+                vips.computeIfAbsent(listener.preferredNodes(), _ -> new TreeSet<>())
+                        .add(listener.vip());
+            }
+        }
+        return vips.entrySet().stream()
+                .map(group -> new VipGroup(group.getKey(), List.copyOf(group.getValue())))
+                .toList();
     }
 
     private static <K, T> Lazy<SortedMap<K, List<T>>> grouped(IdMap<T> objects, Function<T, Optional<K>> key) {

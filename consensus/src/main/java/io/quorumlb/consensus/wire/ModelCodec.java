@@ -212,6 +212,8 @@ public final class ModelCodec {
                 .setMaxNewConnectionsPerSecondPerClient(listener.clientConnectionRate())
                 .setAllowList(listener.allowList().orElse(""))
                 .setDenyList(listener.denyList().orElse(""))
+                .addAllPreferredNodes(
+                        listener.preferredNodes().stream().map(NodeId::value).toList())
                 .setFragments(listener.fragments())
                 .putAllLabels(listener.meta().labels().values())
                 .setRevision(listener.meta().revision());
@@ -237,6 +239,9 @@ public final class ModelCodec {
                 Optional.of(message.getAllowList()).filter(name -> !name.isEmpty()),
                 Optional.of(message.getDenyList()).filter(name -> !name.isEmpty()),
                 message.getFragments(),
+                message.getPreferredNodesList().stream()
+                        .map(node -> WireField.parse(Listener.PREFERRED_NODES_FIELD, node, NodeId::new))
+                        .toList(),
                 meta("listener", message.getLabelsMap(), message.getRevision()));
     }
 

@@ -3,9 +3,12 @@ package io.quorumlb.consensus.machine;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Labels;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.consensus.model.PrefixList;
+import io.quorumlb.feature.Feature;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.PrefixSet;
 import io.quorumlb.net.Protocol;
 import java.util.List;
@@ -25,7 +28,7 @@ final class RandomFilters {
         this.random = random;
     }
 
-    /** Replaces some commands that name a missing listener, and adds lists to some listeners. */
+    /** Replaces some commands that name a missing listener, and adds prefix lists and preferred nodes to some listeners. */
     Command vary(ClusterState state, Command command) {
         return switch (command) {
             case Command.SetWhenEmpty(String name, var _)
@@ -35,11 +38,20 @@ final class RandomFilters {
                 new Command.CreateListener(
                         pool,
                         listener.withAllowList(existing(state))
+                                .withPreferredNodes(preferredNodes(state, listener.vip()))
                                 .withDenyList(existing(state))
                                 .withFragments(listener.clientConnectionRate() == 0
                                         && listener.traffic().transport().equals(Optional.of(Protocol.UDP))));
             default -> command;
         };
+    }
+
+    private static List<NodeId> preferredNodes(ClusterState state, IpAddress vip) {
+        return state.model()
+                .segmentOf(vip)
+                .filter(_ -> state.supports(Feature.PREFERRED_NODES))
+                .map(segment -> List.copyOf(segment.preferredOwners().reversed()))
+                .orElse(List.of());
     }
 
     private Command edit() {

@@ -78,6 +78,7 @@ public final class TestObjects {
                 Optional.empty(),
                 Optional.empty(),
                 false,
+                List.of(),
                 ObjectMeta.NONE);
     }
 

@@ -7,6 +7,9 @@ import io.quorumlb.proto.v1.Affinity;
 import io.quorumlb.proto.v1.HashFields;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.text.BooleanText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -68,6 +71,13 @@ public final class ListenerOptions {
                     "Forward fragmented requests and replies, such as large DNS responses, at a limited rate. Default: off.")
     private Optional<String> fragments = Optional.empty();
 
+    @Option(
+            names = "--preferred-nodes",
+            paramLabel = "NODE",
+            split = ",",
+            description = "Nodes that should own the VIP, best first; see 'lbctl vip prefer'. Default: none.")
+    private List<String> preferredNodes = new ArrayList<>();
+
     /**
      * Applies the specified options.
      *
@@ -82,11 +92,20 @@ public final class ListenerOptions {
         fragments.ifPresent(value -> listener.setFragments(BooleanText.parse(value)
                 .orElseThrow(() -> new CommandFailure(
                         ExitCode.USAGE, "--fragments: '%s' is invalid; use on or off".formatted(value)))));
+        if (!preferredNodes.isEmpty()) {
+            setPreferredNodes(listener, preferredNodes);
+        }
         allowList.map(name -> requireList("allow-list", name)).ifPresent(listener::setAllowList);
         denyList.map(name -> requireList("deny-list", name)).ifPresent(listener::setDenyList);
         whenEmpty
                 .map(value -> EmptyPolicyText.parse(value, "--when-empty"))
                 .ifPresent(parsed -> listener.setWhenEmpty(parsed.policy()).setFallbackPool(parsed.pool()));
+    }
+
+    /** Replaces a listener's preferred nodes. As in other commands, their case and surrounding spaces are ignored. */
+    public static void setPreferredNodes(Listener.Builder listener, List<String> nodes) {
+        listener.clearPreferredNodes();
+        nodes.forEach(node -> listener.addPreferredNodes(node.strip().toLowerCase(Locale.ROOT)));
     }
 
     /** An unset shell variable must not open a listener. */

@@ -11,12 +11,14 @@ public final class VipTable {
 
     /** Returns one row for each VIP, in the given order. */
     public static Table of(List<Vip> vips) {
-        Table table = new Table("VIP", "SEGMENT", "OWNER", "STATE", "LISTENERS", "PREVIOUS", ">REVISION", "DETAIL")
+        Table table = new Table(
+                        "VIP", "SEGMENT", "OWNER", "STATE", "LISTENERS", "PREVIOUS", ">REVISION", "DETAIL", "PREFERRED")
                 .wideOnly("PREVIOUS", "REVISION", "DETAIL")
                 .truncate("LISTENERS");
         for (Vip vip : vips) {
             Cell state = state(vip);
-            List<String> details = Stream.concat(Stream.of(vip.getReason()), vip.getConflictsList().stream())
+            List<String> details = Stream.concat(
+                            Stream.of(vip.getReason(), vip.getPreferenceReason()), vip.getConflictsList().stream())
                     .filter(detail -> !detail.isEmpty())
                     .toList();
             table.row(
@@ -27,10 +29,11 @@ public final class VipTable {
                     Cell.of(String.join(", ", vip.getListenersList())),
                     Cell.of(vip.getPreviousOwner()),
                     Cell.of(vip.getRevision()),
-                    Cell.of(String.join("; ", details)));
+                    Cell.of(String.join("; ", details)),
+                    Cell.of(String.join(", ", vip.getPreferredNodesList())));
             details.forEach(detail -> table.note("%s: %s".formatted(vip.getAddress(), detail), state.tone()));
         }
-        return table;
+        return vips.stream().allMatch(vip -> vip.getPreferredNodesCount() == 0) ? table.wideOnly("PREFERRED") : table;
     }
 
     /** Returns true if no node answers for the VIP although one should, or if a foreign host answers too. */

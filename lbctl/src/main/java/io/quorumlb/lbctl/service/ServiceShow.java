@@ -90,6 +90,9 @@ public final class ServiceShow implements SessionCommand {
             page.line("limit per client: %d new connections per second and node"
                     .formatted(listener.getMaxNewConnectionsPerSecondPerClient()));
         }
+        if (listener.getPreferredNodesCount() > 0) {
+            page.line("preferred nodes: " + String.join(", ", listener.getPreferredNodesList()));
+        }
         if (!listener.getAllowList().isEmpty()) {
             page.line("allow list: " + listener.getAllowList());
         }

@@ -10,8 +10,9 @@ import picocli.CommandLine.Mixin;
 
 /** Spreads the owned VIPs evenly over the nodes. */
 @Command(
-        description = "Spread the VIPs evenly over the nodes, keeping their connections. Makes as few moves as"
-                + " possible. Run it after a node has returned or joined: VIPs never move back by themselves.",
+        description =
+                "Spread the VIPs evenly over the nodes, keeping their connections. Makes as few moves as"
+                        + " possible. Run it after a node has returned or joined: only VIPs with preferred nodes move back by themselves.",
         footer = {"# Preview the moves, then make them", "lbctl vip rebalance --dry-run", "lbctl vip rebalance"})
 public final class VipRebalance implements SessionCommand {
     @Mixin

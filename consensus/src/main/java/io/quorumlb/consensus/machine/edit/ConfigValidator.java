@@ -68,6 +68,7 @@ final class ConfigValidator {
                 .or(() -> MemberRuns.validate(transaction, next))
                 .or(() -> ListenerEdits.validate(transaction, next))
                 .or(() -> LoadBalancerEdits.validate(transaction, next))
+                .or(() -> PreferredNodeChecks.validate(transaction, next))
                 .or(() -> transaction.prefixLists().validate(next))
                 .or(() -> AddressFamilyChecks.validate(transaction, next))
                 .or(validator::checkPairs)

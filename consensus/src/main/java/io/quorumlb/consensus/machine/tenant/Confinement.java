@@ -256,6 +256,13 @@ public final class Confinement {
                     "cannot change the DNS name of %s, whose members would have no labels: ask an operator"
                             .formatted(path));
         }
+        if (object instanceof Listener listener
+                && !after.preferredNodes(listener.vip()).equals(before.preferredNodes(listener.vip()))) {
+            return forbid(
+                    path + ".preferred_nodes",
+                    "cannot change the preferred nodes of VIP %s, which are %s: keep them, or ask an operator"
+                            .formatted(listener.vip(), before.preferredNodes(listener.vip())));
+        }
         return first(
                 related(object, after),
                 other -> after.object(other.kind(), other.name())

@@ -137,7 +137,8 @@ class FeatureTest {
         "GROUPED_ENTRIES, group",
         "FAIR_SHARES, evicted",
         "WITNESSES, witness",
-        "CLIENT_RATE_LIMIT, max_new_connections_per_second_per_client"
+        "CLIENT_RATE_LIMIT, max_new_connections_per_second_per_client",
+        "PREFERRED_NODES, preferred_nodes"
     })
     void featureHasTheLevelOfItsField(Feature feature, String field) throws IOException {
         Pattern marked = Pattern.compile(" " + field + " = \\d+ \\[" + MARK.pattern());

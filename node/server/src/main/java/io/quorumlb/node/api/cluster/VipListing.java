@@ -91,6 +91,7 @@ public final class VipListing {
             owner.previousOwner().ifPresent(node -> message.setPreviousOwner(node.value()));
         });
         cluster.model().listenersOn(vip).forEach(listener -> message.addListeners(listener.name()));
+        cluster.model().preferredNodes(vip).forEach(node -> message.addPreferredNodes(node.value()));
         health.conflicts().forEach(conflict -> message.addConflicts(conflict.describe()));
         return message.build();
     }

@@ -52,6 +52,7 @@ public final class VipMoveHandler {
                     "node '%s' is a witness and cannot own a VIP: choose one of %s"
                             .formatted(named.get(), watch.current().settings().forwarders()));
         }
+        requireNoPreference(watch.current().cluster(), vip, named);
         if (named.stream().allMatch(watch.current().cluster().nodes()::isForwarding)) {
             boolean _ = watch.await(
                     state -> !state.cluster().model().ownedVips().containsKey(vip)
@@ -67,6 +68,18 @@ public final class VipMoveHandler {
                                 .setMove(toWire(state.cluster(), vip, to))
                                 .build())
                 .withObjects("vip " + vip);
+    }
+
+    /** The leader would move such a VIP back at once. */
+    private static void requireNoPreference(ClusterState cluster, IpAddress vip, Optional<NodeId> named) {
+        List<NodeId> preferred = cluster.model().preferredNodes(vip);
+        if (!preferred.isEmpty() && (named.isEmpty() || !named.equals(Vips.owner(cluster, vip)))) {
+            throw ApiErrors.rejected(new Outcome.Rejected(
+                    Outcome.Cause.LIMIT,
+                    "address",
+                    "VIP %1$s follows its preferred nodes %2$s: change them with 'lbctl vip prefer %1$s NODE...', or remove them with --none"
+                            .formatted(vip, preferred)));
+        }
     }
 
     private Optional<NodeId> target(NodeState state, IpAddress vip, Optional<NodeId> named) {

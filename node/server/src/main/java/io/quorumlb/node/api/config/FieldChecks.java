@@ -110,6 +110,7 @@ final class FieldChecks {
                                 "when_empty,fallback_pool",
                                 "max_new_connections_per_second",
                                 "max_new_connections_per_second_per_client,fragments",
+                                "preferred_nodes",
                                 "labels"));
             default -> Map.of();
         };
