@@ -1,13 +1,12 @@
 package io.quorumlb.lbctl;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.lbctl.run.ExitCode;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the service and VIP commands against a real {@code lbnode dev} cluster. Each test uses its own addresses. */
 @Tag("slow")
@@ -266,31 +266,39 @@ class ServiceCommandsTest {
     }
 
     @Test
-void preferredNodesAreSetExportedAndUndone(@TempDir Path directory) throws IOException {
-String vip = "198.51.100.170";
-ok("service create liked %s:80,443 198.51.100.171 --preferred-nodes N3,n1 --wait committed".formatted(vip));
-assertShows(ok("vip prefer %s n2 n3 --dry-run".formatted(vip)), "liked.443: preferred_nodes n3 n1 -> n2 n3");
-assertShows(ok("vip list"), vip + " .* n3, n1\\n");
-String exported = ok("export --minimal").out();
-assertTrue(exported.contains("preferredNodes: [n3, n1]"), exported);
+    void preferredNodesAreSetExportedAndUndone(@TempDir Path directory) throws IOException {
+        String vip = "198.51.100.170";
+        ok("service create liked %s:80,443 198.51.100.171 --preferred-nodes N3,n1 --wait committed".formatted(vip));
+        assertShows(ok("vip prefer %s n2 n3 --dry-run".formatted(vip)), "liked.443: preferred_nodes n3 n1 -> n2 n3");
+        assertShows(ok("vip list"), vip + " .* n3, n1\\n");
+        String exported = ok("export --minimal").out();
+        assertTrue(exported.contains("preferredNodes: [n3, n1]"), exported);
 
-cluster.run("vip move " + vip).endsWith(ExitCode.FAILURE).prints("'lbctl vip prefer " + vip);
-cluster.run("vip prefer %s n9".formatted(vip)).endsWith(ExitCode.FAILURE).prints("n9 does not exist");
-cluster.run("vip prefer %s n1,n1".formatted(vip)).endsWith(ExitCode.FAILURE).prints("n1 twice");
-cluster.run("vip prefer 10.99.0.10 n1").endsWith(ExitCode.FAILURE).prints("BGP");
-cluster.run("vip prefer 198.51.100.172 n1").endsWith(ExitCode.FAILURE).prints("no listener");
-cluster.run("vip prefer " + vip).endsWith(ExitCode.USAGE);
+        cluster.run("vip move " + vip).endsWith(ExitCode.FAILURE).prints("'lbctl vip prefer " + vip);
+        cluster.run("vip prefer %s n9".formatted(vip))
+                .endsWith(ExitCode.FAILURE)
+                .prints("n9 does not exist");
+        cluster.run("vip prefer %s n1,n1".formatted(vip))
+                .endsWith(ExitCode.FAILURE)
+                .prints("n1 twice");
+        cluster.run("vip prefer 10.99.0.10 n1").endsWith(ExitCode.FAILURE).prints("BGP");
+        cluster.run("vip prefer 198.51.100.172 n1").endsWith(ExitCode.FAILURE).prints("no listener");
+        cluster.run("vip prefer " + vip).endsWith(ExitCode.USAGE);
 
-Path manifest = Files.writeString(directory.resolve("site.yaml"), "services: [{name: liked, vip: '%s:80,443', members: [198.51.100.171], preferredNodes: [n1, n3]}]".formatted(vip));
-assertShows(cluster.run("diff -f " + manifest), "n3 n1 -> n1 n3");
-ok("apply -f " + manifest);
-assertShows(ok("vip prefer %s --none".formatted(vip)), "n1 n3 -> \\(none\\)");
-ok("undo");
-assertShows(cluster.run("service show liked"), "preferred nodes: n1, n3");
-ok("service delete liked");
-}
+        Path manifest = Files.writeString(
+                directory.resolve("site.yaml"),
+                "services: [{name: liked, vip: '%s:80,443', members: [198.51.100.171], preferredNodes: [n1, n3]}]"
+                        .formatted(vip));
+        assertShows(cluster.run("diff -f " + manifest), "n3 n1 -> n1 n3");
+        ok("apply -f " + manifest);
+        assertShows(ok("vip prefer %s --none".formatted(vip)), "n1 n3 -> \\(none\\)");
+        ok("undo");
+        assertShows(cluster.run("service show liked"), "preferred nodes: n1, n3");
+        cluster.runUntil("vip list --node n1", list -> list.out().contains(vip));
+        ok("service delete liked");
+    }
 
-@Test
+    @Test
     void serviceWithTcpAndUdpIsCreatedChangedAndDeletedAsOne() {
         String create =
                 "service create both 10.60.0.153:53 10.60.0.143 10.60.0.144 --protocol udp,tcp --wait committed";

@@ -268,7 +268,7 @@ class PlannedStopTest {
     }
 
     /** A cluster whose clients open a connection in every step, and use an old one and the last one. */
-    private static final class Site {
+    static final class Site {
         final ScriptedCluster cluster;
         final World world;
         private final List<ClientConnection> connections = new ArrayList<>();

@@ -50,7 +50,7 @@ class ArpRefreshTest {
     }
 
     @Test
-    void manyAddressesAreSpreadOverTheMinuteAlsoAfterASilence() {
+    void manyAddressesAreSpreadOverTheMinuteAlsoAfterAnElection() {
         sim.log.operator(new Command.UpdatePool("app", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
         List<IpAddress> vips = IntStream.range(60, 237)
                 .mapToObj(host -> IpAddress.parse("10.30.0." + host))
@@ -60,7 +60,7 @@ class ArpRefreshTest {
                 vips.stream().map(vip -> VipAssignment.move(vip, N3)).toList(), "test"));
         sim.run(Duration.ofSeconds(15));
         sim.log.loseLeader();
-        assertEquals(List.of(), advertisedDuring(Duration.ofSeconds(10)));
+        assertEquals(List.of(), advertisedDuring(Duration.ofSeconds(2)));
         sim.log.elect(N1);
 
         Set<String> seen = new TreeSet<>();

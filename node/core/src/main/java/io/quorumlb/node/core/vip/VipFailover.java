@@ -3,6 +3,7 @@ package io.quorumlb.node.core.vip;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.VipGroup;
 import io.quorumlb.consensus.ownership.VipAssignment;
 import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.feature.Feature;
@@ -41,7 +42,8 @@ import java.util.function.Consumer;
 
 /**
  * Assigns owners to VIPs, on the leader: to new VIPs, and to those for which another node {@linkplain NodeRanking ranks}
- * better than the owner. A VIP never returns to a recovered node by itself, because every move is a risk.
+ * better than the owner. Every move is a risk, so a VIP {@linkplain VipFailback returns} to a recovered node only if it
+ * prefers that node.
  */
 public final class VipFailover {
     private static final Duration PERIOD = Duration.ofMillis(50);
@@ -126,16 +128,22 @@ public final class VipFailover {
         SortedMap<NodeId, VipService> services = new TreeMap<>();
         ranking.forwarders().forEach(node -> services.put(node, service(node)));
         var committed = DecisionInputs.of(cluster.model().ownedVips(), cluster.ownership());
-        Optional<Command> assignment = planAssignment(before.scan()
-                .filter(last -> last.holdsFor(committed, services))
-                .<Set<IpAddress>>map(VipScan::unserved)
-                .orElseGet(cluster.model().ownedVips()::keySet));
+        var plan = new VipPlan(cluster, ranking);
+        var failback = new VipFailback(step, ranking, plan);
+        Optional<Command> assignment = planAssignment(
+                plan,
+                failback,
+                before.scan()
+                        .filter(last -> last.holdsFor(committed, services))
+                        .<Set<IpAddress>>map(VipScan::unserved)
+                        .orElseGet(cluster.model().ownedVips()::keySet));
         // A node without a committed link cannot own a VIP, but a failover does not wait for one.
         Optional<Command> command =
                 assignment.or(() -> LinkRegistration.change(cluster, ranking).filter(_ -> hearsMajority));
         var next = before.with()
                 .scan(Optional.of(new VipScan(committed, services, unserved)))
                 .unanswered(timers)
+                .failbackDelays(failback.delays())
                 .plannedInputs(command.isPresent() ? DecisionInputs.NOTHING : inputs);
         command.ifPresent(proposal -> {
             next.proposedFrom(Optional.of(cluster.ownership()));
@@ -147,6 +155,7 @@ public final class VipFailover {
     private DecisionInputs inputs() {
         List<Object> inputs = new ArrayList<>(List.of(step.settings(), cluster, hearsMajority));
         inputs.addAll(ranking.inputs());
+        step.gateways().vipFailover().failbackDelays().values().forEach(delay -> inputs.add(delay.isOver(step.now)));
         return new DecisionInputs(inputs);
     }
 
@@ -166,8 +175,7 @@ public final class VipFailover {
                         ranking.report(node).map(NodeReport::routes)));
     }
 
-    private Optional<Command> planAssignment(Set<IpAddress> vips) {
-        var plan = new VipPlan(cluster, ranking);
+    private Optional<Command> planAssignment(VipPlan plan, VipFailback failback, Set<IpAddress> vips) {
         SortedSet<NodeId> lost = new TreeSet<>();
         for (IpAddress vip : vips) {
             Optional<VipOwner> owner = cluster.ownership().owner(vip);
@@ -184,8 +192,15 @@ public final class VipFailover {
                 unserved.add(vip);
                 if (mayJudge(node) && plan.failOver(vip, rank)) {
                     reasons.add(node + " " + rank.reason());
+                    failback.onFailover(vip, node, rank);
                     Optional.of(node).filter(ranking::isGone).ifPresent(lost::add);
                 }
+            }
+        }
+        for (VipGroup group : failback.displaced(vips)) {
+            unserved.add(group.vips().getFirst());
+            if (hearsMajority) {
+                failback.move(group).ifPresent(reasons::add);
             }
         }
         SortedMap<IpAddress, NodeId> owners = new TreeMap<>(renewals);

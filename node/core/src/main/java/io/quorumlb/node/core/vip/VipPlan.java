@@ -31,8 +31,9 @@ import java.util.function.Predicate;
 public final class VipPlan {
     private final ClusterState cluster;
     private final NodeRanking ranking;
+    private final VipPreferences preferences;
 
-    /** The VIPs of each node after the moves so far, by segment ID. */
+    /** The VIPs of each node after the moves so far, by segment ID. Those with preferred nodes come last. */
     private final SortedMap<Integer, SortedMap<NodeId, SortedSet<IpAddress>>> placement = new TreeMap<>();
 
     private final SortedMap<NodeId, Integer> totals = new TreeMap<>();
@@ -42,6 +43,11 @@ public final class VipPlan {
     VipPlan(ClusterState cluster, NodeRanking ranking) {
         this.cluster = cluster;
         this.ranking = ranking;
+        this.preferences = new VipPreferences(cluster, ranking, this);
+    }
+
+    public VipPreferences preferences() {
+        return preferences;
     }
 
     /** Most plans move nothing, and never need the placement. */
@@ -119,18 +125,20 @@ public final class VipPlan {
         return moveToBest(vip, node -> ranking.justifiesMove(owner, node, rank(node, vip)));
     }
 
-    /** Among equals, chooses a node that has the owner's connections, and then the one with the fewest VIPs. */
+    /** Among equals, chooses a node that has the owner's connections, and then a preferred one or the one with the fewest VIPs. */
     private boolean moveToBest(IpAddress vip, Predicate<NodeId> qualifies) {
         Optional<NodeId> owner = owner(vip);
-        Optional<NodeId> target = byLoad(segment(vip).id()).stream()
-                .filter(node -> !owner.equals(Optional.of(node)) && qualifies.test(node))
-                .min(Comparator.comparing((NodeId node) -> rank(node, vip), Rank.BEST_FIRST)
-                        .thenComparing(node -> owner.isPresent() && ranking.lacksConnections(node, owner.get())));
+        Optional<NodeId> target =
+                cluster.model().vipGroupOf(vip).map(preferences::order).orElseGet(() -> byLoad(vip)).stream()
+                        .filter(node -> !owner.equals(Optional.of(node)) && qualifies.test(node))
+                        .min(Comparator.comparing((NodeId node) -> rank(node, vip), Rank.BEST_FIRST)
+                                .thenComparing(
+                                        node -> owner.isPresent() && ranking.lacksConnections(node, owner.get())));
         target.ifPresent(node -> move(vip, node));
         return target.isPresent();
     }
 
-    /** Moves VIPs from the fullest to the emptiest nodes until no single move improves the balance. */
+    /** Moves VIPs from the fullest to the emptiest nodes until no single move improves the balance. Those with preferred nodes stay. */
     public void rebalance() {
         place();
         boolean improved = true;
@@ -151,6 +159,7 @@ public final class VipPlan {
                 int surplus = vips(segment, from).size() - vips(segment, to).size();
                 if (surplus > 1 || (surplus == 1 && total(from) - total(to) > 1)) {
                     Optional<IpAddress> vip = vips(segment, from).stream()
+                            .takeWhile(address -> !hasPreference(address))
                             .filter(address -> obstacle(to, address).isEmpty())
                             .findFirst();
                     if (vip.isPresent()) {
@@ -163,6 +172,11 @@ public final class VipPlan {
         return false;
     }
 
+    /** Returns the nodes with the fewest VIPs in this VIP's segment first. */
+    List<NodeId> byLoad(IpAddress vip) {
+        return byLoad(segment(vip).id());
+    }
+
     /** Returns the nodes with the fewest VIPs first. Ties keep the order of their IDs. */
     private List<NodeId> byLoad(int segment) {
         place();
@@ -173,7 +187,8 @@ public final class VipPlan {
                 .toList();
     }
 
-    private void move(IpAddress vip, NodeId to) {
+    void move(IpAddress vip, NodeId to) {
+        place();
         owner(vip).ifPresent(from -> {
             vips(segment(vip).id(), from).remove(vip);
             totals.merge(from, -1, Integer::sum);
@@ -188,14 +203,24 @@ public final class VipPlan {
     }
 
     private SortedSet<IpAddress> vips(int segment, NodeId node) {
-        return placement.computeIfAbsent(segment, _ -> new TreeMap<>()).computeIfAbsent(node, _ -> new TreeSet<>());
+        return placement
+                .computeIfAbsent(segment, _ -> new TreeMap<>())
+                .computeIfAbsent(
+                        node,
+                        _ -> new TreeSet<>(
+                                Comparator.comparing(this::hasPreference).thenComparing(Comparator.naturalOrder())));
+    }
+
+    private boolean hasPreference(IpAddress vip) {
+        return cluster.model().vipGroupOf(vip).isPresent();
     }
 
     private int total(NodeId node) {
         return totals.getOrDefault(node, 0);
     }
 
-    private Optional<NodeId> owner(IpAddress vip) {
+    /** Returns the owner after the moves so far. */
+    Optional<NodeId> owner(IpAddress vip) {
         return Optional.ofNullable(moved.get(vip)).or(() -> committedOwner(vip));
     }
 

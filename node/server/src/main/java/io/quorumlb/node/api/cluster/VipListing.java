@@ -12,6 +12,7 @@ import io.quorumlb.node.core.report.VipHealthEvaluator;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.core.vip.VipPlan;
+import io.quorumlb.node.core.vip.VipPreferences;
 import io.quorumlb.proto.v1.ListVipsRequest;
 import io.quorumlb.proto.v1.ListVipsResponse;
 import io.quorumlb.proto.v1.Vip;
@@ -48,11 +49,15 @@ public final class VipListing {
         List<IpAddress> page = vips.limit(size + 1L).toList();
         VipPlan plan = VipPlan.of(state, now);
         plan.rebalance();
+        VipPreferences preferences = VipPlan.of(state, now).preferences();
         var health = new VipHealthEvaluator(state, now);
         return ListVipsResponse.newBuilder()
                 .addAllVips(page.stream()
                         .limit(size)
-                        .map(vip -> toWire(state.cluster(), health.of(vip)))
+                        .map(vip -> toWire(state.cluster(), health.of(vip)).toBuilder()
+                                .setPreferenceReason(
+                                        preferences.whyNotPreferred(vip).orElse(""))
+                                .build())
                         .toList())
                 .setNextPageToken(page.size() > size ? page.get(size - 1).toString() : "")
                 .setAnsweredBy(state.settings().self().value())

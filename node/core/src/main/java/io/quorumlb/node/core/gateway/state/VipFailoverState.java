@@ -19,6 +19,7 @@ import java.util.TreeMap;
  * @param unanswered the VIPs that their owner should answer for and does not
  * @param proposedFrom the ownership from which the last proposal was planned
  * @param scan the result of the last check
+ * @param failbackDelays the nodes on which VIPs with preferred nodes have failed recently
  */
 @RecordBuilder
 public record VipFailoverState(
@@ -26,17 +27,24 @@ public record VipFailoverState(
         DecisionInputs plannedInputs,
         SortedMap<IpAddress, Unanswered> unanswered,
         Optional<Ownership> proposedFrom,
-        Optional<VipScan> scan)
+        Optional<VipScan> scan,
+        SortedMap<FailbackDelay.Key, FailbackDelay> failbackDelays)
         implements VipFailoverStateBuilder.With {
     /** The time since which a VIP has been unanswered at one ownership revision. */
     public record Unanswered(long revision, MonotonicTime since) {}
 
     public VipFailoverState {
         unanswered = Collections.unmodifiableSortedMap(unanswered);
+        failbackDelays = Collections.unmodifiableSortedMap(failbackDelays);
     }
 
     public static VipFailoverState initial(MonotonicTime now) {
         return new VipFailoverState(
-                CheckTimer.at(now), DecisionInputs.NOTHING, new TreeMap<>(), Optional.empty(), Optional.empty());
+                CheckTimer.at(now),
+                DecisionInputs.NOTHING,
+                new TreeMap<>(),
+                Optional.empty(),
+                Optional.empty(),
+                new TreeMap<>());
     }
 }

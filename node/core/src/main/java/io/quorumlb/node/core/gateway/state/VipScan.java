@@ -10,7 +10,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * The VIPs that their owners did not serve at the leader's last check. While its inputs hold, only those need checking.
+ * The VIPs that their owners did not serve at the leader's last check, or that wait for a preferred node.
+ * While its inputs hold, only those need checking.
  *
  * @param committed the owned VIPs and their owners
  * @param nodes the state of each forwarder

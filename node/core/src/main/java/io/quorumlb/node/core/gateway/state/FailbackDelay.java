@@ -1,0 +1,56 @@
+package io.quorumlb.node.core.gateway.state;
+
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Optional;
+
+/**
+ * The wait before a group of VIPs returns to a node on which one of them has failed. The node's own history is not
+ * enough: a fault may affect only one VIP, or show only while the node owns it.
+ *
+ * @param length the time for which the node must be able to serve the whole group
+ * @param fitSince the time since which it has been; empty while it is not
+ */
+public record FailbackDelay(Duration length, Optional<MonotonicTime> fitSince) {
+    public static final FailbackDelay FIRST = new FailbackDelay(Duration.ofSeconds(10), Optional.empty());
+
+    private static final Duration LENGTH_MAX = Duration.ofMinutes(10);
+
+    /** A failure within this time after the delay doubles the next one. */
+    private static final Duration PROBATION = Duration.ofMinutes(1);
+
+    /** A group, identified by its first VIP, and a node. */
+    public record Key(IpAddress group, NodeId node) implements Comparable<Key> {
+        private static final Comparator<Key> ORDER =
+                Comparator.comparing(Key::group).thenComparing(Key::node);
+
+        @Override
+        public int compareTo(Key other) {
+            return ORDER.compare(this, other);
+        }
+    }
+
+    public boolean isOver(MonotonicTime now) {
+        return fitSince.filter(since -> now.reached(since.plus(length))).isPresent();
+    }
+
+    /** Returns true if the failure can be forgotten. */
+    public boolean isExpired(MonotonicTime now) {
+        return fitSince.filter(since -> now.reached(since.plus(length).plus(PROBATION)))
+                .isPresent();
+    }
+
+    /** Returns the delay after a check of the node. */
+    public FailbackDelay observed(boolean fit, MonotonicTime now) {
+        return new FailbackDelay(length, fit ? Optional.of(fitSince.orElse(now)) : Optional.empty());
+    }
+
+    /** Returns the delay after another failover from the node. */
+    public FailbackDelay failedAgain(MonotonicTime now) {
+        Duration next = isOver(now) ? length.multipliedBy(2) : length;
+        return new FailbackDelay(next.compareTo(LENGTH_MAX) < 0 ? next : LENGTH_MAX, Optional.empty());
+    }
+}

@@ -1,0 +1,116 @@
+package io.quorumlb.node.core.vip;
+
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.VipGroup;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.gateway.state.FailbackDelay;
+import io.quorumlb.node.core.ranking.NodeRanking;
+import io.quorumlb.node.core.ranking.Rank;
+import io.quorumlb.node.core.report.state.Fitness;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.time.MonotonicTime;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Adds the planned moves of {@linkplain VipGroup groups} to one check of {@link VipFailover}. A group returns to an
+ * earlier node of its list, and a split group reunites. No such move loses a connection or leads to a less fit node.
+ */
+final class VipFailback {
+    private final Model model;
+    private final MonotonicTime now;
+    private final NodeRanking ranking;
+    private final VipPlan plan;
+    private final VipPreferences preferences;
+    private final SortedMap<FailbackDelay.Key, FailbackDelay> delays;
+
+    /** The node to which a part of each group has failed over in this check, by the group's first VIP. */
+    private final SortedMap<IpAddress, NodeId> failedOverTo = new TreeMap<>();
+
+    VipFailback(StepContext step, NodeRanking ranking, VipPlan plan) {
+        this.model = step.log().cluster().model();
+        this.now = step.now;
+        this.ranking = ranking;
+        this.plan = plan;
+        this.preferences = plan.preferences();
+        this.delays = new TreeMap<>();
+        step.gateways()
+                .vipFailover()
+                .failbackDelays()
+                .forEach((key, delay) -> model.vipGroupOf(key.group())
+                        .filter(_ ->
+                                !delay.isExpired(now) && ranking.forwarders().contains(key.node()))
+                        .ifPresent(group -> delays.put(
+                                key(group, key.node()),
+                                delay.observed(
+                                        preferences.obstacle(group, key.node()).isEmpty(), now))));
+    }
+
+    /** Returns the delays for the next check. */
+    SortedMap<FailbackDelay.Key, FailbackDelay> delays() {
+        return delays;
+    }
+
+    /** Records that the plan has taken a VIP from an owner of the given rank. */
+    void onFailover(IpAddress vip, NodeId from, Rank rank) {
+        model.vipGroupOf(vip).ifPresent(group -> {
+            failedOverTo.putIfAbsent(group.vips().getFirst(), plan.owner(vip).orElseThrow());
+            if (rank.inService().fitness() != Fitness.FIT) {
+                delays.merge(key(group, from), FailbackDelay.FIRST, (delay, _) -> delay.failedAgain(now));
+            }
+        });
+    }
+
+    /** Returns the groups of these VIPs that are not wholly on their first preferred node. */
+    List<VipGroup> displaced(Set<IpAddress> vips) {
+        SortedMap<IpAddress, VipGroup> groups = new TreeMap<>();
+        vips.forEach(vip ->
+                model.vipGroupOf(vip).ifPresent(group -> groups.put(group.vips().getFirst(), group)));
+        return groups.values().stream()
+                .filter(group -> !ownsAll(group.preferredNodes().getFirst(), group))
+                .toList();
+    }
+
+    /** Moves the whole group to a node that is ready for it. Returns the reason; empty if nothing moves. */
+    Optional<String> move(VipGroup group) {
+        Optional<NodeId> target = targets(group)
+                .takeWhile(node -> !ownsAll(node, group))
+                .filter(node -> (node.equals(failedOverTo.get(group.vips().getFirst())) || isStable(node, group))
+                        && preferences.obstacle(group, node).isEmpty()
+                        && group.vips().stream()
+                                .allMatch(vip -> plan.obstacle(node, vip).isEmpty())
+                        && preferences.hasConnections(group, node))
+                .findFirst();
+        target.ifPresent(node -> group.vips().forEach(vip -> plan.move(vip, node)));
+        return target.map(node -> group.preferredNodes().contains(node)
+                ? node + " is preferred"
+                : "VIPs with the same preferred nodes stay together");
+    }
+
+    /** Only a split group may move to a node outside its list. */
+    private Stream<NodeId> targets(VipGroup group) {
+        boolean united = plan.owner(group.vips().getFirst())
+                .filter(owner -> ownsAll(owner, group))
+                .isPresent();
+        return Stream.concat(
+                group.preferredNodes().stream(), united ? Stream.empty() : preferences.order(group).stream());
+    }
+
+    private boolean isStable(NodeId node, VipGroup group) {
+        FailbackDelay delay = delays.get(key(group, node));
+        return ranking.isSettled(node) && (delay == null || delay.isOver(now));
+    }
+
+    private boolean ownsAll(NodeId node, VipGroup group) {
+        return preferences.elsewhere(group, node).findFirst().isEmpty();
+    }
+
+    private static FailbackDelay.Key key(VipGroup group, NodeId node) {
+        return new FailbackDelay.Key(group.vips().getFirst(), node);
+    }
+}
