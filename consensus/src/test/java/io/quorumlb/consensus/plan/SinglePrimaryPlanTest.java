@@ -80,6 +80,7 @@ class SinglePrimaryPlanTest {
 
     private static Listener listener() {
         return ListenerBuilder.builder()
+                .preferredNodes(List.of())
                 .name("db")
                 .vip(IpAddress.parse("10.99.0.10"))
                 .traffic(Traffic.port(Protocol.TCP, 5432))

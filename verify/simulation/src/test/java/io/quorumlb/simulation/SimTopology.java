@@ -295,6 +295,7 @@ final class SimTopology {
     /** Returns a TCP listener with the default settings. */
     Listener listener(String name, IpAddress vip) {
         return ListenerBuilder.builder()
+                .preferredNodes(List.of())
                 .name(name)
                 .vip(vip)
                 .loadBalancer(Optional.of(POOL).filter(_ -> acceptsOverflow() && vip.equals(this.vip)))
