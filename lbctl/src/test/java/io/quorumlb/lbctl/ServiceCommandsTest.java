@@ -291,8 +291,9 @@ class ServiceCommandsTest {
                         .formatted(vip));
         assertShows(cluster.run("diff -f " + manifest), "n3 n1 -> n1 n3");
         ok("apply -f " + manifest);
-        assertShows(ok("vip prefer %s --none".formatted(vip)), "n1 n3 -> \\(none\\)");
-        ok("undo");
+        CommandResult removed = ok("vip prefer %s --none".formatted(vip));
+        assertShows(removed, "n1 n3 -> \\(none\\)");
+        ok("undo " + find(removed, "[rR]evision (\\d+)"));
         assertShows(cluster.run("service show liked"), "preferred nodes: n1, n3");
         cluster.runUntil("vip list --node n1", list -> list.out().contains(vip));
         ok("service delete liked");
