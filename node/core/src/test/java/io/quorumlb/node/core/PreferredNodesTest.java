@@ -12,10 +12,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.ownership.VipOwner;
+import io.quorumlb.maglev.HashAlgoVersion;
+import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
@@ -168,8 +172,12 @@ class PreferredNodesTest {
     @Test
     void groupFollowsOneFailedVipAndIgnoresItsBriefRecoveries() {
         sim.log.operator(new Command.UpdatePool("app", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
-        sim.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.DIRECT)));
-        IpAddress healthy = create(10, "web", N3);
+        sim.log.operator(
+                new Command.CreatePool(TestObjects.pool(0, "nat", HashAlgoVersion.V2, 256, ClusterFixture.MONITOR)));
+        sim.log.operator(new Command.CreateMember(
+                "nat", "p2", new Member(0, 0, 0, "a", MemberKey.parse("10.20.0.2:9091"), 1, AdminState.ENABLED)));
+        sim.answers(OwnedVipCluster.MEMBER + 1, true);
+        IpAddress healthy = create(10, "nat", N3);
         prefer(List.of(N3), OF_N3);
         Command repair = gatewaysOnlyFor(N1, N2, N3);
         Command fault = gatewaysOnlyFor(N1, N2);
