@@ -322,7 +322,7 @@ class SharedLinkTest {
     /** Adds a direct pool on the second VIP, whose only member is the node's host. */
     private void serveFromHost() {
         serve();
-        log.operator(new Command.SetFeatureLevel(Feature.DIRECT_NODE_MEMBERS.level()));
+        log.operator(new Command.SetFeatureLevel(Feature.highestLevel()));
         log.operator(new Command.CreatePool(TestObjects.pool(0, "edge", HashAlgoVersion.V2, 256, ClusterFixture.MONITOR)
                 .withForwarding(Forwarding.DIRECT)));
         log.operator(new Command.CreateMember(
@@ -445,7 +445,7 @@ class SharedLinkTest {
     void nodeWithoutAGatewayProbesADeletedMemberOnlyIfItNoLongerServes(boolean outgoing) {
         ovs.ports.put(ProbeNetwork.INTERFACE, new SwitchPort(99, ProbeNetwork.INTERFACE, new MacAddress(99)));
         serve();
-        log.operator(new Command.SetFeatureLevel(Feature.DIRECT_NODE_MEMBERS.level()));
+        log.operator(new Command.SetFeatureLevel(Feature.highestLevel()));
         log.operator(new Command.SetConnectionTag(42));
         log.operator(new Command.DeleteListener("vip-192-0-2-50"));
         log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.DIRECT)));
