@@ -1,5 +1,10 @@
 package io.quorumlb.simulation;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.quorumlb.consensus.log.Leadership;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -22,5 +27,27 @@ class WitnessWorldsTest {
     @Tag("long")
     void invariantsHoldInMoreWorlds() {
         RunSummary.require(Stream.concat(WITNESS.from(5, 60, 3), WITNESS.from(1, 10, 5)));
+    }
+
+    @Test
+    void witnessKeepsLeadingWhileTheForwardersCannotReachEachOther() {
+        World world = Simulation.converged(
+                WorldSettings.withLastingFaults(
+                        1, WorldSettings.withWitness(1, 3).network()),
+                PlantedBug.NOTHING);
+        SimNode witness =
+                world.nodes().stream().filter(SimNode::isWitness).findFirst().orElseThrow();
+        var cut = new SimNetwork.Impairment(
+                (from, to) -> !from.equals(witness.id) && !to.equals(witness.id), 100, Duration.ZERO, 0);
+        world.peerPorts.startChecks();
+        world.logLinks.add(cut);
+        world.run(Duration.ofSeconds(35));
+        var leading = assertInstanceOf(Leadership.Leading.class, witness.state().leadership());
+        world.run(Duration.ofSeconds(30));
+        assertEquals(leading, witness.state().leadership());
+
+        world.logLinks.remove(cut);
+        world.run(Duration.ofSeconds(20));
+        assertInstanceOf(Leadership.Following.class, witness.state().leadership());
     }
 }

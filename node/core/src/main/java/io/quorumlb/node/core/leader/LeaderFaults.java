@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.leader.state.StepDowns;
 import io.quorumlb.node.core.proposal.Proposals;
 import io.quorumlb.node.core.report.ClusterViews;
+import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.state.NodeState;
@@ -159,6 +160,16 @@ public final class LeaderFaults {
                 && DISQUALIFYING.stream()
                         .allMatch(code -> report.condition(code).isEmpty())
                 && receivesGossip(state, report);
+    }
+
+    /** Returns true if a node cannot reach the Raft port of a running voter, which would get no log from it. */
+    static boolean hasCutLink(NodeState state, NodeId node, MonotonicTime now) {
+        return ClusterViews.view(state, node, now).freshReport().stream()
+                .flatMap(report -> report.conditions().stream())
+                .filter(condition -> condition.code() == FindingCode.RAFT_PORT_UNREACHABLE)
+                .anyMatch(condition -> state.settings().voters().stream()
+                        .anyMatch(voter -> condition.concerns(Condition.Kind.NODE, voter.value())
+                                && ClusterViews.view(state, voter, now).reachable()));
     }
 
     /** Returns true if the reporting voter receives gossip from a majority, counting itself. */

@@ -78,7 +78,8 @@ public final class LeaderStepDown {
         }
         LeaderlessFollowers.check(step)
                 .ifPresent(node -> LeaderFaults.successors(state, step.now).stream()
-                        .filter(voter -> !ClusterViews.isLeaving(state, voter))
+                        .filter(voter -> !ClusterViews.isLeaving(state, voter)
+                                && !LeaderFaults.hasCutLink(state, voter, step.now))
                         .findFirst()
                         .ifPresent(successor -> transferLeadership(
                                 step, UNHEARD, Optional.of(successor), LeaderlessFollowers.describe(node))));

@@ -55,6 +55,7 @@ final class WitnessSuccessor {
                 && !ClusterViews.isLeaving(state, node)
                 && ClusterViews.caughtUp(state, node, now)
                         .filter(report -> LeaderFaults.canLead(state, report)
+                                && !LeaderFaults.hasCutLink(state, node, now)
                                 && report.datapath().connected()
                                 && !PoolReport.MISMATCHED.anyIn(report.poolsById()))
                         .isPresent();
