@@ -11,20 +11,27 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.forwarding.state.RouteExports;
 import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.report.NodeHealthEvaluator;
 import io.quorumlb.node.core.report.state.Fitness;
 import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEvent;
 import java.time.Duration;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Where VIPs, gateways and routes go while faults last. Pool web has a routed VIP, and pool app the owned ones. */
 @Tag("slow")
@@ -155,6 +162,22 @@ class NodeRankingTest {
 
         sim.log.elect(N2);
         assertNothingMoves();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void cutOffNodeLetsItsRouteLeaseExpireOnlyIfItHasSpareRoutes(boolean spares) {
+        NodeDriver node = sim.node(N3);
+        SortedSet<IpAddress> vips = node.state().announcement().vips();
+        node.network = node.network.withRoutes(new RouteExports(vips, vips, false, List.of(), spares));
+
+        cluster.isolate(N3);
+        sim.log.loseLeader();
+        node.deliver(new NodeEvent.LeadershipChanged(new Leadership.Searching(2)));
+        sim.run(Duration.ofSeconds(2));
+
+        assertEquals(!spares, renewsRouteLease(N3));
+        assertTrue(renewsRouteLease(N2));
     }
 
     @Test

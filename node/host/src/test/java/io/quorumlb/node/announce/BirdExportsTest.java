@@ -48,6 +48,10 @@ class BirdExportsTest {
             RouteExports alone = await(exports, vips(), "");
             assertEquals(VIPS, alone.offered());
             assertFalse(alone.announced());
+            assertTrue(alone.demotable());
+            node.ask("disable vips6_spare");
+            assertFalse(exports.read().demotable());
+            node.ask("enable vips6_spare");
             assertEquals("1", Files.readAllLines(node.lease).getFirst(), "the lease does not depend on sessions");
 
             try (var router = router()) {

@@ -5,6 +5,7 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.gateway.state.NodeStability;
 import io.quorumlb.node.core.gateway.state.NodeStability.State;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.Fitness;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.TableStatus;
@@ -61,7 +62,8 @@ public final class NodeHistories {
                         .isPresent();
             case LEADERLESS -> fresh.isPresent() && evidence.isLeaderless();
             case BEHIND ->
-                fresh.filter(report -> report.appliedIndex() < leaderIndex.orElseThrow())
+                fresh.filter(report -> report.appliedIndex() < leaderIndex.orElseThrow()
+                                || report.condition(FindingCode.COMMITS_LOST).isPresent())
                         .isPresent();
             case IN_CONTACT ->
                 !evidence.isSilentFor(evidence.isGone() ? Duration.ZERO : REACHABLE_LIMIT)
