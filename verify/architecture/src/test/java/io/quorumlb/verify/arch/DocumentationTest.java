@@ -161,9 +161,9 @@ class DocumentationTest {
     }
 
     @Test
-    void parserSplitsWordsAtWhiteSpace() {
+    void parserCountsNoTableBars() {
         MarkdownPage page = MarkdownPage.parse(DOCS.resolve("page.md"), "# Title\n\n| a-b |\n|---|\n");
-        assertEquals(6, page.words());
+        assertEquals(4, page.words());
     }
 
     @Test

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  *
  * @param links the relative links and images outside code
  * @param anchors the explicit anchors, and those that GitHub derives from headings
- * @param words the number of words, split at white space as {@code wc -w} does
+ * @param words the number of words, split at white space and at the bars of tables
  * @param generated whether the first lines state that the page is generated
  */
 record MarkdownPage(List<Link> links, Set<String> anchors, long words, boolean generated) {
@@ -21,7 +21,7 @@ record MarkdownPage(List<Link> links, Set<String> anchors, long words, boolean g
     private static final Pattern LINK = Pattern.compile("]\\((?![a-z]+:)([^)#\\s]*)#?([^)\\s]*)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#{1,6} (.*)$");
     private static final Pattern EXPLICIT_ANCHOR = Pattern.compile("<a (?:id|name)=\"([^\"]+)\"");
-    private static final Pattern WORD = Pattern.compile("\\S+");
+    private static final Pattern WORD = Pattern.compile("[^\\s|]+");
     private static final Pattern GENERATED = Pattern.compile("\\A(?:.*\n){0,4}<!-- Generated ");
 
     /** A link to a file or directory; the anchor is empty if the link has none. */
