@@ -19,6 +19,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.state.RouteExports;
+import io.quorumlb.node.core.query.RemainingNodes;
 import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.report.NodeHealthEvaluator;
 import io.quorumlb.node.core.report.state.Fitness;
@@ -26,6 +27,7 @@ import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -106,6 +108,19 @@ class NodeRankingTest {
         cluster.healNetwork();
         sim.node(N3).frozen = false;
         sim.until(() -> sim.log.state().movedGateways().isEmpty(), Duration.ofSeconds(20));
+    }
+
+    @Test
+    void worseNodeThatStaysInServiceDoesNotCountForAMaintenance() {
+        breakPoolWeb();
+        sim.run(LIMIT);
+        sim.node(N2).answering.remove(OwnedVipCluster.MEMBER);
+        cluster.awaitMovedFrom(OF_N2, N2, LIMIT);
+
+        assertTrue(sim.log.state().inService(N2));
+        assertEquals(
+                Set.of(N1),
+                RemainingNodes.without(sim.node(N1).state(), N3, sim.now()).staying());
     }
 
     @Test

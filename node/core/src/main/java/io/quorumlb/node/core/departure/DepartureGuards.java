@@ -74,8 +74,7 @@ public record DepartureGuards(NodeState state, NodeId node, MonotonicTime now) {
     private Optional<String> listeners() {
         NodeRanking ranking = NodeRanking.of(state, now);
         return ForwardingNodes.of(state, now)
-                .forwardedOnlyBy(
-                        node, other -> ranking.confirmedRank(other).obstacle().isEmpty())
+                .forwardedOnlyBy(node, other -> ranking.shortfall(other, node).isEmpty())
                 .map(listener ->
                         "only node %s forwards listener %s, which would go down: 'lbctl doctor' shows why the other nodes do not"
                                 .formatted(node, listener.name()));

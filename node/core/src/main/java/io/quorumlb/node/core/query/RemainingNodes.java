@@ -60,7 +60,7 @@ public record RemainingNodes(
             } else if (!status.witness()) {
                 problem = forwarding
                         .missingListener(other, new TreeSet<>(List.of(node)))
-                        .or(() -> ranking.confirmedRank(other).obstacle().map(reason -> other + " " + reason));
+                        .or(() -> ranking.shortfall(other, node).map(reason -> other + " " + reason));
                 takesTraffic |= problem.isEmpty();
             }
             problem.ifPresentOrElse(missing::add, () -> staying.add(other));

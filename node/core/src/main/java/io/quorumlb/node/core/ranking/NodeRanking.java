@@ -109,6 +109,13 @@ public final class NodeRanking {
                         || evidence(target).history.hasBeen(State.WORKING, NodeEvidence.GRACE, step.now));
     }
 
+    /** Returns the reason why clients would lose if a node took over from one that leaves; empty if they would not. */
+    public Optional<String> shortfall(NodeId node, NodeId leaving) {
+        Rank rank = confirmedRank(node);
+        return rank.obstacle()
+                .or(() -> Optional.of(rank.reason()).filter(_ -> rank(leaving).isBetterThan(rank)));
+    }
+
     /** Returns true if no node has been better than this one for the failback delay. */
     public boolean isSettled(NodeId node) {
         return evidence(node).history.hasBeen(State.STEADY, FAILBACK_DELAY, step.now)
