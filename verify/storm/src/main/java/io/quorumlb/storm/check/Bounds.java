@@ -47,6 +47,9 @@ final class Bounds {
     /** internals/protocol/gateways.md: the last addresses of a node without a controller fail over. */
     static final long TAKEOVER = 8 * SECOND;
 
+    /** operations/failures.md: traffic leaves a node with a lasting fault for a better one. */
+    static final long BEST_NODE = 10 * SECOND;
+
     /** connection-races.md: a connection counts as established once its copy has had this time. */
     static final long COPY = SECOND;
 

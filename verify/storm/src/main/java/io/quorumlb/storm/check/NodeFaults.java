@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.BiPredicate;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -103,6 +103,7 @@ final class NodeFaults {
     private final List<Impairment> ofForwarders;
     private final List<Span> commitStalls;
     private final List<Span> verdictStalls;
+    private final List<Span> noBetterNode;
 
     /**
      * One disruption of one node.
@@ -145,6 +146,7 @@ final class NodeFaults {
                         ofAnyNode(CHANGES_LEADER).stream().flatMap(this::reportedElections))
                 .toList();
         commitStalls = Span.union(Stream.concat(elections.stream(), affecting(NO_VOTE, Share.QUORUM).stream()));
+        noBetterNode = affecting(with(OUT_OF_TRAFFIC, STALE.toArray(Kind[]::new)), Share.FORWARDERS);
         verdictStalls = Span.union(Stream.concat(
                 commitStalls.stream().map(stall -> stall.widen(0, Bounds.SETTLING)),
                 affecting(NO_VERDICT, Share.QUORUM).stream()));
@@ -434,17 +436,25 @@ final class NodeFaults {
      * as a node that missed the reaction forwards.
      */
     List<Span> lag(Span event, long time, List<Span> stalls) {
-        return lag(event, time, stalls, (_, _) -> true);
+        return lag(event, time, stalls, (_, stale) -> Stream.of(stale));
     }
 
-    /** Returns the same for the nodes that matter at the time at which their flows are outdated. */
-    List<Span> lag(Span event, long time, List<Span> stalls, BiPredicate<String, Span> matters) {
+    /** Returns the same for the parts of each node's stale time that matter. */
+    List<Span> lag(Span event, long time, List<Span> stalls, BiFunction<String, Span, Stream<Span>> matters) {
         Span reaction = new Span(event.from(), deadline(event.to(), time, stalls));
         return Span.union(Stream.concat(
                 Stream.of(reaction),
                 ofForwarders.stream()
                         .filter(it -> it.span().overlaps(reaction))
                         .flatMap(it -> Stream.of(it.stale().intersect(new Span(event.from(), Span.NEVER)))
-                                .filter(stale -> !stale.isEmpty() && matters.test(it.node(), stale)))));
+                                .filter(stale -> !stale.isEmpty())
+                                .flatMap(stale -> matters.apply(it.node(), stale)))));
+    }
+
+    /** Returns the parts of a node's stale time in which it may get new connections: until a better node takes over after the trigger, and whenever none can. */
+    Stream<Span> untilReplaced(Span stale, long trigger) {
+        return Stream.of(List.of(new Span(stale.from(), Math.max(stale.from(), trigger))), commitStalls, noBetterNode)
+                .flatMap(List::stream)
+                .map(wait -> wait.widen(0, Bounds.BEST_NODE).intersect(stale));
     }
 }

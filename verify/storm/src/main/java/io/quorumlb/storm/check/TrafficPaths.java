@@ -127,7 +127,9 @@ final class TrafficPaths {
                 time,
                 stalls,
                 (node, stale) ->
-                        carriesNew(node, stale) && !service.poolsDuring(stale).allMatch(Pool::getSinglePrimary));
+                        carriesNew(node, stale) && !service.poolsDuring(stale).allMatch(Pool::getSinglePrimary)
+                                ? run.nodes.untilReplaced(stale, NodeFaults.deadline(event.to(), time, stalls))
+                                : Stream.empty());
     }
 
     boolean hasMode(Forwarding mode, Span time) {

@@ -243,11 +243,21 @@ class OutageRuleTest {
     }
 
     @Test
+    void partitionedNodeKeepsItsClientsOnlyWithoutABetterNode() {
+        Supplier<Scenario> stale = () -> new Scenario()
+                .fault(Kind.PARTITION_LOG, 20, 70, "n3")
+                .fault(Kind.KILL_MEMBER, 30, 80, "be1")
+                .failing(55, 56, Outcome.REFUSED);
+        assertForbidden(stale.get().fault(Kind.BGP_LOSS, 50, 60, "n1"));
+        assertAllowed("member fault", stale.get().fault(Kind.BGP_LOSS, 50, 60, "n1", "n2"));
+    }
+
+    @Test
     void partitionedNodeKeepsADeadMemberButAPausedOneSendsItNothing() {
         assertBound(
                 "member fault",
-                50,
-                53,
+                44,
+                47,
                 () -> new Scenario().fault(Kind.PARTITION_LOG, 20, 50, "n3").fault(Kind.KILL_MEMBER, 30, 60, "be1"));
         assertForbidden(scenario.fault(Kind.PAUSE_NODE, 20, 50, "n3")
                 .fault(Kind.KILL_MEMBER, 30, 60, "be1")
@@ -261,7 +271,7 @@ class OutageRuleTest {
                         .ownedBy(owner)
                         .fault(Kind.PARTITION_LOG, 20, 50, "n3")
                         .fault(Kind.KILL_MEMBER, 30, 60, "be1")
-                        .failing(30, 45, Outcome.REFUSED);
+                        .failing(30, 44, Outcome.REFUSED);
         assertAllowed("member fault", ownedBy.apply("n3"));
         assertForbidden(ownedBy.apply("n2"));
     }
