@@ -21,7 +21,7 @@ public record VipHealth(
     public enum State {
         /** The owner has verified that it answers for the VIP and forwards its traffic. */
         ANSWERED,
-        /** The owner has not verified that, but its switch or the previous owner's is still forwarding. */
+        /** The owner has not verified that, but its switch or that of an earlier or later owner is forwarding. */
         UNVERIFIED,
         /** No node is known to answer and forward. */
         UNANSWERED,

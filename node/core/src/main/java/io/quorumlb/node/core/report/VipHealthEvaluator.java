@@ -10,6 +10,8 @@ import io.quorumlb.node.core.forwarding.VipWithdrawal;
 import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.VipHealth.State;
+import io.quorumlb.node.core.report.state.Fitness;
+import io.quorumlb.node.core.report.state.NodeFault;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.VipConflict;
 import io.quorumlb.node.core.report.state.VipReport;
@@ -44,6 +46,29 @@ public final class VipHealthEvaluator {
 
     /** Returns the status of an owned VIP. */
     public VipHealth of(IpAddress vip) {
+        VipHealth known = ofKnownOwner(vip);
+        return known.state() == State.UNANSWERED && hasMissedFailover(vip)
+                ? new VipHealth(
+                        vip,
+                        known.owner(),
+                        State.UNVERIFIED,
+                        "this node lacks the latest Raft log entries, which have moved VIPs; query another node",
+                        List.of())
+                : known;
+    }
+
+    /** Returns true if a peer with a leader forwards the VIP, and has verified owners that this node cannot learn. */
+    private boolean hasMissedFailover(IpAddress vip) {
+        return ranking.lacksLog(state.settings().self())
+                && ranking.forwarders().stream()
+                        .filter(peer -> !ranking.lacksLog(peer))
+                        .flatMap(peer -> report(peer).stream())
+                        .anyMatch(report -> report.announces(vip)
+                                && report.gateways().vips().verifiedRevision()
+                                        > state.cluster().ownership().lastRevision());
+    }
+
+    private VipHealth ofKnownOwner(IpAddress vip) {
         Optional<VipOwner> owner = state.cluster().ownership().owner(vip);
         Optional<String> withdrawal = VipWithdrawal.reason(state.cluster(), vip);
         if (withdrawal.isPresent()) {
@@ -75,6 +100,7 @@ public final class VipHealthEvaluator {
                 .filter(conflict -> conflict.vip().equals(vip))
                 .toList();
         return problem(report.get(), vip, owner.get())
+                .or(() -> lostSegment(report.get(), vip))
                 .map(problem -> new VipHealth(
                         vip,
                         owner,
@@ -135,6 +161,19 @@ public final class VipHealthEvaluator {
                 : Optional.of("does not forward it: " + report.whyNotAnnounced(vip));
     }
 
+    private Optional<String> lostSegment(NodeReport report, IpAddress vip) {
+        return report.faults().stream()
+                .filter(fault -> fault.confirmed()
+                        && fault.kind().scope() == NodeFault.Scope.SEGMENT
+                        && state.cluster()
+                                .model()
+                                .segmentOf(vip)
+                                .filter(segment -> segment.id() == fault.kind().id())
+                                .isPresent())
+                .map(fault -> "has lost the segment: " + fault.reason())
+                .findFirst();
+    }
+
     /** Covers an owner whose controller is starting, and the moments before and after a planned move. */
     private boolean isForwardedMeanwhile(NodeReport report, IpAddress vip, VipOwner owner) {
         VipReport vips = report.gateways().vips();
@@ -148,7 +187,9 @@ public final class VipHealthEvaluator {
         // A starting controller has not changed the switch yet. It gets no planned move, so an earlier one is no cover.
         return vips.verifiedRevision() == 0
                 ? report.datapath().flowModsSent() == 0
-                : owner.previousOwner().isPresent();
+                : owner.previousOwner().isPresent()
+                        && report.faults().stream()
+                                .noneMatch(fault -> fault.kind().equals(NodeFault.Kind.ofNode(Fitness.STALE)));
     }
 
     private String whyUnassigned(IpAddress vip) {
