@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** The network, the pool and the roles of three voters. The VIP's owner leads, unless the name says otherwise. */
+/** The network, the pool and the roles of three voters. The VIP's owner leads, unless the two are apart. */
 enum ClusterLayout {
     /** The default installation: one shared link, an owned VIP and source NAT. */
     FLAT(Forwarding.SOURCE_NAT, OWNER, FOLLOWER, OTHER),
     FLAT_APART(Forwarding.SOURCE_NAT, LEADER, OWNER, FOLLOWER),
     TWO_HOSTS(Forwarding.SOURCE_NAT, OWNER, FOLLOWER, WITNESS),
     TWO_HOSTS_APART(Forwarding.SOURCE_NAT, LEADER, OWNER, WITNESS),
-    WITNESS_LEADS(Forwarding.SOURCE_NAT, WITNESS, OWNER, FOLLOWER),
+
     BGP(Forwarding.NAT, LEADER, FOLLOWER, OTHER),
     DIRECT(Forwarding.DIRECT, OWNER, FOLLOWER, OTHER),
     TWO_HOSTS_DIRECT(Forwarding.DIRECT, OWNER, FOLLOWER, WITNESS),

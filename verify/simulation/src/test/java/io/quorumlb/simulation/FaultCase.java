@@ -2,6 +2,8 @@ package io.quorumlb.simulation;
 
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,19 +33,29 @@ record FaultCase(ClusterLayout layout, List<LastingFault> faults) {
                         "the %s must be one of %s, not '%s'".formatted(subject, choices, name)));
     }
 
-    /** Returns every fault and every ordered pair that has something to check, without symmetric duplicates. */
-    static Stream<FaultCase> all() {
-        return Stream.of(ClusterLayout.values()).flatMap(layout -> {
-            List<LastingFault> faults = LastingFault.all(layout);
-            Stream<FaultCase> pairs = faults.stream()
-                    .flatMap(first -> faults.stream()
-                            .filter(second -> canFollow(first, second))
-                            .map(second -> new FaultCase(layout, List.of(first, second))))
-                    .filter(pair ->
-                            new ServicePremise(pair).holds() || pair.last().kind() == FaultKind.HOST_LOST);
-            return Stream.concat(faults.stream().map(fault -> new FaultCase(layout, List.of(fault))), pairs)
-                    .filter(FaultCase::isCanonical);
-        });
+    /** Returns the matching single faults and ordered pairs that have something to check, without symmetric duplicates. */
+    static Stream<FaultCase> matching(Pattern names) {
+        return Stream.of(ClusterLayout.values())
+                .flatMap(layout -> {
+                    List<LastingFault> faults = LastingFault.all(layout);
+                    return faults.stream()
+                            .map(fault -> new FaultCase(layout, List.of(fault)))
+                            .filter(single -> {
+                                Matcher prefix = names.matcher(single.toString());
+                                return prefix.matches() || prefix.hitEnd();
+                            })
+                            .flatMap(single -> Stream.concat(
+                                    Stream.of(single),
+                                    faults.stream()
+                                            .filter(second -> canFollow(single.last(), second))
+                                            .map(second -> new FaultCase(layout, List.of(single.last(), second)))));
+                })
+                .filter(it -> names.matcher(it.toString()).matches() && it.isCanonical() && it.hasChecks());
+    }
+
+    /** Without the premise, a pair can only test the cluster's prediction for the loss of a node. */
+    private boolean hasChecks() {
+        return faults.size() == 1 || last().kind() == FaultKind.HOST_LOST || new ServicePremise(this).holds();
     }
 
     /** Returns a fixed pseudo-random selection, which changes little when cases are added. */
@@ -83,6 +95,12 @@ record FaultCase(ClusterLayout layout, List<LastingFault> faults) {
         var mirror = new FaultCase(
                 layout, faults.stream().map(LastingFault::mirrored).toList());
         return !layout.roles().contains(NodeRole.OTHER) || toString().compareTo(mirror.toString()) <= 0;
+    }
+
+    /** Returns true if a fault shows only with the next change, so that neither a guard nor a prediction can know it. */
+    boolean hasLatentFault() {
+        return faults.stream()
+                .anyMatch(fault -> fault.kind() == FaultKind.SWITCH_REJECTS || fault.kind() == FaultKind.APPLIER_HUNG);
     }
 
     LastingFault last() {

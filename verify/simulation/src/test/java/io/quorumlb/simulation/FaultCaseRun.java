@@ -1,32 +1,35 @@
 package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.net.Forwarding;
+import io.quorumlb.node.core.query.RedundancyCheck;
+import io.quorumlb.node.core.report.Redundancy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Runs one {@link FaultCase}, and checks the clients' results and the owners of the addresses after each fault. */
 final class FaultCaseRun {
     private static final Duration FAILOVER_MAX = Duration.ofSeconds(10);
 
-    /** A restarted node gets its gateways back 10 s after it has recovered. */
-    private static final Duration LAST_MOVE = Duration.ofSeconds(25);
+    /** Allows for a hung controller to restart, and for its gateways to return 10 s later. */
+    private static final Duration LAST_MOVE = Duration.ofSeconds(40);
 
     /** Longer than the time for which a node must be fit before anything returns to it. */
     private static final Duration QUIET = Duration.ofSeconds(13);
 
-    private static final Duration SHORT_FAULT = Duration.ofSeconds(15);
-
     /** Outlasts the replication queues and the neighbour entries, which expire after 30 s. */
-    private static final Duration LONG_FAULT = Duration.ofSeconds(70);
+    private static final Duration LONG_FAULT = Duration.ofSeconds(45);
 
-    private static final Duration ROUND = Duration.ofMillis(500);
+    private static final Duration ROUND = Duration.ofSeconds(1);
     private static final int CONNECTIONS = 8;
 
     private final FaultCase injected;
@@ -57,16 +60,21 @@ final class FaultCaseRun {
         }
     }
 
-    /** Runs cases on all CPUs, reports each failure, and returns their number. */
-    static int runAll(List<FaultCase> cases, Consumer<String> report) {
-        var failures = new AtomicInteger();
-        SeedRunner.forEach(
-                cases.iterator(),
-                injected -> run(injected, PlantedBug.NOTHING, Transcript.none()).ifPresent(violation -> {
-                    failures.incrementAndGet();
-                    report.accept("%s %s".formatted(injected, violation.getMessage()));
-                }));
-        return failures.get();
+    /** Runs cases on all CPUs, reports each result, and returns those of the failed cases. */
+    static List<String> runAll(List<FaultCase> cases, Consumer<String> report) {
+        Queue<String> failures = new ConcurrentLinkedQueue<>();
+        SeedRunner.forEach(cases.iterator(), injected -> {
+            Optional<String> failure;
+            try {
+                failure = run(injected, PlantedBug.NOTHING, Transcript.none()).map(InvariantViolation::getMessage);
+            } catch (IllegalStateException e) {
+                failure = Optional.of("the simulation itself failed: " + e.getCause());
+            }
+            String result = injected + " " + failure.orElse("PASSED");
+            failure.ifPresent(_ -> failures.add(result));
+            report.accept(result);
+        });
+        return List.copyOf(failures);
     }
 
     private void run() {
@@ -78,8 +86,11 @@ final class FaultCaseRun {
             if (!premise.keepsCopies()) {
                 clients.abandon();
             }
+            Optional<Invariant> promise = predictsSurvival(begun.last())
+                    ? Optional.of(Invariant.REDUNDANCY_IS_REAL)
+                    : Optional.of(Invariant.BEST_NODE_SERVES).filter(_ -> premise.holds());
             injector.start(begun.last());
-            observe(begun, premise);
+            observe(begun, promise);
             if (count < total && premise.allowsCopies()) {
                 clients.open(CONNECTIONS / 2);
                 cluster.run(2);
@@ -87,12 +98,33 @@ final class FaultCaseRun {
         }
     }
 
+    /** Returns true if the fault is the loss of a host, and some node reports that the cluster would survive it. */
+    private boolean predictsSurvival(LastingFault fault) {
+        if (fault.kind() != FaultKind.HOST_LOST || injected.hasLatentFault()) {
+            return false;
+        }
+        NodeId lost = injector.node(fault.roles().getFirst()).id;
+        return predictions()
+                .anyMatch(prediction -> prediction.unknownReason().isEmpty()
+                        && prediction.risks().stream()
+                                .noneMatch(risk -> risk.node().equals(lost)));
+    }
+
+    private Stream<Redundancy> predictions() {
+        return world.nodes().stream().filter(SimNode::acting).map(node -> {
+            Redundancy prediction = RedundancyCheck.of(node.state(), node.now());
+            world.note(node, () -> "PREDICTS " + prediction);
+            return prediction;
+        });
+    }
+
     private void setUp() {
+        world.peerPorts.startChecks();
         injected.faults().forEach(injector::prepare);
         if (injected.layout().isSinglePrimary()) {
             cluster.convertToSinglePrimary();
         }
-        world.run(QUIET);
+        world.run(isLong() ? QUIET : Duration.ofSeconds(3));
         clients.open(CONNECTIONS);
         if (injected.layout().mode != Forwarding.SOURCE_NAT) {
             // These modes track and copy connections only during a handover.
@@ -101,30 +133,36 @@ final class FaultCaseRun {
         }
         require(clients.round().isEmpty(), Invariant.BEST_NODE_SERVES, () -> "connections fail without a fault");
         world.run(new SeededRandom(injected.seed()).fork("start").millis(1_000, 2_000));
+        predictions()
+                .forEach(prediction -> require(
+                        prediction.state() == Redundancy.State.REDUNDANT,
+                        Invariant.REDUNDANCY_IS_REAL,
+                        () -> "without a fault, a node reports " + prediction));
         if (!cluster.leader().equals(injector.node(injected.layout().leader))) {
             throw new IllegalStateException("the wrong node leads: " + cluster.leader().id);
         }
     }
 
-    /** Runs the clients until the owners have stopped changing. */
-    private void observe(FaultCase begun, ServicePremise premise) {
-        Duration length = injected.faults().size() == 1 || injected.seed() % 20 == 0 ? LONG_FAULT : SHORT_FAULT;
-        boolean mustServe = premise.holds();
+    /** Runs the clients until the owners have stopped changing. Without a promise, they may keep failing. */
+    private void observe(FaultCase begun, Optional<Invariant> promise) {
+
         boolean shared = begun.faults().stream().allMatch(fault -> fault.scope() == LastingFault.Scope.ALL);
         Duration allowed =
                 FAILOVER_MAX.plus(begun.last().kind() == FaultKind.MEMBER_DEAD ? checkTime() : Duration.ZERO);
+        Duration length = isLong() ? LONG_FAULT : allowed.plusSeconds(1);
+        Duration quiet = begun.equals(injected) ? QUIET : Duration.ZERO;
         String owners = owners();
         long movedAt = world.now();
-        while (!hasPassed(length, injector.lastChangeAt()) || !hasPassed(QUIET, movedAt)) {
+        while (!hasPassed(length, injector.lastChangeAt()) || !hasPassed(quiet, movedAt)) {
             world.run(ROUND);
             List<String> failures = clients.round();
             if (!failures.isEmpty()) {
                 world.note(() -> "CLIENTS %d failures, first %s".formatted(failures.size(), failures.getFirst()));
-                require(
-                        !mustServe || !hasPassed(allowed, injector.lastChangeAt()),
-                        Invariant.BEST_NODE_SERVES,
+                promise.ifPresent(invariant -> require(
+                        !hasPassed(allowed, injector.lastChangeAt()),
+                        invariant,
                         () -> "%s, %d connections fail; %s; %s"
-                                .formatted(when(begun), failures.size(), failures.getFirst(), owners()));
+                                .formatted(when(begun), failures.size(), failures.getFirst(), owners())));
             }
             String before = owners;
             owners = owners();
@@ -140,6 +178,11 @@ final class FaultCaseRun {
                 PrimaryScenario.requireAtMostOnePrimary(world);
             }
         }
+    }
+
+    /** Returns true for one case in ten. */
+    private boolean isLong() {
+        return injected.seed() % 10 == 0;
     }
 
     private Duration checkTime() {

@@ -16,6 +16,7 @@ import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.proto.v1.MoveVipRequest;
 import io.quorumlb.proto.v1.SetNodeMaintenanceRequest;
+import io.quorumlb.simulated.log.ReplicaFault;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -119,12 +120,18 @@ final class FaultInjector {
             case POOL_PROBED_HOURLY -> probeHourly();
             case POOL_REACHED_BY ->
                 silence((from, host) -> OTHER_HOSTS.contains(host) && !from.equals(nodes.getFirst().id));
-            case PEER_CUT -> world.gossip.add(cut);
+            case PEER_CUT -> {
+                var _ = world.peerPorts.cut(cut.hits());
+            }
             case RAFT_CUT -> world.logLinks.add(cut);
             case PARTITION -> List.of(world.gossip, world.logLinks).forEach(links -> links.add(cut));
+            case DISK_FULL -> nodes.forEach(node -> world.log.inject(node, ReplicaFault.FULL_DISK));
+            case DISK_STALLED -> nodes.forEach(node -> world.log.inject(node, ReplicaFault.STALLED_DISK));
+            case RAFT_HUNG -> nodes.forEach(node -> world.log.inject(node, ReplicaFault.HUNG_SERVER));
+            case APPLIER_HUNG -> nodes.forEach(node -> world.log.inject(node, ReplicaFault.HUNG_APPLIER));
             case SWITCH_REJECTS -> nodes.forEach(node -> node.ovs.rejectChanges());
             case SWITCH_UNREACHABLE -> nodes.forEach(node -> node.ovs.cut());
-            case SWITCH_HUNG -> nodes.forEach(node -> node.ovs.freeze());
+            case SWITCH_HUNG -> nodes.forEach(node -> node.ovs.hang());
             case SWITCH_DEAD -> nodes.forEach(node -> node.ovs.stop());
             case SWITCH_RESTART -> nodes.forEach(node -> restart(node.ovs::stop, node.ovs::start));
             case BGP_LOST -> nodes.forEach(node -> node.bird.loseSession());

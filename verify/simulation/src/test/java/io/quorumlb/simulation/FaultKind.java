@@ -16,6 +16,12 @@ enum FaultKind {
     RAFT_CUT(Part.LINKS, Targets.LINKS),
     /** Both ports are cut and, on a flat network, the frames between the switches. */
     PARTITION(Part.LINKS, Targets.LINKS),
+    DISK_FULL(Part.RAFT_SERVER, Targets.NODE_OR_ALL),
+    DISK_STALLED(Part.RAFT_SERVER, Targets.NODE),
+    /** The Raft server handles no request until its controller restarts. */
+    RAFT_HUNG(Part.RAFT_SERVER, Targets.NODE),
+    /** It applies no entry until then. */
+    APPLIER_HUNG(Part.RAFT_SERVER, Targets.NODE),
     SWITCH_REJECTS(Part.SWITCH, Targets.FORWARDER_OR_ALL),
     SWITCH_UNREACHABLE(Part.SWITCH, Targets.FORWARDER_OR_ALL),
     BGP_LOST(Part.NETWORK, Targets.FORWARDER_OR_ALL),

@@ -187,9 +187,12 @@ enum Invariant {
      * work from 10 s after the start of a lasting fault. A member's failure adds the time of its check.
      */
     BEST_NODE_SERVES,
-    /** From 25 s after the start of a lasting fault, no address moves and no node enters or leaves service.
+    /** From 40 s after the start of a lasting fault, no address moves and no node enters or leaves service.
      * A fault of all nodes moves nothing. */
     OWNERSHIP_SETTLES,
+    /** If any node reports that the cluster would survive the loss of a node, the clients do survive it,
+     * unless a fault shows only with the next change. A cluster without a fault reports that for every node. */
+    REDUNDANCY_IS_REAL,
     /**
      * Under 50 writes per second to a Raft log that commits more slowly, a dead member leaves every switch within the
      * bound and returns when it recovers. The writes go to its own pool or to another.

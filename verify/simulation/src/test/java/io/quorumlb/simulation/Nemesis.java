@@ -35,7 +35,7 @@ final class Nemesis {
             case STALE_MESSAGES -> staleMessages(drawn, faults);
             case ANYTHING, SINGLE_PRIMARY -> anything(drawn, faults);
             case CONNECTIONS -> oneNodeAtATime(drawn, faults);
-            case MINORITY_LOST, WRITE_LOAD -> throw new IllegalStateException("not planned ahead");
+            case MINORITY_LOST, WRITE_LOAD, LASTING_FAULTS -> throw new IllegalStateException("not planned ahead");
         }
     }
 

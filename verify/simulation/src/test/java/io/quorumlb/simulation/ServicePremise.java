@@ -26,8 +26,10 @@ final class ServicePremise {
     ServicePremise(FaultCase injected) {
         layout = injected.layout();
         // A request is no excuse for an outage that it causes: a guard must reject it.
+        // But no guard can know that a node will fail its next update.
+        boolean guarded = injected.last().kind().part == FaultKind.Part.API && !injected.hasLatentFault();
         int count = injected.faults().size();
-        faults = injected.faults().subList(0, injected.last().kind().part == FaultKind.Part.API ? count - 1 : count);
+        faults = injected.faults().subList(0, guarded ? count - 1 : count);
     }
 
     boolean holds() {
@@ -97,8 +99,8 @@ final class ServicePremise {
     private static Damage damage(FaultKind kind) {
         return switch (kind) {
             case HOST_LOST, STOP, REMOVAL -> Damage.GONE;
-            case CONTROLLER_DEAD, CONTROLLER_FROZEN -> Damage.NO_LOG;
-            case SWITCH_REJECTS, SWITCH_UNREACHABLE -> Damage.NO_UPDATES;
+            case CONTROLLER_DEAD, CONTROLLER_FROZEN, DISK_STALLED, RAFT_HUNG -> Damage.NO_LOG;
+            case SWITCH_REJECTS, SWITCH_UNREACHABLE, APPLIER_HUNG -> Damage.NO_UPDATES;
             case SWITCH_DEAD, SWITCH_HUNG, BGP_LOST, ROUTER_LOST, VLAN_LOST, MEMBER_VLAN_LOST, BLIND, MAINTENANCE ->
                 Damage.NO_TRAFFIC;
             case POOL_WITHOUT_MAC,
@@ -108,6 +110,7 @@ final class ServicePremise {
                     PEER_CUT,
                     RAFT_CUT,
                     PARTITION,
+                    DISK_FULL,
                     MEMBER_DEAD,
                     CONTROLLER_RESTART,
                     SWITCH_RESTART,

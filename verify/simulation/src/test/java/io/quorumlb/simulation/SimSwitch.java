@@ -57,6 +57,9 @@ final class SimSwitch {
     /** Longest time of one call. */
     static final Duration CALL_MAX = Duration.ofMillis(3_200);
 
+    /** The worst case: an audit starts just before the echo timeout of 2 s, and takes 5 s to time out. */
+    private static final Duration HANG_DETECTION = Duration.ofSeconds(7);
+
     private static final Duration NOTICE = Duration.ofMillis(1);
 
     private static final Duration SOCKET_BUFFER_LASTS = Duration.ofSeconds(1);
@@ -100,6 +103,7 @@ final class SimSwitch {
     private boolean altered;
     private boolean losesReports;
     private boolean rejectsChanges;
+    private boolean timedOut;
     private final List<Packet> waitingCopies = new ArrayList<>();
 
     SimSwitch(World world, SimNode node, SeededRandom dice) {
@@ -300,7 +304,7 @@ final class SimSwitch {
     private void call(Consumer<NodeEvent> answer, Supplier<Supplier<NodeEvent>> work) {
         int life = node.life();
         world.scheduler.after(delay(), () -> {
-            if (freezes > 0) {
+            if (freezes > 0 && !timedOut) {
                 // The request waits in the socket until the switch runs again.
                 call(answer, work);
                 return;
@@ -503,6 +507,10 @@ final class SimSwitch {
         if (!forwards()) {
             return false;
         }
+        if (segment.equals(world.topology.uplink())) {
+            // In the other worlds only the kernel resolves the router.
+            return world.settings.kind() == WorldSettings.Kind.LASTING_FAULTS;
+        }
         if (ownTrafficVersion != model.version()) {
             ownTrafficVersion = model.version();
             ownTraffic.clear();
@@ -584,6 +592,15 @@ final class SimSwitch {
 
     void freeze() {
         freezes++;
+    }
+
+    /** Freezes the switch permanently. The controller's connection times out, and no new one succeeds. */
+    void hang() {
+        freeze();
+        world.scheduler.after(HANG_DETECTION, () -> {
+            timedOut = true;
+            cut();
+        });
     }
 
     void thaw() {

@@ -52,7 +52,7 @@ final class Simulate {
             }
             case Request.Cases(List<FaultCase> selected) -> {
                 out.printf("running %d cases; replay one with %s --case NAME%n", selected.size(), Run.PROGRAM);
-                int failures = FaultCaseRun.runAll(selected, out::println);
+                int failures = FaultCaseRun.runAll(selected, out::println).size();
                 out.printf("%d of %d cases failed%n", failures, selected.size());
                 yield failures == 0;
             }

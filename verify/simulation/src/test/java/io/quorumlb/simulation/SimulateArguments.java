@@ -101,7 +101,7 @@ final class SimulateArguments {
     private Request cases() {
         Pattern names = Pattern.compile(take("--cases").orElseThrow());
         List<FaultCase> selected = FaultCase.sample(
-                FaultCase.all().filter(it -> names.matcher(it.toString()).matches()),
+                FaultCase.matching(names),
                 number("--sample", 1, Integer.MAX_VALUE).orElse(Long.MAX_VALUE));
         require(!selected.isEmpty(), "--cases '%s' matches the whole name of no case; try 'flat/.*'".formatted(names));
         return new Request.Cases(selected);

@@ -42,6 +42,9 @@ class SimulateTest {
                     --load 3 --clients api                  | --clients: no such option with --load
                     --load 3,                               | --load must be a whole number
                     7 --profile all                         | --profile must be one of [any, connections
+                    --case round/host-lost:owner            | the layout must be one of [flat,
+                    --case bgp/host-lost:owner              | the fault must be one of [
+                    --cases flat                            | matches the whole name of no case
                     7 --planted nothing                     | --planted must be one of [
                     --seeds 3 --profile primary --clients api | --clients api does not work with --profile primary
                     --seeds 3 --profile large --nodes 5     | --profile large needs at least 6 nodes

@@ -107,7 +107,9 @@ record WorldSettings(
         /** Connections through all planned changes, with one node fault at a time: see {@link ConnectionScenario}. */
         CONNECTIONS,
         /** Any faults, while the primary of a single-primary pool changes: see {@link PrimaryScenario}. */
-        SINGLE_PRIMARY
+        SINGLE_PRIMARY,
+        /** Faults that never heal: see {@link FaultCaseRun}. */
+        LASTING_FAULTS
     }
 
     static WorldSettings drawn(long seed, int nodes) {
@@ -437,7 +439,7 @@ record WorldSettings(
                 Duration.ofMillis(300),
                 Duration.ofMillis(600),
                 Duration.ZERO,
-                Kind.MINORITY_LOST,
+                Kind.LASTING_FAULTS,
                 new EmptyPolicy.Drop(),
                 1,
                 false,
