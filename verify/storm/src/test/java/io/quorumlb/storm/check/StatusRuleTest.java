@@ -30,7 +30,7 @@ class StatusRuleTest {
         History history = new Scenario()
                 .fault(Kind.PARTITION_LOG, 20, 60, "n3")
                 .fault(Kind.KILL_MEMBER, 30, 50, "be1")
-                .failing(30, 50, Outcome.REFUSED)
+                .failing(30, 45, Outcome.REFUSED)
                 .history();
         assertEquals(
                 4,
