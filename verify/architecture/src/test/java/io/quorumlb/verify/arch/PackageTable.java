@@ -227,7 +227,17 @@ final class PackageTable {
         coreLogic("discovery", "proposal", "report");
         coreLogic("webhook", "proposal", "report");
         coreLogic(
-                "raft", "proposal", "discovery", "webhook", "gateway", "gossip", "health", "install", "leader", "vip");
+                "raft",
+                "report",
+                "proposal",
+                "discovery",
+                "webhook",
+                "gateway",
+                "gossip",
+                "health",
+                "install",
+                "leader",
+                "vip");
         coreLogic("query", "vip", "ranking", "webhook", "forwarding", "gateway", "leader", "network", "report");
         coreLogic("sourcenat", "ranking", "forwarding", "gateway", "query");
         coreLogic("departure", "ranking", "health", "leader", "query", "report", "sourcenat", "vip");

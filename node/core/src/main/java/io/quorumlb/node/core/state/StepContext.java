@@ -344,7 +344,7 @@ public final class StepContext {
     }
 
     public void setDrain(Optional<DrainState> drain) {
-        setService(service().withDrain(drain));
+        service = service.withDrain(drain);
     }
 
     public void setWitnessGaps(WitnessGaps next) {
