@@ -67,7 +67,8 @@ def has_recovered(target: str) -> bool:
 def requests_during(target: str, inject: Callable[[], object]) -> list[dict[str, Any]]:
     on("client", "rm", "-f", STOP_FILE)
     # The timeout is below TCP's first retransmission, so a request cannot succeed late.
-    connect = [*CLIENT, "/opt/lab/connect", "--json", "--timeout", "0.9", "--target", target, "--rate", str(RATE), "--seconds", "120", "--until", STOP_FILE]
+    connect = [*CLIENT, "/opt/lab/connect", "--json", "--timeout", "0.9", "--target", target, "--rate", str(RATE),
+               "--seconds", "120", "--until", STOP_FILE]
     # A full pipe would stall the client.
     with tempfile.TemporaryFile("w+") as output:
         with subprocess.Popen(connect, stdin=subprocess.DEVNULL, stdout=output, stderr=subprocess.DEVNULL):
@@ -106,7 +107,8 @@ def measure(event: Event, balancer: Balancer) -> Result:
 
 def row(case: Case, results: list[Result]) -> str:
     outages = [result.outage for result in results]
-    times = [f"{seconds:.2f}" if math.isfinite(seconds) else f"over {OBSERVED_SECONDS - 1}" for seconds in (statistics.median(outages), max(outages))]
+    times = [f"{seconds:.2f}" if math.isfinite(seconds) else f"over {OBSERVED_SECONDS - 1}"
+             for seconds in (statistics.median(outages), max(outages))]
     return (f"| {case.event.title} | {case.balancer.name} | {' | '.join(times)} | {statistics.median(result.failed for result in results):.0f} "
             f"| {sum(result.kept for result in results)} of {sum(result.held for result in results)} |")
 
@@ -141,7 +143,8 @@ def main() -> int:
                 print(row(case, case.results[-1:]), file=sys.stderr, flush=True)
             except (SystemExit, subprocess.CalledProcessError) as error:
                 print(f"bench-vip: skipped '{case.event.title}' for {case.balancer.name}: {error} {getattr(error, 'stderr', '')}", file=sys.stderr)
-    print("| Event | Load balancer | Median outage, s | Longest, s | Median failed connections | Open connections kept |\n|---|---|---|---|---|---|")
+    print("| Event | Load balancer | Median outage, s | Longest, s | Median failed connections | Open connections kept |")
+    print("|---" * 6 + "|")
     print("\n".join(row(case, case.results) for case in cases if case.results))
     return 0 if all(len(case.results) == options.rounds for case in cases) else 1
 
