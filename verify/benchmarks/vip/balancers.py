@@ -121,6 +121,8 @@ class Keepalived:
                 "--ip", "172.30.0.4" + host[1], "--cap-add", "NET_ADMIN", "--cap-add", "NET_RAW", "quorumlb/keepalived")
             on(host, "ip", "route", "replace", "default", "via", "172.30.0.1")
             on(host, "sed", "-i", f"1i $GROUP={self.group}", "/opt/lab/keepalived.conf")
+        # A running keepalived silently omits the checks that it rejects.
+        on(self.hosts[0], "keepalived", "--config-test", "--use-file", "/opt/lab/keepalived.conf", "--config-id", self.variant)
 
     def stop(self) -> None:
         subprocess.run(["docker", "rm", "--force", *("quorumlb-" + host for host in self.hosts)], capture_output=True)

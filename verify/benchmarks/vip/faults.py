@@ -96,7 +96,7 @@ def fill_disk(balancer: Balancer, owner: str) -> contextlib.AbstractContextManag
 @contextlib.contextmanager
 def break_other_pool(_: Balancer, owner: str) -> Iterator[None]:
     """Holds up a member whose address no host has, so that no node can install its pool."""
-    on(owner, "lbctl", "member", "create", "absent", UNUSED_ADDRESS, "--pool", "web6", "--wait", "committed")
+    on(owner, "lbctl", "member", "create", "absent", UNUSED_ADDRESS, "--pool", "web6", "--weight", "1", "--wait", "committed")
     try:
         on(owner, "lbctl", "member", "hold", "web6/absent", "--up", "--for", "10m", "--wait", "committed")
         yield
