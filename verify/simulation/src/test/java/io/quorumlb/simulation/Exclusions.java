@@ -48,6 +48,9 @@ final class Exclusions {
     /** The time in which the switches follow a new MAC address. */
     private static final Duration MAC_UPDATE = Duration.ofSeconds(2);
 
+    /** The time in which traffic leaves a stale node for a better one. */
+    private static final Duration REPLACEMENT = Duration.ofSeconds(10);
+
     private static final Duration PERIOD = Duration.ofMillis(100);
     private static final long NEVER = Long.MIN_VALUE / 2;
 
@@ -76,6 +79,9 @@ final class Exclusions {
         record Troubled(NodeId node) implements Condition {}
 
         record WithoutLog(NodeId node) implements Condition {}
+
+        /** The node may receive the Raft log, or no other node may be able to take its traffic. */
+        record MayKeepTraffic(NodeId node) implements Condition {}
 
         record WithoutCopies(NodeId node) implements Condition {}
 
@@ -175,6 +181,7 @@ final class Exclusions {
             boolean withoutLog = !node.acting() || cutOff.contains(node.id) || node.ovs.wasTroubledWithin(PERIOD);
             boolean troubled = withoutLog || unheard.contains(node.id) || node.ovs.losesReports();
             note(new Condition.Troubled(node.id), troubled);
+            note(new Condition.MayKeepTraffic(node.id), mayReceiveLog(node) || !hasBetterPeers(node));
             sampleReplication(node, troubled);
             note(new Condition.Altered(node.id), node.ovs.isAltered());
             var gap = new Condition.Gap(node.id);
@@ -210,6 +217,19 @@ final class Exclusions {
         for (int host = 1; host <= WorldSettings.HOSTS_MAX; host++) {
             sampleHost(host);
         }
+    }
+
+    private boolean mayReceiveLog(SimNode node) {
+        return node.acting()
+                && world.voters().stream()
+                        .anyMatch(peer -> !peer.equals(node) && !world.logLinks.cut(peer.id, node.id));
+    }
+
+    private boolean hasBetterPeers(SimNode node) {
+        return !within(Condition.Cluster.SECOND_FAILURE, PERIOD)
+                && world.forwarders().stream()
+                        .filter(peer -> !peer.equals(node))
+                        .allMatch(peer -> committed.nodes().isForwarding(peer.id) && peer.bird.isEstablished());
     }
 
     private void sampleReplication(SimNode node, boolean troubled) {
@@ -464,7 +484,9 @@ final class Exclusions {
     /** Returns true if the guarantee does not cover the packets that pass the node now. */
     boolean isCutOff(SimNode node) {
         Long begun = withoutLogSince.get(node.id);
-        return (begun != null && since(Condition.Cluster.CHANGE, begun - INSTALLATION.toNanos()))
+        return (begun != null
+                        && within(new Condition.MayKeepTraffic(node.id), REPLACEMENT)
+                        && since(Condition.Cluster.CHANGE, begun - INSTALLATION.toNanos()))
                 || within(new Condition.WithoutCopies(node.id), CATCH_UP)
                 || isDisconnected(node);
     }

@@ -43,7 +43,7 @@ final class SimBird {
         changeSession(1, "FAULT");
     }
 
-    private boolean isEstablished() {
+    boolean isEstablished() {
         return sessionFaults == 0 && world.lan.reachesRouter(node.id);
     }
 
