@@ -20,6 +20,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.AtomicFileOutputStream;
 import org.apache.ratis.util.FileUtils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +72,7 @@ class RatisFileAccessTest {
     }
 
     @Test
+    @Tag("system")
     void truncatedAndReplacedFilesKeepTheirBlocksOnAFullDisk() throws IOException {
         try (var disk = SmallDisk.inMemory(directory, 16);
                 var reserve = new LogReserve(disk.path(), new EventStream(_ -> {}))) {

@@ -25,6 +25,7 @@ class BrokenNodeRemovalTest {
                 "flat/switch-rejects:owner",
                 "bgp/switch-rejects:leader",
                 "flat/switch-dead:owner",
+                "flat/switch-hung:owner",
                 "flat/vlan-lost:owner",
                 "bgp/router-lost:leader",
                 "two-hosts/controller-frozen:owner",

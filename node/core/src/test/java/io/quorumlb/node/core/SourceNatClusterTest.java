@@ -90,12 +90,14 @@ class SourceNatClusterTest {
     }
 
     @Test
-    void restartedControllerWritesNoFlowWhileTheRouterIsSilent() {
+    void restartedControllerWritesNoFlowUntilItsSilentRouterCountsAsLost() {
         cluster.restartControllers(N2);
         cluster.answers(FAR, true);
-        cluster.run(SETTLE);
+        cluster.run(Duration.ofSeconds(3));
         assertTrue(cluster.node(N2).state().datapath().verified().isPresent());
         assertEquals(List.of(), cluster.node(N2).wanted(NodeEffect.ChangeSwitch.class));
+
+        cluster.until(() -> cluster.log.state().isFailedOver(N2), SETTLE);
     }
 
     @Test
