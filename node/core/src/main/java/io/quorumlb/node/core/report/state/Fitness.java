@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.report.state;
 
-/** How well a node can serve clients, from worst to best. */
+/** A node's ability to serve clients, from worst to best. */
 public enum Fitness {
     /** Its host or its switch is dead, or it is not a forwarder of this cluster. */
     GONE,
