@@ -133,9 +133,10 @@ final class StatusChecks {
                 && observer.state().cluster().nodes().isForwarding(node.id);
     }
 
-    /** A switch also forwards without a controller, or with one that is still starting. No report can show that. */
+    /** A switch also forwards without a controller, or with one that is starting or cannot reach it. No report can show that. */
     private static boolean observable(SimNode observer, SimNode node) {
         return node.acting()
+                && node.state().datapath().snapshot().isPresent()
                 && ClusterViews.view(observer.state(), node.id, observer.now()).reachable()
                 && node.state().announcement().desired() != RouteState.Desired.UNDECIDED;
     }
