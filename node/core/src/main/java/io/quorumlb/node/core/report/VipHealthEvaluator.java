@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.VipWithdrawal;
+import io.quorumlb.node.core.network.state.LinkTarget;
 import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.VipHealth.State;
@@ -100,7 +101,7 @@ public final class VipHealthEvaluator {
                 .filter(conflict -> conflict.vip().equals(vip))
                 .toList();
         return problem(report.get(), vip, owner.get())
-                .or(() -> lostSegment(report.get(), vip))
+                .or(() -> lostSegment(node, report.get(), vip))
                 .map(problem -> new VipHealth(
                         vip,
                         owner,
@@ -161,17 +162,23 @@ public final class VipHealthEvaluator {
                 : Optional.of("does not forward it: " + report.whyNotAnnounced(vip));
     }
 
-    private Optional<String> lostSegment(NodeReport report, IpAddress vip) {
-        return report.faults().stream()
-                .filter(fault -> fault.confirmed()
-                        && fault.kind().scope() == NodeFault.Scope.SEGMENT
-                        && state.cluster()
-                                .model()
-                                .segmentOf(vip)
-                                .filter(segment -> segment.id() == fault.kind().id())
-                                .isPresent())
-                .map(fault -> "has lost the segment: " + fault.reason())
+    /** A loss that all forwarders share is no link fault. It shows as a silent segment and an unreachable pool. */
+    private Optional<String> lostSegment(NodeId owner, NodeReport report, IpAddress vip) {
+        return ranking.confirmedRank(owner, vip).faults().entrySet().stream()
+                .filter(fault -> fault.getKey().fitness() == Fitness.BLOCKED)
+                .filter(fault -> fault.getKey().scope() == NodeFault.Scope.SEGMENT
+                        || (fault.getKey().scope() == NodeFault.Scope.POOL && isSegmentSilent(report, vip)))
+                .map(fault -> "has lost the segment: " + fault.getValue())
                 .findFirst();
+    }
+
+    private boolean isSegmentSilent(NodeReport report, IpAddress vip) {
+        return state.cluster()
+                .model()
+                .segmentOf(vip)
+                .filter(segment ->
+                        !report.gateways().linkChecks().getOrDefault(LinkTarget.nameOf(segment.name()), true))
+                .isPresent();
     }
 
     /** Covers an owner whose controller is starting, and the moments before and after a planned move. */

@@ -12,8 +12,13 @@ import java.util.Optional;
 public record LinkTarget(Attachment link, Optional<String> segment, Optional<IpAddress> router) {
     /** Returns the name in reports. It omits the router's address, because nodes may have different next hops. */
     public String name() {
-        return segment.map(name -> "segment/" + name).orElse("uplink")
+        return segment.map(LinkTarget::nameOf).orElse("uplink")
                 + router.map(address -> "/" + address.family().name()).orElse("");
+    }
+
+    /** Returns a segment's name in reports. */
+    public static String nameOf(String segment) {
+        return "segment/" + segment;
     }
 
     /** Returns the fault of a node that does not reach this target. */
