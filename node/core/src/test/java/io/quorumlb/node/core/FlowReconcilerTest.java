@@ -300,6 +300,7 @@ class FlowReconcilerTest {
         fresh.muted.add(NodeEffect.ReadBarrier.class);
         SortedMap<FlowKey, Flow> before = forwarding(fresh);
         cluster.run(Duration.ofSeconds(4));
+        preventFailovers();
         fresh.muted.clear();
         cluster.until(() -> fresh.web().state() == InstallState.WAITING_NEIGHBOUR, Duration.ofSeconds(6));
         cluster.run(Duration.ofSeconds(5));
@@ -359,8 +360,14 @@ class FlowReconcilerTest {
         assertEquals(0, n2.report().datapath().repaired().total(), "a new switch is no repair");
     }
 
+    /** The leader would take a faulty node's gateways away, which changes its flows too. */
+    private void preventFailovers() {
+        cluster.node(ClusterFixture.N1).muted.add(NodeEffect.Propose.class);
+    }
+
     @Test
     void ineffectiveChangeIsRepeatedByTheAuditAndLoggedOnce() {
+        preventFailovers();
         n2.ovs.flows.remove(SLOT_17);
         n2.ovs.refusesSilently.add(SLOT_17);
         cluster.run(Duration.ofSeconds(10));
@@ -390,7 +397,9 @@ class FlowReconcilerTest {
     void rejectedChangeKeepsTheKnownFlowsAndIsRetriedAfterADelay() {
         n2.ovs.refuses = true;
         cluster.admin("be4", AdminState.DRAINED);
-        cluster.run(Duration.ofSeconds(5));
+        cluster.run(Duration.ofSeconds(4));
+        preventFailovers();
+        cluster.run(SECOND);
         assertTrue(changes(n2) >= 2 && changes(n2) <= 4, "changes in 5 s: " + changes(n2));
         assertTrue(n2.report().datapath().connected());
         assertEquals(List.of(), n2.wanted(NodeEffect.Withdraw.class));
