@@ -73,7 +73,7 @@ class QuorumAndRouteFindingsTest {
         cluster.log.cutOff.add(ClusterFixture.N3);
         cluster.node(ClusterFixture.N3).deliver(new NodeEvent.LeadershipChanged(new Leadership.Searching(9)));
         cluster.run(Duration.ofSeconds(5));
-        assertEquals(List.of("n3 no-leader"), codes());
+        assertEquals(List.of("service-degraded", "n3 no-leader"), codes());
     }
 
     @Test
