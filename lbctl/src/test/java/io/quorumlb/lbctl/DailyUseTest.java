@@ -10,6 +10,7 @@ import io.quorumlb.proto.v1.ConnectionFilter;
 import io.quorumlb.proto.v1.ListClientConnectionsRequest;
 import io.quorumlb.proto.v1.ListClientConnectionsResponse;
 import io.quorumlb.proto.v1.ListListenersResponse;
+import io.quorumlb.proto.v1.Protocol;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -199,8 +200,14 @@ class DailyUseTest {
     @Test
     void connectionListOfSeveralPortsSelectsThePool() {
         var listeners = ListListenersResponse.newBuilder();
-        listeners.addListenersBuilder().setName("edge").setPool("edge");
-        listeners.addListenersBuilder().setName("edge.443").setPool("edge");
+        var first = listeners
+                .addListenersBuilder()
+                .setName("edge")
+                .setPool("edge")
+                .setVip("203.0.113.5")
+                .setProtocol(Protocol.PROTOCOL_TCP)
+                .setPort(80);
+        listeners.addListeners(first.clone().setName("edge.443").setPort(443));
         try (var node = new FakeNode()
                 .answers("ListListeners", listeners.build())
                 .answers("ListClientConnections", ListClientConnectionsResponse.getDefaultInstance())) {
