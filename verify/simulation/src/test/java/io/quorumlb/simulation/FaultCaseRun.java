@@ -38,6 +38,9 @@ final class FaultCaseRun {
     private final FaultInjector injector;
     private final SteadyClients clients;
 
+    /** False if a connection failed in the last round. A listener that is down cannot survive anything. */
+    private boolean served = true;
+
     private FaultCaseRun(FaultCase injected, PlantedBug planted, Transcript transcript) {
         this.injected = injected;
         cluster = new ScriptedCluster(
@@ -100,7 +103,7 @@ final class FaultCaseRun {
 
     /** Returns true if the fault is the loss of a host, and some node reports that the cluster would survive it. */
     private boolean predictsSurvival(LastingFault fault) {
-        if (fault.kind() != FaultKind.HOST_LOST || injected.hasLatentFault()) {
+        if (fault.kind() != FaultKind.HOST_LOST || injected.hasLatentFault() || !served) {
             return false;
         }
         NodeId lost = injector.node(fault.roles().getFirst()).id;
@@ -156,7 +159,8 @@ final class FaultCaseRun {
         while (!hasPassed(length, injector.lastChangeAt()) || !hasPassed(quiet, movedAt)) {
             world.run(ROUND);
             List<String> failures = clients.round();
-            if (!failures.isEmpty()) {
+            served = failures.isEmpty();
+            if (!served) {
                 world.note(() -> "CLIENTS %d failures, first %s".formatted(failures.size(), failures.getFirst()));
                 promise.ifPresent(invariant -> require(
                         !hasPassed(allowed, injector.lastChangeAt()),
