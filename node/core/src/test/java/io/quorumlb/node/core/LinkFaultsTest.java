@@ -19,6 +19,7 @@ import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.network.state.LinkFault;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEvent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -150,6 +151,17 @@ class LinkFaultsTest {
 
         awaitFaults(
                 N3, DETECTION, new LinkFault.OfUplink(IpFamily.IPV6, "router fd00:10::1 does not respond on uplink"));
+    }
+
+    @Test
+    void silenceBehindAnEmptySwitchIsNoFault() {
+        NodeDriver node = sim.node(N3);
+        node.muted.add(NodeEffect.ChangeSwitch.class);
+        node.ovs.flows.clear();
+        node.deliver(new NodeEvent.FlowsModified());
+        node.hosts.clear();
+        sim.run(LONG);
+        assertNeverFaulty(N3);
     }
 
     @Test

@@ -130,9 +130,7 @@ public final class LinkFaults {
         if (silence.compareTo(QUIET_AFTER) < 0) {
             return check;
         }
-        // A dedicated link is also silent while the switch is down, which the node reports by itself.
-        Optional<Duration> evidence = evidenceAge(step, check)
-                .filter(_ -> !check.lost() && step.datapath().snapshot().isPresent());
+        Optional<Duration> evidence = evidenceAge(step, check).filter(_ -> !check.lost() && hasFlows(step));
         boolean confirmed = check.misses() >= MISSES_MIN
                 && evidence.filter(age -> silence.minus(age).compareTo(SHARED_LOSS_SKEW) >= 0)
                         .isPresent();
@@ -146,6 +144,14 @@ public final class LinkFaults {
                 .misses(evidence.isPresent() && !requests.isEmpty() ? check.misses() + 1 : 0)
                 .lost(check.lost() || confirmed)
                 .build();
+    }
+
+    /** A dedicated link is also silent while the switch is down or empty, which the node reports by itself. */
+    private static boolean hasFlows(StepContext step) {
+        return step.datapath()
+                .snapshot()
+                .filter(snapshot -> !snapshot.own().isEmpty())
+                .isPresent();
     }
 
     /** Returns the age of the newest evidence that the target should respond; empty if there is none. */
