@@ -64,7 +64,7 @@ class ListChangesHandlerTest {
 
     @Test
     void pageMatchesTheWatchEvents() throws Exception {
-        try (var node = StandaloneNode.leading()) {
+        try (var node = StandaloneNode.following()) {
             long before = System.currentTimeMillis();
             var _ = node.commit(service(Service.OUT));
             Iterator<WatchResponse> watched =

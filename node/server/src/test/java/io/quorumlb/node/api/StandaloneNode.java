@@ -218,6 +218,11 @@ final class StandaloneNode implements AutoCloseable {
         return node;
     }
 
+    /** Returns a node that commits nothing by itself. A leader would, for example, return a node to service. */
+    static StandaloneNode following() throws IOException {
+        return ofThree(new Leadership.Following(1, N2), new TreeMap<>());
+    }
+
     /** Returns the leader of two nodes, which cannot reach the other. */
     static StandaloneNode ofTwo() throws IOException {
         StandaloneNode node = new StandaloneNode(List.of(N1, N2), new TreeMap<>());

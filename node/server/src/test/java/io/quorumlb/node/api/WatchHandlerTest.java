@@ -65,7 +65,7 @@ class WatchHandlerTest {
 
     @BeforeEach
     void start() throws IOException {
-        node = StandaloneNode.leading();
+        node = StandaloneNode.following();
     }
 
     @AfterEach
