@@ -135,6 +135,11 @@ class Host:
         with namespace(SWITCHES):
             run("ip", "link", "set", f"{self.name}-eth0", "nomaster")
 
+    def rejoin(self) -> None:
+        """Reverts `isolate`."""
+        with namespace(SWITCHES):
+            run("ip", "link", "set", f"{self.name}-eth0", "master", self.subnet.bridge)
+
     def unplug(self) -> None:
         with namespace(SWITCHES):
             run("ip", "link", "delete", f"{self.name}-eth0")
