@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the manifests that the pages about manifests and migration show. */
+/** Runs the manifests that the README and the pages about services, manifests and migration show. */
 class DocumentedManifestsTest {
     private static final Path MIGRATION = Repository.path("docs/getting-started/migration.md");
     private static final Pattern BLOCK = Pattern.compile("(?s)```yaml\n(.*?)```");
@@ -34,8 +34,10 @@ class DocumentedManifestsTest {
     @Tag("slow")
     void everyManifestAppliesOnceToAFlatNetwork(@TempDir Path directory) throws IOException, InterruptedException {
         List<String> manifests = new ArrayList<>(matches(BLOCK, Files.readString(MIGRATION)));
-        manifests.addAll(matches(BLOCK, Files.readString(Repository.path("docs/configuration/manifests.md"))));
-        assertEquals(4, manifests.size());
+        for (String page : List.of("README.md", "docs/configuration/services.md", "docs/configuration/manifests.md")) {
+            manifests.addAll(matches(BLOCK, Files.readString(Repository.path(page))));
+        }
+        assertEquals(6, manifests.size());
         Files.writeString(directory.resolve("redis.password"), "s3cret\n");
         Path network = Files.writeString(
                 directory.resolve("network.yaml"),
