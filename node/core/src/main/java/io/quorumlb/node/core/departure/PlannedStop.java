@@ -75,8 +75,8 @@ public final class PlannedStop {
                 reason -> step.logEvent(
                         Severity.WARNING,
                         "stop-incomplete",
-                        "exiting without a complete handover; the switch keeps its flows reason=\"%s\"",
+                        "exiting before the departure is complete; the switch keeps its flows reason=\"%s\"",
                         reason),
-                () -> step.logEvent(Severity.INFO, "stop-complete", "the handover is complete; exiting"));
+                () -> step.logEvent(Severity.INFO, "stop-complete", "the departure is complete; exiting"));
     }
 }

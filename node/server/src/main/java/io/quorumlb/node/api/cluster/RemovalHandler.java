@@ -84,7 +84,7 @@ public record RemovalHandler(StateWatch watch, WriteExecutor writes, Supplier<Mo
                         ? List.of()
                         : List.of("%s may still attract traffic (%s): shut down its host"
                                 .formatted(node, departure.detail()));
-            default -> List.of("%s left before the handover was complete: %s".formatted(node, departure.detail()));
+            default -> List.of("%s left before its departure was complete: %s".formatted(node, departure.detail()));
         };
     }
 
