@@ -152,7 +152,7 @@ class DocumentationTest {
     @Test
     void handWrittenPagesFitTheWordLimit() {
         long words = pages.entrySet().stream()
-                .filter(entry -> isDocumentation(entry.getKey()))
+                .filter(entry -> countsTowardsWordLimit(entry.getKey()))
                 .map(Map.Entry::getValue)
                 .filter(page -> !page.generated())
                 .mapToLong(MarkdownPage::words)
@@ -185,8 +185,9 @@ class DocumentationTest {
                 page.links());
     }
 
-    private static boolean isDocumentation(Path file) {
-        return file.startsWith(DOCS) || Repository.ROOT.equals(file.getParent());
+    /** The changelog grows with every release, so it must not take its words from the manual. */
+    private static boolean countsTowardsWordLimit(Path file) {
+        return file.startsWith(DOCS) || (Repository.ROOT.equals(file.getParent()) && !file.endsWith("CHANGELOG.md"));
     }
 
     private static boolean resolves(MarkdownPage.Link link) {
