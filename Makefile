@@ -1,4 +1,4 @@
-# The comment after ## is the target's help text.
+# The comment after ## is the target's help text, and ##@ starts a group of the help.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 MAVEN := ./mvnw -B
@@ -16,17 +16,54 @@ MAKEFLAGS += --no-print-directory
 BENCH := verify/benchmarks
 .PHONY: help build dev package image dist test-package test-kernel test-kubernetes test-databases test-certificates install-client test-client up down status check format docs site test test-system test-all test-long fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-core bench-reconcile bench-api bench-overload bench-node bench-compare bench-balance bench-vip bench-kubernetes chaos churn soak storms
 
-help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
-
 target/versions: $(wildcard pom.xml */pom.xml */*/pom.xml)
 	@rm -rf $(DISTRIBUTIONS) && mkdir -p $(@D) && touch $@
+
+##@ Everyday
 
 build: target/versions ## build lbnode, lbctl and lbkube, without tests
 	@cluster-compose/build
 
 dev: build ## run a cluster in one process, without root or containers; PORT=n selects other ports
 	@node/target/lbnode/bin/lbnode dev $(if $(PORT),--port $(PORT))
+
+test: target/versions ## run the quick tests of all modules, without root; MODULE=consensus or TESTS="A B" narrows them
+	@$(call suite,MODULE TESTS) $(MAVEN_TESTS) -Dquick -Pquick-tests; status=$$?; \
+	  echo "left out, in 'make test-system' (root): the linters, Error Prone, slow tests, tests with Open vSwitch or other programs, the lab"; \
+	  echo "left out, in 'make test-all' (root): long tests, the kernel datapath, Kubernetes, databases, certificates, the packages, the client example"; \
+	  exit $$status
+
+check: target/versions ## run the tests of make test with Error Prone and the format check; MODULE and TESTS narrow them
+	@$(MAVEN_TESTS) -Pquick-tests
+
+format: ## format the Java sources
+	@$(MAVEN) -q spotless:apply
+
+docs: target/versions ## regenerate docs/reference from the code
+	@TESTS='*ReferenceTest ProtocolDocsTest' $(MAVEN_TESTS) -Dquick -Dgenerated.update=true
+
+site: ## build the documentation with MkDocs in target/site, without root
+	@packaging/site/build
+
+help: ## list the targets
+	@awk -F ':.*## ' '/^##@ / { printf "%s%s:\n", groups++ ? "\n" : "", substr($$0, 5) } \
+	  /^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+
+##@ Lab
+
+up: target/versions ## start the container lab and send 200 connections to each VIP; LAYOUT=flat selects one NIC and no BGP, LAYOUT=witness also a witness, OBSERVE=1 adds Prometheus
+	@cluster-compose/up
+
+down: ## remove the lab's containers, networks and volumes; stop the Docker engine if make up started it
+	@cluster-compose/down
+
+status: ## show the status of the lab's cluster
+	@docker exec quorumlb-n1 lbctl cluster status
+
+chaos: ## list the faults that can be injected into the running lab
+	@for fault in $$(grep -lsE --exclude=lib.sh "^ *(announce_fault|record) " chaos/*); do sed -n "2,/^[^#]/s/^# //p" $$fault; echo; done
+
+##@ Packages and releases
 
 package: ## build the .deb, .rpm and .tar.gz packages, with a bundled JRE, in packaging/target
 	@packaging/build
@@ -41,26 +78,7 @@ install-client: ## install the Java client (io.quorumlb:client and io.quorumlb:p
 	$(MAVEN) -q -Pclient -Dquick -Dmaven.test.skip=true -pl proto/client -am install
 	@echo "installed io.quorumlb:client and io.quorumlb:proto; see proto/example"
 
-up: target/versions ## start the container lab and send 200 connections to each VIP; LAYOUT=flat selects one NIC and no BGP, LAYOUT=witness also a witness, OBSERVE=1 adds Prometheus
-	@cluster-compose/up
-
-down: ## remove the lab's containers, networks and volumes; stop the Docker engine if make up started it
-	@cluster-compose/down
-
-status: ## show the status of the lab's cluster
-	@docker exec quorumlb-n1 lbctl cluster status
-
-check: target/versions ## run the tests of make test with Error Prone and the format check; MODULE and TESTS narrow them
-	@$(MAVEN_TESTS) -Pquick-tests
-
-format: ## format the Java sources
-	@$(MAVEN) -q spotless:apply
-
-docs: target/versions ## regenerate docs/reference from the code
-	@TESTS='*ReferenceTest ProtocolDocsTest' $(MAVEN_TESTS) -Dquick -Dgenerated.update=true
-
-site: ## build the documentation with MkDocs in target/site, without root
-	@packaging/site/build
+##@ More tests
 
 # The lab runs the packaged programs, so they are built before any test starts. The modules compile mostly one
 # after another, so the linters and the format check get the idle CPU time.
@@ -69,12 +87,6 @@ compile: target/versions
 	@echo "compiling with Error Prone, beside the linters and the format check"
 	@printf '%s\0' '$(MAVEN) $(QUIET) $(QUIET_PACKAGING) -T2 -DskipTests package' \
 	  'nice -n 19 verify/tools/lint && nice -n 19 $(MAVEN) $(QUIET) spotless:check' | xargs -0 -n 1 -P 2 bash -c
-
-test: target/versions ## run the quick tests of all modules, without root; MODULE=consensus or TESTS="A B" narrows them
-	@$(call suite,MODULE TESTS) $(MAVEN_TESTS) -Dquick -Pquick-tests; status=$$?; \
-	  echo "left out, in 'make test-system' (root): the linters, Error Prone, slow tests, tests with Open vSwitch or other programs, the lab"; \
-	  echo "left out, in 'make test-all' (root): long tests, the kernel datapath, Kubernetes, databases, certificates, the packages, the client example"; \
-	  exit $$status
 
 test-system: ## run the linters, Error Prone, and the tests that are slow or need a real switch or the lab (as root on Debian)
 	@$(call suite,MODULE TESTS) bash -c 'make compile && $(MAVEN_TESTS) -Psystem-tests,cluster -Dspotless.check.skip'
@@ -116,6 +128,8 @@ test-client: ## build proto/example against the installed client
 
 fuzz: ## fuzz the parsers with Jazzer, 60 s per target (FUZZ_SECONDS=n); TARGETS="Netlink Manifest" selects targets
 	@$(call suite,FUZZ_SECONDS TARGETS) verify/fuzz/fuzz $(or $(FUZZ_SECONDS),60) $(TARGETS)
+
+##@ Benchmarks
 
 bench: ## measure failure detection, leader failover and commit latency in the running lab
 	@$(BENCH)/bench-failover
@@ -165,8 +179,7 @@ bench-vip: ## measure VIP failover and new connections per second in the running
 bench-kubernetes: build ## measure the time from a new Service to its first response, beside SIZES="1 100 1000" others (as root)
 	@verify/kubernetes/rig bench $(SIZES)
 
-chaos: ## list the faults that can be injected into the running lab
-	@for fault in $$(grep -lsE --exclude=lib.sh "^ *(announce_fault|record) " chaos/*); do sed -n "2,/^[^#]/s/^# //p" $$fault; echo; done
+##@ Long runs under faults and load
 
 storms: ## run and check fault storms in all layouts, recreating the lab (as root, three hours); SEEDS, FROM, MINUTES, LAYOUTS, MODES
 	@$(call suite,SEEDS FROM MINUTES LAYOUTS MODES) verify/storm/storms
