@@ -15,7 +15,10 @@ theme:
   palette:
     - {media: "(prefers-color-scheme: light)", scheme: default, toggle: {icon: material/weather-night, name: Dark theme}}
     - {media: "(prefers-color-scheme: dark)", scheme: slate, toggle: {icon: material/weather-sunny, name: Light theme}}
-plugins: [search]
+plugins:
+  - search:
+      # Also splits at brackets, and at dots outside numbers, so that a sysctl is found with or without its prefix.
+      separator: '[\s\-,()\[\]]+|\.(?!\d)'
 markdown_extensions:
   - pymdownx.highlight
   - pymdownx.saneheaders

@@ -1,7 +1,8 @@
 """Writes the input of MkDocs to target/site-source.
 
 The pages are written for GitHub. This script copies them in the repository's layout, converts the Markdown that MkDocs
-reads differently, adds a page for each linked source file, and derives the navigation from docs/README.md.
+reads differently, adds a page for each linked source file, and derives the navigation and the search ranking from
+docs/README.md.
 """
 from __future__ import annotations
 
@@ -148,13 +149,25 @@ def navigation(pages: list[Path]) -> list[object]:
     return sections
 
 
+def search_boost(page: Path, manual: list[Path]) -> float:
+    """Returns the factor for a page's search scores. A match in a heading counts 1,000 times, hence the wide range."""
+    if page in manual:
+        return 4
+    if DOCS / "internals" in page.parents or page.name == "CHANGELOG.md":
+        return 0.0001
+    return 0.1 if DOCS / "reference" in page.parents else 1
+
+
 def main() -> None:
     shutil.rmtree(STAGE, ignore_errors=True)
     shutil.copytree(DOCS, staged(DOCS))
-    top_level = [page for page in linked_pages(INDEX, INDEX.read_text("utf-8")) if page.parent == ROOT and page.exists()]
+    index = INDEX.read_text("utf-8")
+    manual = linked_pages(INDEX, "\n".join(re.findall(r"(?m)^\d+\. .*", index)))
+    top_level = [page for page in linked_pages(INDEX, index) if page.parent == ROOT and page.exists()]
     pages = [ROOT / "README.md", *top_level, *DOCS.rglob("*.md")]
     for page in pages:
-        staged(page).write_text("\n".join(convert_page(page)) + "\n", "utf-8")
+        front_matter = f"---\nsearch:\n  boost: {search_boost(page, manual):f}\n---\n"
+        staged(page).write_text(front_matter + "\n".join(convert_page(page)) + "\n", "utf-8")
     settings = {
         "INHERIT": str(HERE / "mkdocs.yml"),
         "docs_dir": str(PAGES),
