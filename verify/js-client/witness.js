@@ -28,7 +28,11 @@ export class Witness {
       this.#trouble ??= new Error(`after index ${this.#index} the watch delivered index ${index}`);
     }
     this.#index = index;
-    for (const { event, [event]: what } of answer.events) {
+    this.#record(answer.events, pool);
+  }
+
+  #record(events, pool) {
+    for (const { event, [event]: what } of events) {
       const object = what?.[event];
       if (event === 'generation' && what.pool === pool) {
         this.#generations.push(Number(what.number));

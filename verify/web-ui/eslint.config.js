@@ -10,7 +10,7 @@ const MARKUP = ['innerHTML', 'outerHTML', 'insertAdjacentHTML', 'setHTMLUnsafe']
 export default [
   js.configs.recommended,
   { files: ['**/webui/*.js'], languageOptions: { globals: globals.browser } },
-  { files: ['verify/web-ui/*.js'], languageOptions: { globals: globals.node } },
+  { files: ['verify/**/*.js'], languageOptions: { globals: globals.node } },
   {
     rules: {
       complexity: ['error', 12],
@@ -23,5 +23,10 @@ export default [
       'no-var': 'error',
       'prefer-const': 'error',
     },
+  },
+  {
+    // Command line programs: a scenario is one file, and ESLint does not know that process.exit never returns.
+    files: ['verify/benchmarks/**/*.js', 'verify/js-client/*.js'],
+    rules: { 'consistent-return': 'off', 'max-lines': ['error', 400] },
   },
 ];
