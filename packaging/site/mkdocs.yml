@@ -18,7 +18,8 @@ theme:
 plugins:
   - search:
       # Also splits at brackets, and at dots outside numbers, so that a sysctl is found with or without its prefix.
-      separator: '[\s\-,()\[\]]+|\.(?!\d)'
+      # The prefix "net." is dropped, because it would match every heading with "network".
+      separator: '\bnet\.|[\s\-,()\[\]]+|\.(?!\d)'
 markdown_extensions:
   - pymdownx.highlight
   - pymdownx.saneheaders
