@@ -10,10 +10,12 @@ name: quorumlb
 
 x-start-caches: &start-caches ./.state/start-caches:/var/cache/quorumlb:ro
 
+x-java-options: &java-options "${LBNODE_JAVA_OPTS:-}"
+
 x-node: &node
   image: quorumlb/node
   pull_policy: never
-  cap_add: [NET_ADMIN, NET_RAW, SYS_PTRACE] # the last is for node/enlarge-buffers
+  cap_add: [NET_ADMIN, NET_RAW, SYS_NICE, SYS_PTRACE] # the last is for node/enlarge-buffers
   devices: [/dev/net/tun]
   tmpfs: [/run, /var/log]
   stop_grace_period: 20s
@@ -57,7 +59,7 @@ services:
     <<: *node
     container_name: quorumlb-n1
     hostname: n1
-    environment: {NODE: n1, NODE_NUMBER: 1, PEER_TLS: "${QUORUMLB_PEER_TLS:-require}"}
+    environment: {NODE: n1, NODE_NUMBER: 1, PEER_TLS: "${QUORUMLB_PEER_TLS:-require}", LBNODE_JAVA_OPTS: *java-options}
     volumes: ["n1:/var/lib/quorumlb", "./.state/access/n1:/etc/quorumlb/access:ro", *start-caches]
     networks:
       control: {ipv4_address: 172.30.0.11}
@@ -68,7 +70,7 @@ services:
     <<: *node
     container_name: quorumlb-n2
     hostname: n2
-    environment: {NODE: n2, NODE_NUMBER: 2, PEER_TLS: "${QUORUMLB_PEER_TLS:-require}"}
+    environment: {NODE: n2, NODE_NUMBER: 2, PEER_TLS: "${QUORUMLB_PEER_TLS:-require}", LBNODE_JAVA_OPTS: *java-options}
     volumes: ["n2:/var/lib/quorumlb", "./.state/access/n2:/etc/quorumlb/access:ro", *start-caches]
     networks:
       control: {ipv4_address: 172.30.0.12}
@@ -79,7 +81,7 @@ services:
     <<: *node
     container_name: quorumlb-n3
     hostname: n3
-    environment: {NODE: n3, NODE_NUMBER: 3, PEER_TLS: "${QUORUMLB_PEER_TLS:-require}"}
+    environment: {NODE: n3, NODE_NUMBER: 3, PEER_TLS: "${QUORUMLB_PEER_TLS:-require}", LBNODE_JAVA_OPTS: *java-options}
     volumes: ["n3:/var/lib/quorumlb", "./.state/access/n3:/etc/quorumlb/access:ro", *start-caches]
     networks:
       control: {ipv4_address: 172.30.0.13}

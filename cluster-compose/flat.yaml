@@ -9,11 +9,13 @@ x-ipv6: &ipv6
   net.ipv6.conf.all.disable_ipv6: 0
   net.ipv6.conf.default.accept_ra: 0
 
+x-java-options: &java-options "${LBNODE_JAVA_OPTS:-}"
+
 x-node: &node
   image: quorumlb/node
   pull_policy: never
   labels: {quorumlb.layout: flat}
-  cap_add: [NET_ADMIN, NET_RAW, SYS_PTRACE] # the last is for node/enlarge-buffers
+  cap_add: [NET_ADMIN, NET_RAW, SYS_NICE, SYS_PTRACE] # the last is for node/enlarge-buffers
   devices: [/dev/net/tun]
   tmpfs: [/run, /var/log]
   stop_grace_period: 20s
@@ -48,7 +50,7 @@ services:
     <<: *node
     container_name: quorumlb-n1
     hostname: n1
-    environment: {NODE: n1, NODE_NUMBER: 1, LAYOUT: flat}
+    environment: {NODE: n1, NODE_NUMBER: 1, LAYOUT: flat, LBNODE_JAVA_OPTS: *java-options}
     volumes: ["n1:/var/lib/quorumlb", "./.state/access/n1:/etc/quorumlb/access:ro", *start-caches]
     networks:
       control: {ipv4_address: 172.30.0.11, ipv6_address: "fd00:1::11"}
@@ -56,7 +58,7 @@ services:
     <<: *node
     container_name: quorumlb-n2
     hostname: n2
-    environment: {NODE: n2, NODE_NUMBER: 2, LAYOUT: flat}
+    environment: {NODE: n2, NODE_NUMBER: 2, LAYOUT: flat, LBNODE_JAVA_OPTS: *java-options}
     volumes: ["n2:/var/lib/quorumlb", "./.state/access/n2:/etc/quorumlb/access:ro", *start-caches]
     networks:
       control: {ipv4_address: 172.30.0.12, ipv6_address: "fd00:1::12"}
@@ -64,7 +66,7 @@ services:
     <<: *node
     container_name: quorumlb-n3
     hostname: n3
-    environment: {NODE: n3, NODE_NUMBER: 3, LAYOUT: flat}
+    environment: {NODE: n3, NODE_NUMBER: 3, LAYOUT: flat, LBNODE_JAVA_OPTS: *java-options}
     volumes: ["n3:/var/lib/quorumlb", "./.state/access/n3:/etc/quorumlb/access:ro", *start-caches]
     networks:
       control: {ipv4_address: 172.30.0.13, ipv6_address: "fd00:1::13"}
