@@ -115,6 +115,15 @@ public enum Action {
                 || this == TRANSFER_LEADERSHIP;
     }
 
+    /** Returns true if the cluster must serve all clients however long the action lasts. */
+    boolean canLast() {
+        return switch (this) {
+            case KILL_MEMBER, UNPLUG_MEMBER, BLIND_OBSERVER, CUT_GOSSIP, FILL_DISK, PARTITION_CONTROL, PARTITION_LOG,
+                 PARTITION_CLIENT, PAUSE_NODE, UNPLUG_NODE, DROP_BGP, MAINTENANCE, REBOOT_NODE -> true;
+            default -> false;
+        };
+    }
+
     /** Returns true if the action can affect traffic, and so deserves a round of its own. */
     boolean affectsTraffic() {
         return kind.isFault() || parts.contains(Part.ROLE);

@@ -9,12 +9,20 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Draws a plan from a seed. Every third round has one action, and the others three to five that overlap. Actions come
- * from a shuffled deck, so a storm of ten minutes has nearly all of them. A longer plan begins with the shorter one.
+ * Draws a plan from a seed. Every third round has one action, every sixth a lasting one while three others come and go,
+ * and the rest three to five that overlap. Actions come from a shuffled deck, so a storm of ten minutes has nearly all
+ * of them. A longer plan begins with the shorter one.
  */
 public final class Planner {
     private static final int SINGLE_EVERY = 3;
+    private static final int LASTING_EVERY = 6;
     private static final int TARGET_ATTEMPTS = 4;
+
+    /** Longer than the timers of a failover and a UDP flow, and shorter than the two minutes for which a client retries. */
+    private static final int LASTING_SECONDS = 80;
+
+    /** The other steps of such a round. The first begins after the cluster's reaction to the lasting one. */
+    private static final List<Integer> PASSING_OFFSETS_SECONDS = List.of(15, 35, 55);
 
     /** Request IDs are kept for ten minutes of the leader's clock, so a larger step could apply a retry twice. */
     private static final int CLOCK_AHEAD_SECONDS_MAX = 120;
@@ -43,7 +51,7 @@ public final class Planner {
         List<Round> rounds = new ArrayList<>();
         Duration planned = Duration.ZERO;
         while (planned.compareTo(length) < 0) {
-            rounds.add(rounds.size() % SINGLE_EVERY == 1 ? planner.single() : planner.overlapping());
+            rounds.add(planner.round(rounds.size()));
             planned = planned.plus(rounds.getLast().length());
         }
         return new Plan(
@@ -70,6 +78,26 @@ public final class Planner {
                 dice.percent(30) ? OnFailure.ON_FAILURE_DRAIN : OnFailure.ON_FAILURE_RESET);
     }
 
+    private Round round(int index) {
+        if (index % LASTING_EVERY == 2) {
+            return lasting();
+        }
+        return index % SINGLE_EVERY == 1 ? single() : overlapping();
+    }
+
+    private Round lasting() {
+        List<Step> steps = new ArrayList<>();
+        steps.add(draw(action ->
+                Optional.of(action).filter(Action::canLast).map(_ -> step(action, Duration.ZERO, 1, LASTING_SECONDS))));
+        for (int offset : PASSING_OFFSETS_SECONDS) {
+            // A change of the membership could not finish before the lasting fault has ended.
+            steps.add(draw(action -> action.parts.contains(Part.MEMBERSHIP)
+                    ? Optional.empty()
+                    : compatibleStep(steps, action, Duration.ofSeconds(offset), 6)));
+        }
+        return new Round(steps);
+    }
+
     private Round single() {
         return new Round(List.of(draw(action ->
                 Optional.of(action).filter(Action::affectsTraffic).map(_ -> step(action, Duration.ZERO, 1, 6)))));
@@ -87,15 +115,19 @@ public final class Planner {
                     ? steps.getLast().offset()
                     : dice.millis(0, 80).multipliedBy(100);
             int shortest = dice.percent(30) ? 1 : 8;
-            steps.add(draw(action -> Stream.generate(() -> step(action, offset, Layout.NODES.size(), shortest))
-                    .limit(TARGET_ATTEMPTS)
-                    .filter(step -> steps.stream().noneMatch(step::conflictsWith))
-                    .findFirst()));
+            steps.add(draw(action -> compatibleStep(steps, action, offset, shortest)));
         }
         for (Step step : List.copyOf(steps)) {
             followUp(step).ifPresent(steps::add);
         }
         return new Round(steps);
+    }
+
+    private Optional<Step> compatibleStep(List<Step> others, Action action, Duration offset, int shortestSeconds) {
+        return Stream.generate(() -> step(action, offset, Layout.NODES.size(), shortestSeconds))
+                .limit(TARGET_ATTEMPTS)
+                .filter(step -> others.stream().noneMatch(step::conflictsWith))
+                .findFirst();
     }
 
     /** Returns a second action that chance alone would rarely aim at the same node at the right time. */

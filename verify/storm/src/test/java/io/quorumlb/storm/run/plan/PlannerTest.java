@@ -45,7 +45,7 @@ final class PlannerTest {
     @Test
     void seedGivesTheSamePlanInEveryProcess() {
         assertEquals("""
-                seed 1, layout bgp: 3 rounds in about 2:27
+                seed 1, layout bgp: 3 rounds in about 3:21
                 pool storm-nat at 10.99.0.70, on failure drain
                 pool storm-source_nat at 10.99.0.71, on failure drain
                 pool storm-direct at 10.99.0.72, on failure reset
@@ -61,10 +61,10 @@ final class PlannerTest {
                 round 2 at 0:55
                   + 0.0 s  pause-member be3 8
                 round 3 at 1:28
-                  + 0.0 s  remove-and-add-node n2 20
-                  + 0.0 s  transfer-leadership n3
-                  + 0.0 s  tamper-flow n1 12
-                  + 6.2 s  maintenance n3 9
+                  + 0.0 s  maintenance n2 88
+                  +15.0 s  transfer-leadership n3
+                  +35.0 s  tamper-flow n3 9
+                  +55.0 s  cut-gossip n1 n3 7
                 """, plan(1, Layout.BGP, 2).describe());
         assertNotEquals(plan(1, Layout.BGP, 2).rounds(), plan(2, Layout.BGP, 2).rounds());
     }
@@ -143,6 +143,21 @@ final class PlannerTest {
                     assertTrue(steps.size() >= 3, steps::toString);
                     assertTrue(steps.get(2).offset().compareTo(first.length()) < 0, steps::toString);
                 }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void stormOfFourMinutesHasAFaultThatOutlastsThreeOthers(Layout layout) {
+        for (long seed = 0; seed < 100; seed++) {
+            List<Step> steps = plan(seed, layout, 4).rounds().get(2).steps();
+            Duration lasting = steps.getFirst().length();
+            assertTrue(lasting.toSeconds() > 60 && lasting.toSeconds() < 100, steps::toString);
+            assertEquals(4, steps.size());
+            for (Step other : steps.subList(1, 4)) {
+                assertTrue(other.offset().toSeconds() > 10 && other.offset().plus(other.length()).compareTo(lasting) < 0, steps::toString);
+                assertFalse(changesMembership(other), steps::toString);
             }
         }
     }
