@@ -83,7 +83,7 @@ print_hints() {
   for command in "${hints[@]}"; do echo "check: docker exec quorumlb-$hint_node lbctl $command"; done
 }
 
-# record TARGET PHASE: appends one line to today's history; phase is begin, active, end or recovered.
+# record TARGET PHASE: appends one line to today's history; phase is begin, active, healing, end or recovered.
 # chaos/storm reads the printed line.
 record() {
   local now

@@ -92,7 +92,7 @@ final class AffinityRule {
         Span recorded = new Span(since, since + YOUNG);
         if (run.nodes.all().stream()
                 .anyMatch(fault -> !fault.staysInStep()
-                        && fault.span().overlaps(recorded)
+                        && recorded.overlapsAny(run.nodes.inTraffic(fault, fault.span()))
                         && causes.paths().carriesNew(fault.node(), recorded)
                         && fault.span().widen(0, Bounds.LEAVING).overlaps(time))) {
             return Optional.of("node failed while the client was new");

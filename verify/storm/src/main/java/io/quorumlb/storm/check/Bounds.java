@@ -47,8 +47,11 @@ final class Bounds {
     /** internals/protocol/gateways.md: the last addresses of a node without a controller fail over. */
     static final long TAKEOVER = 8 * SECOND;
 
-    /** operations/failures.md: traffic leaves a node with a lasting fault for a better one. */
+    /** concepts/health-and-quorum.md: traffic leaves a node with a lasting fault for a better one. */
     static final long BEST_NODE = 10 * SECOND;
+
+    /** operations/failures.md: two nodes whose peer port is blocked use the Raft port. */
+    static final long PORT_FALLBACK = 2 * SECOND;
 
     /** connection-races.md: a connection counts as established once its copy has had this time. */
     static final long COPY = SECOND;

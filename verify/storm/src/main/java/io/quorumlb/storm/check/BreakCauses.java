@@ -172,7 +172,7 @@ final class BreakCauses {
                     .min(Comparator.comparingLong(Span::from))
                     .ifPresent(missed -> add(
                             "node missed a change",
-                            List.of(fault.stale().widen(0, Bounds.TOLERANCE)),
+                            run.nodes.inTraffic(fault, fault.stale().widen(0, Bounds.TOLERANCE)),
                             "",
                             origin,
                             connection -> connection.established().orElse(connection.end()) >= missed.from()));
@@ -348,6 +348,11 @@ final class BreakCauses {
                 .or(() -> findEarlyChange(connection, breaking));
     }
 
+    /** Returns the name of a cause that would have allowed an intact connection to break. */
+    Optional<String> findUnused(Connection connection) {
+        return findWithin(connection, life(connection)).or(() -> findEarlyChange(connection, life(connection)));
+    }
+
     /** Returns the name of a fault or change that may have ended a connection within a time. */
     Optional<String> findWithin(Connection connection, Span breaking) {
         return exemptions.stream()
@@ -434,7 +439,7 @@ final class BreakCauses {
                 && run.nodes.all().stream()
                         .filter(fault ->
                                 NodeFaults.SWITCH_LOST.contains(fault.kind()) || fault.kind() == Kind.PARTITION_CLIENT)
-                        .noneMatch(fault -> fault.span().overlaps(opening) && paths.carriesNew(fault.node(), opening));
+                        .noneMatch(fault -> opening.overlapsAny(run.nodes.inTraffic(fault, fault.span())) && paths.carriesNew(fault.node(), opening));
     }
 
     /** Returns the causes that could have broken a connection at some time. */

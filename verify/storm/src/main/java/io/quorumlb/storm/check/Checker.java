@@ -31,6 +31,6 @@ public final class Checker {
                 gaps,
                 overload.spans(),
                 run.writes.size(),
-                run.explained);
+                run.explained, run.unharmed);
     }
 }

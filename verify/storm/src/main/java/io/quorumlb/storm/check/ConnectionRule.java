@@ -16,6 +16,8 @@ final class ConnectionRule {
     /** Connections that break within this time of each other are one finding. */
     private static final long TOGETHER = 2 * SECOND;
 
+    private static final String BROKEN = "broken connections: ";
+
     private ConnectionRule() {}
 
     static List<Finding> check(Run run) {
@@ -26,8 +28,10 @@ final class ConnectionRule {
                 if (!connection.member().isEmpty() && connection.outcome() != Outcome.OK) {
                     find(connection, causes)
                             .ifPresentOrElse(
-                                    cause -> run.explain("broken connections: " + cause),
+                                    cause -> run.explain(BROKEN + cause),
                                     () -> unexplained.add(connection));
+                } else if (!connection.member().isEmpty()) {
+                    causes.breaks().findUnused(connection).ifPresent(cause -> run.countUnharmed(BROKEN + cause));
                 }
             }
             for (Span burst : Span.union(unexplained.stream()

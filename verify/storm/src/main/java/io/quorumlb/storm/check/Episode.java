@@ -18,9 +18,10 @@ import java.util.stream.Collectors;
  * One disruption from its beginning to its end.
  *
  * @param active the time from which it was certainly in effect
+ * @param healing the earliest time at which the undo may have taken effect
  * @param healed the time by which it had ended; far beyond the run if it never did
  */
-public record Episode(Kind kind, List<String> targets, String detail, long begin, long active, long healed) {
+public record Episode(Kind kind, List<String> targets, String detail, long begin, long active, long healing, long healed) {
     /** The time that a script may need to inject a fault, or to return after undoing it. */
     private static final long SCRIPT_DELAY = 2 * SECOND;
 
@@ -35,7 +36,8 @@ public record Episode(Kind kind, List<String> targets, String detail, long begin
         Disruption first = phases.getFirst();
         long healed = time(phases, Phase.HEALED).orElse(Span.NEVER);
         long active = time(phases, Phase.ACTIVE).orElse(Math.min(first.at() + SCRIPT_DELAY, healed));
-        return new Episode(first.kind(), first.targets(), first.detail(), first.at(), active, healed);
+        long healing = Math.max(first.at(), time(phases, Phase.HEALING).orElse(healed) - SCRIPT_DELAY);
+        return new Episode(first.kind(), first.targets(), first.detail(), first.at(), active, healing, healed);
     }
 
     private static OptionalLong time(List<Disruption> phases, Phase phase) {
@@ -49,9 +51,9 @@ public record Episode(Kind kind, List<String> targets, String detail, long begin
         return new Span(begin, healed);
     }
 
-    /** Returns the earliest time at which the undo may have taken effect. */
-    long healing() {
-        return Math.max(begin, healed - SCRIPT_DELAY);
+    /** Returns the same disruption with other times. */
+    Episode withTimes(long from, long activeAt, long to) {
+        return new Episode(kind, targets, detail, from, activeAt, Math.max(from, to - SCRIPT_DELAY), to);
     }
 
     Step began() {

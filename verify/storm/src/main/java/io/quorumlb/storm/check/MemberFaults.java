@@ -18,13 +18,13 @@ import java.util.stream.Stream;
 final class MemberFaults {
     static final Set<Kind> KINDS = EnumSet.range(Kind.KILL_MEMBER, Kind.SLOW_MEMBER_LINK);
 
-    /** The disruptions of a node that also hit a server on it. Probes do not pass the router, as replies do. */
+    /** The disruptions of a node that also hit a server on it. Its replies need the router. */
     private static final Map<Kind, Kind> ON_NODE = Map.of(
             Kind.REBOOT_NODE, Kind.KILL_MEMBER,
             Kind.PAUSE_NODE, Kind.PAUSE_MEMBER,
             Kind.UNPLUG_NODE, Kind.UNPLUG_MEMBER,
             Kind.REMOVE_NODE, Kind.UNPLUG_MEMBER,
-            Kind.PARTITION_CLIENT, Kind.SLOW_MEMBER_LINK);
+            Kind.PARTITION_CLIENT, Kind.UNPLUG_MEMBER);
 
     /** A released server has to start, and a reconnected host has to resolve its neighbours. */
     private static final long RESTART = 2 * SECOND;
@@ -94,13 +94,7 @@ final class MemberFaults {
                         episode.targets().contains(next.node()) && next.span().from() >= episode.healed())
                 .findFirst()
                 .filter(next -> next.kind() == Kind.ADD_NODE)
-                .map(added -> new Episode(
-                        episode.kind(),
-                        episode.targets(),
-                        episode.detail(),
-                        episode.begin(),
-                        episode.healed(),
-                        added.span().to()));
+                .map(added -> episode.withTimes(episode.begin(), episode.healed(), added.span().to()));
     }
 
     List<Fault> all() {

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -90,6 +90,10 @@ final class NodeFaults {
     private static final Set<Kind> IN_STEP = EnumSet.of(
             Kind.BGP_LOSS, Kind.BLIND_OBSERVER, Kind.MAINTENANCE, Kind.TRANSFER_LEADERSHIP, Kind.RENEW_CERTIFICATE);
 
+    /** The cluster notices these from their beginning, whereas a slow disk shows only with a change. */
+    private static final Set<Kind> EVIDENT = EnumSet.of(
+            Kind.PARTITION_CONTROL, Kind.PARTITION_LOG, Kind.PARTITION_CLIENT, Kind.PAUSE_NODE, Kind.UNPLUG_NODE, Kind.REBOOT_NODE);
+
     private static final Set<Kind> LATE_VOTE = with(NO_VERDICT, Kind.SLOW_NODE_LINK, Kind.ADD_NODE, Kind.REMOVE_NODE);
     private static final Set<Kind> NO_TABLE_SOURCE = with(FIRST_FAILURES, OUT_OF_TRAFFIC.toArray(Kind[]::new));
 
@@ -129,11 +133,15 @@ final class NodeFaults {
 
     NodeFaults(List<Episode> episodes, Reports reports) {
         this.reports = reports;
-        for (Episode episode : episodes) {
-            if (!MemberFaults.KINDS.contains(episode.kind())) {
-                episode.targets().forEach(node -> impairment(episode, node).ifPresent(impairments::add));
-            }
-        }
+        episodes.stream()
+                .filter(episode -> !MemberFaults.KINDS.contains(episode.kind()) && episode.kind() != Kind.CUT_GOSSIP)
+                .flatMap(episode -> episode.kind() == Kind.FILL_DISK ? MaskedFaults.ofFullDisk(episode) : Stream.of(episode))
+                .forEach(this::add);
+        List<Impairment> reconnections = ofAnyNode(with(NO_VOTE, Kind.ADD_NODE));
+        episodes.stream()
+                .filter(episode -> episode.kind() == Kind.CUT_GOSSIP)
+                .flatMap(cut -> MaskedFaults.ofCutGossip(cut, reconnections))
+                .forEach(this::add);
         impairments.replaceAll(this::classifyStop);
         ofForwarders =
                 impairments.stream().filter(it -> !reports.isWitness(it.node())).toList();
@@ -156,6 +164,10 @@ final class NodeFaults {
         Set<Kind> all = EnumSet.copyOf(kinds);
         all.addAll(List.of(more));
         return all;
+    }
+
+    private void add(Episode episode) {
+        episode.targets().forEach(node -> impairment(episode, node).ifPresent(impairments::add));
     }
 
     private Optional<Impairment> impairment(Episode episode, String node) {
@@ -338,13 +350,15 @@ final class NodeFaults {
                         !other.node().equals(loss.node()) && other.span().overlaps(span));
         List<Impairment> cuts = cutsFromAllTables(loss);
         return Stream.concat(others, cuts.stream())
-                .map(other -> {
-                    long end = Math.max(span.to(), other.span().to());
-                    Span both = new Span(Math.max(span.from(), other.span().from()), end);
-                    return new SecondFailure(
-                            both.widen(0, Bounds.LEAVING),
-                            Math.min(span.from(), other.span().from()),
-                            cuts.isEmpty() && hasIntactNode(both, List.of(loss.node(), other.node())));
+                .flatMap(other -> {
+                    Impairment last = other.span().to() > span.to() ? other : loss;
+                    Span overlap = span.intersect(other.span());
+                    Span both = new Span(overlap.from(), last.span().to());
+                    long since = Math.min(span.from(), other.span().from());
+                    boolean intact = cuts.isEmpty() && hasIntactNode(both, List.of(loss.node(), other.node()));
+                    // A missing entry shows when traffic moves: at the failures, and at each node's return.
+                    return Stream.of(overlap.widen(0, Bounds.BEST_NODE), new Span(last.episode().healing(), both.to()))
+                            .map(time -> new SecondFailure(time.intersect(both).widen(0, Bounds.LEAVING), since, intact));
                 })
                 .toList();
     }
@@ -433,28 +447,39 @@ final class NodeFaults {
 
     /**
      * Returns the times at which some switch may not yet reflect an event: until the reaction's deadline, and for as long
-     * as a node that missed the reaction forwards.
+     * as a node that missed the reaction gets traffic.
      */
     List<Span> lag(Span event, long time, List<Span> stalls) {
-        return lag(event, time, stalls, (_, stale) -> Stream.of(stale));
+        return lag(event, time, stalls, (_, _) -> true);
     }
 
     /** Returns the same for the parts of each node's stale time that matter. */
-    List<Span> lag(Span event, long time, List<Span> stalls, BiFunction<String, Span, Stream<Span>> matters) {
+    List<Span> lag(Span event, long time, List<Span> stalls, BiPredicate<String, Span> matters) {
         Span reaction = new Span(event.from(), deadline(event.to(), time, stalls));
         return Span.union(Stream.concat(
                 Stream.of(reaction),
                 ofForwarders.stream()
                         .filter(it -> it.span().overlaps(reaction))
-                        .flatMap(it -> Stream.of(it.stale().intersect(new Span(event.from(), Span.NEVER)))
-                                .filter(stale -> !stale.isEmpty())
-                                .flatMap(stale -> matters.apply(it.node(), stale)))));
+                        .flatMap(it -> inTraffic(it, it.stale().intersect(new Span(event.from(), Span.NEVER)), reaction.to()).stream()
+                                .filter(stale -> matters.test(it.node(), stale)))));
     }
 
-    /** Returns the parts of a node's stale time in which it may get new connections: until a better node takes over after the trigger, and whenever none can. */
-    Stream<Span> untilReplaced(Span stale, long trigger) {
-        return Stream.of(List.of(new Span(stale.from(), Math.max(stale.from(), trigger))), commitStalls, noBetterNode)
+    /**
+     * Returns the parts of a time in which an impaired node may get traffic: until a better node takes over, whenever
+     * none can, and from the end of its fault.
+     */
+    List<Span> inTraffic(Impairment fault, Span time) {
+        return inTraffic(fault, time, time.to());
+    }
+
+    /** The same, if a change at the given time reveals a fault that is not evident. */
+    private List<Span> inTraffic(Impairment fault, Span time, long revealed) {
+        Episode episode = fault.episode();
+        List<Span> own = List.of(
+                new Span(episode.begin(), EVIDENT.contains(fault.kind()) ? episode.active() + Bounds.TOLERANCE : revealed),
+                new Span(episode.healing(), Span.NEVER));
+        return Span.union(Stream.of(own, commitStalls, noBetterNode)
                 .flatMap(List::stream)
-                .map(wait -> wait.widen(0, Bounds.BEST_NODE).intersect(stale));
+                .map(wait -> wait.widen(0, Bounds.BEST_NODE).intersect(time)));
     }
 }

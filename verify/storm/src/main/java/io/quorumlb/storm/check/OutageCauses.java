@@ -22,6 +22,8 @@ final class OutageCauses {
     /** How long before a fault a response proves that the host still got new connections. */
     private static final long RECENT_RESPONSE = 5 * SECOND;
 
+    private static final String NO_MEMBER = "no healthy member";
+
     private final Run run;
     private final Service service;
     private final MemberFaults members;
@@ -87,6 +89,7 @@ final class OutageCauses {
         } else if (fault.kind() != Kind.FLAP_MEMBER && !members.isUndetectable(fault)) {
             // A voter whose observation is late disputes the verdict, for one probe.
             long detection = service.longest(injection, Bounds::detection)
+ + (episode.kind() == Kind.PARTITION_CLIENT ? Bounds.BEST_NODE : 0)
                     + (run.nodes.hasLateVote(injection.widen(0, Bounds.SETTLING))
                             ? service.longest(injection, Bounds::probe)
                             : 0);
@@ -179,12 +182,21 @@ final class OutageCauses {
                 || connection.transport() == Transport.UDP
                 || start.overlapsAny(members.ineligible(connection.member()));
         if ((followsSlots || withdraws(settings)) && members.mayBeEmpty(start.from())) {
-            return Optional.of("no healthy member");
+            return Optional.of(NO_MEMBER);
         }
         if (loss.isNew() && service.mayExceedRate(start)) {
             return Optional.of("connection rate limit");
         }
         return Optional.empty();
+    }
+
+    /** Returns the name of a fault or change that would have allowed a served connection attempt to fail. */
+    Optional<String> findUnused(Connection connection) {
+        return forNew.stream()
+                .filter(cause -> cause.span().contains(connection.at()))
+                .map(Cause::name)
+                .findFirst()
+                .or(() -> Optional.of(NO_MEMBER).filter(_ -> members.mayBeEmpty(connection.at())));
     }
 
     private static boolean withdraws(List<Settings> settings) {

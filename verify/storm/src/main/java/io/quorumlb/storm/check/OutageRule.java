@@ -20,6 +20,8 @@ final class OutageRule {
 
     private static final long DELAY_MAX = 5 * SECOND / 2;
 
+    private static final String FAILED = "failed connection attempts: ";
+
     private OutageRule() {}
 
     static List<Finding> check(Run run) {
@@ -27,11 +29,14 @@ final class OutageRule {
         for (Causes causes : run.listeners) {
             List<Loss> unexplained = new ArrayList<>();
             for (Connection connection : causes.service().connections) {
+                if (!connection.member().isEmpty()) {
+                    causes.outages().findUnused(connection).ifPresent(cause -> run.countUnharmed(FAILED + cause));
+                }
                 for (Loss loss : Loss.of(connection)) {
                     find(loss, causes)
                             .ifPresentOrElse(
                                     cause -> run.explain(
-                                            (loss.failed() ? "failed connection attempts: " : "delayed requests: ")
+                                            (loss.failed() ? FAILED : "delayed requests: ")
                                                     + cause),
                                     () -> unexplained.add(loss));
                 }

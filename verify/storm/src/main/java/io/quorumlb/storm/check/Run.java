@@ -27,6 +27,9 @@ final class Run {
     /** Counts the client errors that the rules have accepted, by cause. */
     final SortedMap<String, Long> explained = new TreeMap<>();
 
+    /** Counts, under the same keys, the connections that a cause excused although they did not fail. */
+    final SortedMap<String, Long> unharmed = new TreeMap<>();
+
     Run(History history) {
         List<Call> calls = history.all(Call.class);
         this.history = history;
@@ -46,6 +49,10 @@ final class Run {
                 .filter(_ -> !revisions.known().isEmpty())
                 .map(listener -> Causes.of(listener, this))
                 .toList();
+    }
+
+    void countUnharmed(String cause) {
+        unharmed.merge(cause, 1L, Long::sum);
     }
 
     void explain(String cause) {

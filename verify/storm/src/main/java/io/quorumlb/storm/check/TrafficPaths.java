@@ -37,7 +37,7 @@ final class TrafficPaths {
                 .flatMap(commit -> run.nodes.lag(commit, Bounds.INSTALL, List.of()).stream());
         moves = Span.union(Stream.concat(
                 committed,
-                run.nodes.all().stream().filter(it -> !isOwned(it.span())).flatMap(TrafficPaths::routeChanges)));
+                run.nodes.all().stream().filter(it -> !isOwned(it.span())).flatMap(this::routeChanges)));
         handovers = Span.union(Stream.concat(
                 run
                         .reports
@@ -49,7 +49,7 @@ final class TrafficPaths {
     }
 
     /** The router's ECMP changes when a node withdraws or announces its routes, which is not committed. */
-    private static Stream<Span> routeChanges(Impairment impairment) {
+    private Stream<Span> routeChanges(Impairment impairment) {
         Episode episode = impairment.episode();
         Span back = new Span(episode.healing(), impairment.span().to() + Bounds.LEAVING);
         if (NodeFaults.OUT_OF_TRAFFIC.contains(impairment.kind())) {
@@ -60,7 +60,7 @@ final class TrafficPaths {
                 episode.begin() + Bounds.WATCHDOG_MIN, impairment.span().to());
         return impairment.stale().isEmpty() || demoted.isEmpty()
                 ? Stream.empty()
-                : Stream.of(demoted.widen(Bounds.TOLERANCE, Bounds.INSTALL + Bounds.TOLERANCE));
+                : run.nodes.inTraffic(impairment, demoted).stream().map(span -> span.widen(Bounds.TOLERANCE, Bounds.INSTALL + Bounds.TOLERANCE));
     }
 
     private Set<String> vips(Span time) {
@@ -127,9 +127,7 @@ final class TrafficPaths {
                 time,
                 stalls,
                 (node, stale) ->
-                        carriesNew(node, stale) && !service.poolsDuring(stale).allMatch(Pool::getSinglePrimary)
-                                ? run.nodes.untilReplaced(stale, NodeFaults.deadline(event.to(), time, stalls))
-                                : Stream.empty());
+                        carriesNew(node, stale) && !service.poolsDuring(stale).allMatch(Pool::getSinglePrimary));
     }
 
     boolean hasMode(Forwarding mode, Span time) {

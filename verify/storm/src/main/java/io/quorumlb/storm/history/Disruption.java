@@ -3,7 +3,7 @@ package io.quorumlb.storm.history;
 import java.util.List;
 
 /**
- * One phase of a fault or of an operation on the nodes. Each disruption has up to three events with the same ID, kind
+ * One phase of a fault or of an operation on the nodes. Each disruption has up to four events with the same ID, kind
  * and targets. Configuration writes are {@link Call}s instead.
  *
  * @param id unique within the run
@@ -25,6 +25,8 @@ public record Disruption(long at, int id, Phase phase, Kind kind, List<String> t
          * checker assumes that it took 2 s.
          */
         ACTIVE,
+        /** A slow undo begins. Without this event the checker assumes that the undo took 2 s. */
+        HEALING,
         /**
          * Recorded once the undo has returned, the killed process runs again, or the operation has finished or failed.
          * The cluster need not have converged: the convergence bound counts from here.
@@ -47,7 +49,7 @@ public record Disruption(long at, int id, Phase phase, Kind kind, List<String> t
         BLIND_OBSERVER,
         /** Has two targets. */
         CUT_GOSSIP,
-        /** Includes both restarts of the controller. */
+        /** The controller restarts before it is active, and again while it is healing. */
         FILL_DISK,
         SLOW_DISK,
         /** {@code kill-controller}, or one kill of {@code kill-controllers}. */

@@ -33,7 +33,7 @@ final class TextReport {
                     + Span.seconds(
                             result.overload().stream().mapToLong(Span::length).sum()));
         }
-        result.explained().forEach((cause, count) -> lines.add("  allowed: %d %s".formatted(count, cause)));
+        result.allowances().forEach(line -> lines.add("  allowed: " + line));
         return lines.stream().map(TextReport::printable).toList();
     }
 

@@ -71,9 +71,9 @@ final class TimelinePage {
                 Lanes.of(history, result), result.violations().stream().limit(1).toList());
         timeline.addStories("Violations", result.violations());
         timeline.addStories("Possibly caused by overload", result.doubtful());
-        if (!result.explained().isEmpty()) {
+        if (!result.allowances().isEmpty()) {
             timeline.add("<h2>Allowed client errors</h2>\n<table>");
-            result.explained().forEach((cause, count) -> timeline.add("<tr><td>%s<td>%s", count, cause));
+            result.allowances().forEach(line -> timeline.add("<tr><td>%s", line));
             timeline.add("</table>");
         }
         return timeline.page.append("</html>\n").toString();

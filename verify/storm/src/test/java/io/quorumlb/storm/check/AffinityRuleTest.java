@@ -68,7 +68,7 @@ final class AffinityRuleTest {
         String cause = "second node failure";
         assertAllowed(Rule.AFFINITY, cause, moved(both.get().withWitness("n1")));
         assertAllowed(Rule.AFFINITY, cause, moved(both.get().fault(Kind.MAINTENANCE, 20, 35, "n1")));
-        assertAllowed(Rule.AFFINITY, cause, moved(both.get().fault(Kind.CUT_GOSSIP, 20, 35, "n1", "n3")));
+        assertAllowed(Rule.AFFINITY, cause, moved(both.get().fault(Kind.CUT_GOSSIP, 29, 35, "n1", "n3")));
         assertViolates(Rule.AFFINITY, "changed its member", moved(both.get()));
         assertViolates(Rule.AFFINITY, "changed its member", moved(pool().fault(Kind.RESTART_OVS, 30, 31, "n3")));
     }

@@ -160,7 +160,7 @@ class ConnectionRuleTest {
     @Test
     void restartedSwitchLosesItsConnectionsIfItIsCutFromTheOnlyOtherForwarder() {
         UnaryOperator<Scenario> cut = scenario ->
-                reset(scenario.fault(Kind.CUT_GOSSIP, 25, 40, "n1", "n2").fault(Kind.RESTART_OVS, 30, 31, "n1"));
+                reset(scenario.fault(Kind.CUT_GOSSIP, 29, 40, "n1", "n2").fault(Kind.RESTART_OVS, 30, 31, "n1"));
         assertAllowed("second node failure", cut.apply(sourceNat().withWitness("n3")));
         assertForbidden(cut.apply(sourceNat()));
         assertAllowed(

@@ -120,7 +120,7 @@ final class PrimaryRuleTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"SLOW_DISK", "SLOW_NODE_LINK", "FILL_DISK"})
+    @EnumSource(names = {"SLOW_DISK", "SLOW_NODE_LINK"})
     void slowNodeExcusesOnlyItsOwnRequestsAndOnlyUntilTheyHaveMoved(Kind kind) {
         Function<String, Scenario> ownedBy = owner -> pool().ownedBy(owner).fault(kind, 30, 90, "n2");
         assertNoLease(ownedBy.apply("n2").failing(50, 55.4, Outcome.TIMEOUT));

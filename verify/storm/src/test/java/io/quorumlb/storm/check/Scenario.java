@@ -176,6 +176,12 @@ public final class Scenario {
         return this;
     }
 
+    /** Records when the undo of the last fault began. */
+    Scenario healingFrom(double at) {
+        Disruption last = disruptions.getLast();
+        return add(new Disruption(micros(at), last.id(), Phase.HEALING, last.kind(), last.targets(), ""));
+    }
+
     /** Returns a request whose ID names its time. */
     static SetMemberWeightRequest.Builder weightRequest(double at, String member, int weight) {
         return SetMemberWeightRequest.newBuilder()

@@ -28,9 +28,9 @@ class StatusRuleTest {
     @Test
     void serviceThatKeepsFailingIsNotReportedAsServing() {
         History history = new Scenario()
-                .fault(Kind.PARTITION_LOG, 20, 60, "n3")
+                .fault(Kind.PARTITION_LOG, 30, 60, "n3")
                 .fault(Kind.KILL_MEMBER, 30, 50, "be1")
-                .failing(30, 45, Outcome.REFUSED)
+                .failing(30, 41, Outcome.REFUSED)
                 .history();
         assertEquals(
                 4,

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /** Runs the scripts in {@code chaos/} and records the phases that they print. Thread-safe. */
 final class FaultScripts {
     /** The line of {@code record} in {@code chaos/lib.sh}. */
-    private static final Pattern PHASE = Pattern.compile("\\d{4}-\\S+Z \\S+ .+ (begin|active|end|recovered)");
+    private static final Pattern PHASE = Pattern.compile("\\d{4}-\\S+Z \\S+ .+ (begin|active|healing|end|recovered)");
 
     /** Some scripts start only on a node that has verified its tables, which a write interrupts briefly. */
     private static final int ATTEMPTS = 6;
@@ -69,6 +69,8 @@ final class FaultScripts {
                     } else if (phase.group(1).equals("begin")) {
                         begun = Optional.of(recorder.begin(
                                 started, step.action().kind(), step.targets(), String.join(" ", step.options())));
+                    } else if (phase.group(1).equals("healing")) {
+                        begun.ifPresent(disruption -> recorder.advance(disruption, Phase.HEALING));
                     } else if (phase.group(1).equals(step.length().isZero() ? "end" : "active")) {
                         begun.ifPresent(disruption -> recorder.advance(disruption, Phase.ACTIVE));
                     }
