@@ -409,9 +409,10 @@ final class NodeFaults {
         return allForwarders(OUT_OF_TRAFFIC);
     }
 
-    /** Returns the times at which no node could take over another's traffic, for which it also needs its controller. */
+    /** Returns the times at which no node could take over another's traffic, for which it also needs the Raft log. */
     List<Span> noSuccessor() {
-        return allForwarders(with(OUT_OF_TRAFFIC, CONTROLLER_LOST.toArray(Kind[]::new)));
+        Set<Kind> withoutLog = with(CONTROLLER_LOST, Kind.PARTITION_CONTROL, Kind.PARTITION_LOG);
+        return allForwarders(with(OUT_OF_TRAFFIC, withoutLog.toArray(Kind[]::new)));
     }
 
     private List<Span> allForwarders(Set<Kind> kinds) {

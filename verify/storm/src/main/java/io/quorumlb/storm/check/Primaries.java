@@ -165,12 +165,14 @@ final class Primaries {
                 .map(span -> new Cause("primary changed", span, "", change.origin()));
     }
 
-    /** A node that loses the Raft log loses its lease with it. */
+    /** A node that loses the Raft log loses its lease with it. It gets traffic again when no other node is left. */
     private Stream<Cause> withoutLease(Impairment fault) {
         boolean lapses = !fault.stale().isEmpty() || fault.kind() == Kind.CUT_GOSSIP;
+        Stream<Span> onsets = Stream.concat(
+                Stream.of(new Span(fault.episode().begin(), fault.episode().active())),
+                run.nodes.noSuccessor().stream().filter(fault.stale()::overlaps));
         return lapses && !LINGERING.contains(fault.kind())
-                ? withoutLease(
-                        fault, new Span(fault.episode().begin(), fault.episode().active()))
+                ? onsets.flatMap(onset -> withoutLease(fault, onset))
                 : Stream.empty();
     }
 

@@ -34,6 +34,22 @@ class LastingFaultsTest {
     }
 
     @Test
+    void staleNodeIsNoSuccessor() {
+        assertExcusedOnlyAt(42, Rule.OUTAGES, "node fault", at -> lasting(Forwarding.FORWARDING_NAT, Kind.PARTITION_LOG, "n2")
+                .withWitness("n3")
+                .fault(Kind.PARTITION_CLIENT, 30, 45, "n1")
+                .failing(at, at + 1, Outcome.TIMEOUT));
+    }
+
+    @Test
+    void staleNodeHasNoLeaseWhenItsRoutesAreTheLast() {
+        assertExcusedOnlyAt(42, Rule.OUTAGES, "no lease", at -> new Scenario(120, pool -> pool.setSinglePrimary(true))
+                .fault(Kind.PARTITION_LOG, 10, 100, "n3")
+                .fault(Kind.BGP_LOSS, 30, 45, "n1", "n2")
+                .failing(at, at + 1, Outcome.TIMEOUT));
+    }
+
+    @Test
     void secondFailureEndsWithTheShorterFault() {
         IntFunction<Scenario> resetAt = at -> lasting(Forwarding.FORWARDING_SOURCE_NAT, Kind.UNPLUG_NODE, "n3")
                 .fault(Kind.RESTART_OVS, 25, 26, "n2")
