@@ -439,7 +439,8 @@ final class BreakCauses {
                 && run.nodes.all().stream()
                         .filter(fault ->
                                 NodeFaults.SWITCH_LOST.contains(fault.kind()) || fault.kind() == Kind.PARTITION_CLIENT)
-                        .noneMatch(fault -> opening.overlapsAny(run.nodes.inTraffic(fault, fault.span())) && paths.carriesNew(fault.node(), opening));
+                        .noneMatch(fault -> opening.overlapsAny(run.nodes.inTraffic(fault, fault.span()))
+                                && paths.carriesNew(fault.node(), opening));
     }
 
     /** Returns the causes that could have broken a connection at some time. */

@@ -31,6 +31,7 @@ public final class Checker {
                 gaps,
                 overload.spans(),
                 run.writes.size(),
-                run.explained, run.unharmed);
+                run.explained,
+                run.unharmed);
     }
 }

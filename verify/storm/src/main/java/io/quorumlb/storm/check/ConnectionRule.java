@@ -27,9 +27,7 @@ final class ConnectionRule {
             for (Connection connection : causes.service().connections) {
                 if (!connection.member().isEmpty() && connection.outcome() != Outcome.OK) {
                     find(connection, causes)
-                            .ifPresentOrElse(
-                                    cause -> run.explain(BROKEN + cause),
-                                    () -> unexplained.add(connection));
+                            .ifPresentOrElse(cause -> run.explain(BROKEN + cause), () -> unexplained.add(connection));
                 } else if (!connection.member().isEmpty()) {
                     causes.breaks().findUnused(connection).ifPresent(cause -> run.countUnharmed(BROKEN + cause));
                 }

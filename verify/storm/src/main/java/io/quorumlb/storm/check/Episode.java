@@ -21,7 +21,8 @@ import java.util.stream.Collectors;
  * @param healing the earliest time at which the undo may have taken effect
  * @param healed the time by which it had ended; far beyond the run if it never did
  */
-public record Episode(Kind kind, List<String> targets, String detail, long begin, long active, long healing, long healed) {
+public record Episode(
+        Kind kind, List<String> targets, String detail, long begin, long active, long healing, long healed) {
     /** The time that a script may need to inject a fault, or to return after undoing it. */
     private static final long SCRIPT_DELAY = 2 * SECOND;
 

@@ -94,7 +94,8 @@ final class MemberFaults {
                         episode.targets().contains(next.node()) && next.span().from() >= episode.healed())
                 .findFirst()
                 .filter(next -> next.kind() == Kind.ADD_NODE)
-                .map(added -> episode.withTimes(episode.begin(), episode.healed(), added.span().to()));
+                .map(added -> episode.withTimes(
+                        episode.begin(), episode.healed(), added.span().to()));
     }
 
     List<Fault> all() {

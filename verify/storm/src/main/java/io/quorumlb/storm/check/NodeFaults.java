@@ -92,7 +92,12 @@ final class NodeFaults {
 
     /** The cluster notices these from their beginning, whereas a slow disk shows only with a change. */
     private static final Set<Kind> EVIDENT = EnumSet.of(
-            Kind.PARTITION_CONTROL, Kind.PARTITION_LOG, Kind.PARTITION_CLIENT, Kind.PAUSE_NODE, Kind.UNPLUG_NODE, Kind.REBOOT_NODE);
+            Kind.PARTITION_CONTROL,
+            Kind.PARTITION_LOG,
+            Kind.PARTITION_CLIENT,
+            Kind.PAUSE_NODE,
+            Kind.UNPLUG_NODE,
+            Kind.REBOOT_NODE);
 
     private static final Set<Kind> LATE_VOTE = with(NO_VERDICT, Kind.SLOW_NODE_LINK, Kind.ADD_NODE, Kind.REMOVE_NODE);
     private static final Set<Kind> NO_TABLE_SOURCE = with(FIRST_FAILURES, OUT_OF_TRAFFIC.toArray(Kind[]::new));
@@ -135,7 +140,8 @@ final class NodeFaults {
         this.reports = reports;
         episodes.stream()
                 .filter(episode -> !MemberFaults.KINDS.contains(episode.kind()) && episode.kind() != Kind.CUT_GOSSIP)
-                .flatMap(episode -> episode.kind() == Kind.FILL_DISK ? MaskedFaults.ofFullDisk(episode) : Stream.of(episode))
+                .flatMap(episode ->
+                        episode.kind() == Kind.FILL_DISK ? MaskedFaults.ofFullDisk(episode) : Stream.of(episode))
                 .forEach(this::add);
         List<Impairment> reconnections = ofAnyNode(with(NO_VOTE, Kind.ADD_NODE));
         episodes.stream()
@@ -357,8 +363,11 @@ final class NodeFaults {
                     long since = Math.min(span.from(), other.span().from());
                     boolean intact = cuts.isEmpty() && hasIntactNode(both, List.of(loss.node(), other.node()));
                     // A missing entry shows when traffic moves: at the failures, and at each node's return.
-                    return Stream.of(overlap.widen(0, Bounds.BEST_NODE), new Span(last.episode().healing(), both.to()))
-                            .map(time -> new SecondFailure(time.intersect(both).widen(0, Bounds.LEAVING), since, intact));
+                    return Stream.of(
+                                    overlap.widen(0, Bounds.BEST_NODE),
+                                    new Span(last.episode().healing(), both.to()))
+                            .map(time ->
+                                    new SecondFailure(time.intersect(both).widen(0, Bounds.LEAVING), since, intact));
                 })
                 .toList();
     }
@@ -461,8 +470,10 @@ final class NodeFaults {
                 Stream.of(reaction),
                 ofForwarders.stream()
                         .filter(it -> it.span().overlaps(reaction))
-                        .flatMap(it -> inTraffic(it, it.stale().intersect(new Span(event.from(), Span.NEVER)), reaction.to()).stream()
-                                .filter(stale -> matters.test(it.node(), stale)))));
+                        .flatMap(it ->
+                                inTraffic(it, it.stale().intersect(new Span(event.from(), Span.NEVER)), reaction.to())
+                                        .stream()
+                                        .filter(stale -> matters.test(it.node(), stale)))));
     }
 
     /**
@@ -477,7 +488,9 @@ final class NodeFaults {
     private List<Span> inTraffic(Impairment fault, Span time, long revealed) {
         Episode episode = fault.episode();
         List<Span> own = List.of(
-                new Span(episode.begin(), EVIDENT.contains(fault.kind()) ? episode.active() + Bounds.TOLERANCE : revealed),
+                new Span(
+                        episode.begin(),
+                        EVIDENT.contains(fault.kind()) ? episode.active() + Bounds.TOLERANCE : revealed),
                 new Span(episode.healing(), Span.NEVER));
         return Span.union(Stream.of(own, commitStalls, noBetterNode)
                 .flatMap(List::stream)

@@ -89,7 +89,7 @@ final class OutageCauses {
         } else if (fault.kind() != Kind.FLAP_MEMBER && !members.isUndetectable(fault)) {
             // A voter whose observation is late disputes the verdict, for one probe.
             long detection = service.longest(injection, Bounds::detection)
- + (episode.kind() == Kind.PARTITION_CLIENT ? Bounds.BEST_NODE : 0)
+                    + (episode.kind() == Kind.PARTITION_CLIENT ? Bounds.BEST_NODE : 0)
                     + (run.nodes.hasLateVote(injection.widen(0, Bounds.SETTLING))
                             ? service.longest(injection, Bounds::probe)
                             : 0);

@@ -35,9 +35,7 @@ final class OutageRule {
                 for (Loss loss : Loss.of(connection)) {
                     find(loss, causes)
                             .ifPresentOrElse(
-                                    cause -> run.explain(
-                                            (loss.failed() ? FAILED : "delayed requests: ")
-                                                    + cause),
+                                    cause -> run.explain((loss.failed() ? FAILED : "delayed requests: ") + cause),
                                     () -> unexplained.add(loss));
                 }
             }

@@ -1,8 +1,8 @@
 package io.quorumlb.storm.check;
 
-import java.util.stream.Stream;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /**
  * The outcome of checking one history.
@@ -21,7 +21,8 @@ public record Result(
         List<String> gaps,
         List<Span> overload,
         int writes,
-        SortedMap<String, Long> explained, SortedMap<String, Long> unharmed) {
+        SortedMap<String, Long> explained,
+        SortedMap<String, Long> unharmed) {
     /** Returns one line per cause, with its client errors and, if those are more, the connections that it excused. */
     public List<String> allowances() {
         return Stream.concat(explained.keySet().stream(), unharmed.keySet().stream())

@@ -136,8 +136,12 @@ final class StatusRule {
                 .filter(fault -> fault.node().equals(node) && !fault.staysInStep())
                 .map(NodeFaults.Impairment::span);
         Stream<Span> unseen = run.nodes.all().stream()
-                .flatMap(fault -> run.nodes.inTraffic(fault, fault.kind() == Kind.TAMPER_FLOW ? fault.span() : fault.stale()).stream()
-                        .filter(time -> causes.paths().getsRequests(fault.node(), time)));
+                .flatMap(fault ->
+                        run
+                                .nodes
+                                .inTraffic(fault, fault.kind() == Kind.TAMPER_FLOW ? fault.span() : fault.stale())
+                                .stream()
+                                .filter(time -> causes.paths().getsRequests(fault.node(), time)));
         return Stream.of(run.nodes.commitStalls().stream(), own, unseen).flatMap(times -> times);
     }
 

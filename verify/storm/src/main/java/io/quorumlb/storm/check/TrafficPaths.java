@@ -60,7 +60,8 @@ final class TrafficPaths {
                 episode.begin() + Bounds.WATCHDOG_MIN, impairment.span().to());
         return impairment.stale().isEmpty() || demoted.isEmpty()
                 ? Stream.empty()
-                : run.nodes.inTraffic(impairment, demoted).stream().map(span -> span.widen(Bounds.TOLERANCE, Bounds.INSTALL + Bounds.TOLERANCE));
+                : run.nodes.inTraffic(impairment, demoted).stream()
+                        .map(span -> span.widen(Bounds.TOLERANCE, Bounds.INSTALL + Bounds.TOLERANCE));
     }
 
     private Set<String> vips(Span time) {

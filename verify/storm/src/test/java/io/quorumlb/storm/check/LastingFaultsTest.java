@@ -21,32 +21,48 @@ class LastingFaultsTest {
 
     @Test
     void staleNodeDelaysNoRemovalOnceItsTrafficHasMoved() {
-        assertExcusedOnlyAt(12, Rule.OUTAGES, "member fault", at -> lasting(Forwarding.FORWARDING_NAT, Kind.PARTITION_LOG, "n3")
-                .fault(Kind.KILL_MEMBER, at, at + 15, "be1")
-                .failing(at, at + 8, Outcome.REFUSED));
+        assertExcusedOnlyAt(
+                12,
+                Rule.OUTAGES,
+                "member fault",
+                at -> lasting(Forwarding.FORWARDING_NAT, Kind.PARTITION_LOG, "n3")
+                        .fault(Kind.KILL_MEMBER, at, at + 15, "be1")
+                        .failing(at, at + 8, Outcome.REFUSED));
     }
 
     @Test
     void staleNodeResetsNothingOnceItsTrafficHasMoved() {
-        assertExcusedOnlyAt(15, Rule.CONNECTIONS, "node missed a change", at -> lasting(Forwarding.FORWARDING_NAT, Kind.PARTITION_LOG, "n3")
-                .generation(at, GenerationCause.GENERATION_CAUSE_CONFIGURATION)
-                .reset("be1", at + 0.5, at + 3, at + 4));
+        assertExcusedOnlyAt(
+                15,
+                Rule.CONNECTIONS,
+                "node missed a change",
+                at -> lasting(Forwarding.FORWARDING_NAT, Kind.PARTITION_LOG, "n3")
+                        .generation(at, GenerationCause.GENERATION_CAUSE_CONFIGURATION)
+                        .reset("be1", at + 0.5, at + 3, at + 4));
     }
 
     @Test
     void staleNodeIsNoSuccessor() {
-        assertExcusedOnlyAt(42, Rule.OUTAGES, "node fault", at -> lasting(Forwarding.FORWARDING_NAT, Kind.PARTITION_LOG, "n2")
-                .withWitness("n3")
-                .fault(Kind.PARTITION_CLIENT, 30, 45, "n1")
-                .failing(at, at + 1, Outcome.TIMEOUT));
+        assertExcusedOnlyAt(
+                42,
+                Rule.OUTAGES,
+                "node fault",
+                at -> lasting(Forwarding.FORWARDING_NAT, Kind.PARTITION_LOG, "n2")
+                        .withWitness("n3")
+                        .fault(Kind.PARTITION_CLIENT, 30, 45, "n1")
+                        .failing(at, at + 1, Outcome.TIMEOUT));
     }
 
     @Test
     void staleNodeHasNoLeaseWhenItsRoutesAreTheLast() {
-        assertExcusedOnlyAt(42, Rule.OUTAGES, "no lease", at -> new Scenario(120, pool -> pool.setSinglePrimary(true))
-                .fault(Kind.PARTITION_LOG, 10, 100, "n3")
-                .fault(Kind.BGP_LOSS, 30, 45, "n1", "n2")
-                .failing(at, at + 1, Outcome.TIMEOUT));
+        assertExcusedOnlyAt(
+                42,
+                Rule.OUTAGES,
+                "no lease",
+                at -> new Scenario(120, pool -> pool.setSinglePrimary(true))
+                        .fault(Kind.PARTITION_LOG, 10, 100, "n3")
+                        .fault(Kind.BGP_LOSS, 30, 45, "n1", "n2")
+                        .failing(at, at + 1, Outcome.TIMEOUT));
     }
 
     @Test
@@ -60,9 +76,13 @@ class LastingFaultsTest {
 
     @Test
     void fullDiskImpairsItsNodeOnlyDuringTheRestarts() {
-        assertExcusedOnlyAt(90, Rule.OUTAGES, "fragments without a controller", at -> lasting(Forwarding.FORWARDING_NAT, Kind.FILL_DISK, "n2")
-                .healingFrom(90)
-                .stalledFlow(Connection.Pattern.FRAGMENTED, at, at + 5));
+        assertExcusedOnlyAt(
+                90,
+                Rule.OUTAGES,
+                "fragments without a controller",
+                at -> lasting(Forwarding.FORWARDING_NAT, Kind.FILL_DISK, "n2")
+                        .healingFrom(90)
+                        .stalledFlow(Connection.Pattern.FRAGMENTED, at, at + 5));
     }
 
     @Test
@@ -72,14 +92,21 @@ class LastingFaultsTest {
                 .fault(Kind.RESTART_OVS, at, at + 1, "n1")
                 .reset("be1", 5, at, at + 2);
         assertExcusedOnlyAt(12, Rule.CONNECTIONS, "second node failure", restartAt);
-        Edits.assertAllowed(Rule.CONNECTIONS, "second node failure", restartAt.apply(60).fault(Kind.PARTITION_LOG, 50, 70, "n2").history());
+        Edits.assertAllowed(
+                Rule.CONNECTIONS,
+                "second node failure",
+                restartAt.apply(60).fault(Kind.PARTITION_LOG, 50, 70, "n2").history());
     }
 
     @Test
     void serverOnANodeWithoutARouterMustLeaveItsPool() {
-        assertExcusedOnlyAt(22, Rule.OUTAGES, "member fault", at -> lasting(Forwarding.FORWARDING_DIRECT, Kind.PARTITION_CLIENT, "n2")
-                .ownedBy("n1")
-                .withServerOn("n2")
-                .failing(at, at + 1, Outcome.TIMEOUT));
+        assertExcusedOnlyAt(
+                22,
+                Rule.OUTAGES,
+                "member fault",
+                at -> lasting(Forwarding.FORWARDING_DIRECT, Kind.PARTITION_CLIENT, "n2")
+                        .ownedBy("n1")
+                        .withServerOn("n2")
+                        .failing(at, at + 1, Outcome.TIMEOUT));
     }
 }

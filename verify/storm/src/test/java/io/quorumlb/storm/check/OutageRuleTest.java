@@ -43,8 +43,10 @@ class OutageRuleTest {
 
     @Test
     void restartedSwitchFillsItsTableOnceItReachesTheOnlyOtherForwarder() {
-        Supplier<Scenario> cut =
-                () -> new Scenario().fault(Kind.CUT_GOSSIP, 10, 30, "n1", "n2").fault(Kind.PARTITION_LOG, 10, 30, "n2").fault(Kind.RESTART_OVS, 12, 13, "n1");
+        Supplier<Scenario> cut = () -> new Scenario()
+                .fault(Kind.CUT_GOSSIP, 10, 30, "n1", "n2")
+                .fault(Kind.PARTITION_LOG, 10, 30, "n2")
+                .fault(Kind.RESTART_OVS, 12, 13, "n1");
         assertBound("node fault", 33.8, 34.6, () -> cut.get().withWitness("n3"));
         assertForbidden(cut.get().failing(30, 33.8, Outcome.TIMEOUT));
     }
@@ -256,7 +258,9 @@ class OutageRuleTest {
     void partitionedNodeKeepsADeadMemberButAPausedOneSendsItNothing() {
         assertBound(
                 "member fault",
-                40, 41, () -> new Scenario().fault(Kind.PARTITION_LOG, 29, 50, "n3").fault(Kind.KILL_MEMBER, 30, 60, "be1"));
+                40,
+                41,
+                () -> new Scenario().fault(Kind.PARTITION_LOG, 29, 50, "n3").fault(Kind.KILL_MEMBER, 30, 60, "be1"));
         assertForbidden(scenario.fault(Kind.PAUSE_NODE, 20, 50, "n3")
                 .fault(Kind.KILL_MEMBER, 30, 60, "be1")
                 .failing(40, 41, Outcome.REFUSED));
@@ -267,7 +271,9 @@ class OutageRuleTest {
         Function<String, Scenario> ownedBy =
                 owner -> new Scenario(120, pool -> pool.setForwarding(Forwarding.FORWARDING_DIRECT))
                         .ownedBy(owner)
-                        .fault(Kind.PARTITION_LOG, 29, 50, "n3").fault(Kind.KILL_MEMBER, 30, 60, "be1").failing(30, 40, Outcome.REFUSED);
+                        .fault(Kind.PARTITION_LOG, 29, 50, "n3")
+                        .fault(Kind.KILL_MEMBER, 30, 60, "be1")
+                        .failing(30, 40, Outcome.REFUSED);
         assertAllowed("member fault", ownedBy.apply("n3"));
         assertForbidden(ownedBy.apply("n2"));
     }

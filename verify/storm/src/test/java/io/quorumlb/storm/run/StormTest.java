@@ -97,7 +97,8 @@ final class StormTest {
         assertEquals("", history.end().orElseThrow().error());
         assertEquals(
                 Map.of(
-                        Disruption.Kind.PAUSE_NODE, List.of(Disruption.Phase.BEGIN, Disruption.Phase.ACTIVE, Disruption.Phase.HEALED),
+                        Disruption.Kind.PAUSE_NODE,
+                                List.of(Disruption.Phase.BEGIN, Disruption.Phase.ACTIVE, Disruption.Phase.HEALED),
                         Disruption.Kind.BACKUP, List.of(Disruption.Phase.BEGIN, Disruption.Phase.HEALED)),
                 history.all(Disruption.class).stream()
                         .collect(Collectors.groupingBy(

@@ -118,8 +118,19 @@ public enum Action {
     /** Returns true if the cluster must serve all clients however long the action lasts. */
     boolean canLast() {
         return switch (this) {
-            case KILL_MEMBER, UNPLUG_MEMBER, BLIND_OBSERVER, CUT_GOSSIP, FILL_DISK, PARTITION_CONTROL, PARTITION_LOG,
-                 PARTITION_CLIENT, PAUSE_NODE, UNPLUG_NODE, DROP_BGP, MAINTENANCE, REBOOT_NODE -> true;
+            case KILL_MEMBER,
+                    UNPLUG_MEMBER,
+                    BLIND_OBSERVER,
+                    CUT_GOSSIP,
+                    FILL_DISK,
+                    PARTITION_CONTROL,
+                    PARTITION_LOG,
+                    PARTITION_CLIENT,
+                    PAUSE_NODE,
+                    UNPLUG_NODE,
+                    DROP_BGP,
+                    MAINTENANCE,
+                    REBOOT_NODE -> true;
             default -> false;
         };
     }

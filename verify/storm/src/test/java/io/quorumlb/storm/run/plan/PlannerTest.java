@@ -156,7 +156,10 @@ final class PlannerTest {
             assertTrue(lasting.toSeconds() > 60 && lasting.toSeconds() < 100, steps::toString);
             assertEquals(4, steps.size());
             for (Step other : steps.subList(1, 4)) {
-                assertTrue(other.offset().toSeconds() > 10 && other.offset().plus(other.length()).compareTo(lasting) < 0, steps::toString);
+                assertTrue(
+                        other.offset().toSeconds() > 10
+                                && other.offset().plus(other.length()).compareTo(lasting) < 0,
+                        steps::toString);
                 assertFalse(changesMembership(other), steps::toString);
             }
         }
