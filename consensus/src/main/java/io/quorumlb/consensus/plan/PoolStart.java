@@ -7,12 +7,13 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.Remembered;
 import io.quorumlb.maglev.TableMember;
+import io.quorumlb.net.Protocol;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The phase in which the members of an empty pool pass their checks one after the other. A handover would keep all UDP
+ * The phase in which the members of an empty pool pass their checks one after the other. Learning would keep all UDP
  * flows, new ones too, on the first member. The phase ends when all members serve, when one loses traffic, or after
  * {@link #length}.
  *
@@ -53,11 +54,13 @@ public record PoolStart(PoolGeneration first, boolean servedBefore) {
     }
 
     /**
-     * Returns the generation without a handover. After an outage, clients have reconnected at once, so their TCP
-     * connections are still handed over and only UDP flows follow their slots.
+     * Returns the generation with a handover in which UDP flows follow their slots. A new pool that receives no TCP
+     * gets no handover.
      */
-    public CommitGeneration adjust(CommitGeneration next) {
-        return servedBefore ? next.withRemembered(Remembered.DATAGRAMS) : next.withHandoverFrom(0);
+    public CommitGeneration adjust(ClusterState state, CommitGeneration next) {
+        return servedBefore || state.receives(next.poolId(), Protocol.TCP)
+                ? next.withRemembered(Remembered.DATAGRAMS)
+                : next.withHandoverFrom(0);
     }
 
     private static boolean isComplete(PoolGeneration generation) {

@@ -257,15 +257,21 @@ class SlotHandoversTest {
     }
 
     @Test
-    void startOfAPoolTracksNothingOrOnlyTcp() {
+    void startOfANewPoolTracksOnlyTcp() {
+        web.apply(new Command.DeleteListener("www"));
         cluster.listen("dns", "web", Protocol.UDP, 53);
         web.add(5);
         web.apply(new PoolStart(web.current(), false)
-                .adjust(assertInstanceOf(Plan.Commit.class, web.plan()).command()));
+                .adjust(
+                        web.state,
+                        assertInstanceOf(Plan.Commit.class, web.plan()).command()));
         assertFalse(web.state.isInHandover(WEB));
+        cluster.listen("www", "web", Protocol.TCP, 80);
         web.add(6);
-        web.apply(new PoolStart(web.current(), true)
-                .adjust(assertInstanceOf(Plan.Commit.class, web.plan()).command()));
+        web.apply(new PoolStart(web.current(), false)
+                .adjust(
+                        web.state,
+                        assertInstanceOf(Plan.Commit.class, web.plan()).command()));
         assertTrue(cluster.handover(WEB).trackedSlots() > 0);
         assertEquals(List.of(), learning());
     }

@@ -11,6 +11,7 @@ import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolHandover;
 import io.quorumlb.net.Protocol;
+import io.quorumlb.node.core.health.state.MemberProbe;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -70,10 +71,36 @@ class ColdStartTest {
     }
 
     @Test
-    void initialResultsBeginNoHandoverButTheNextChangeDoes() {
+    void membersThatPassTheirFirstChecksStartTogetherWithoutAHandover() {
+        // A new leader would wait for the first verdicts anyway.
+        cluster.log.operator(new Command.SetFeatureLevel(FeatureLevel.known()));
+        cluster.log.operator(new Command.SetConnectionTag(42));
+        cluster.log.elect(ClusterFixture.N1);
+        cluster.run(LIMIT);
+        ClusterFixture.configure(cluster.log);
+        cluster.until(
+                () -> cluster.nodes().stream()
+                        .allMatch(node -> node.state()
+                                .probes()
+                                .find(1)
+                                .flatMap(MemberProbe::lastResult)
+                                .isPresent()),
+                LIMIT);
+        cluster.run(Duration.ofMillis(150));
+        cluster.answers(5, true);
+        cluster.log.operator(new Command.DeleteMember("web", "be4"));
+        cluster.log.operator(ClusterFixture.createMember("be5", "p3", ClusterFixture.key(4)));
+        cluster.until(() -> cluster.generation() > 0 && !current().eligible().isEmpty(), LIMIT);
+        assertEquals(4, current().eligible().size());
+        assertEquals(Optional.empty(), handover());
+    }
+
+    @Test
+    void startHandsOverOnlyTcpButTheNextChangeAlsoUdp() {
         startWithOneMember();
         startOtherMembers();
-        assertEquals(Optional.empty(), handover());
+        assertTrue(handover().orElseThrow().trackedSlots() > 0);
+        assertFalse(handsUdpOver());
         cluster.admin("be1", AdminState.DRAINED);
         awaitServing(3);
         assertTrue(handsUdpOver());

@@ -152,7 +152,7 @@ public final class GenerationProposer {
             return;
         }
         if (proposable(step, pool, planned) instanceof Plan.Commit commit
-                && !isFirstAndEarly(step, commit)
+                && !isFirstAndEarly(step, pool, commit)
                 && !Successions.delays(step, pool, commit.command())) {
             Command.CommitGeneration adjusted = duringStart(step, pool, commit.command());
             if (!pool.singlePrimary()
@@ -194,7 +194,7 @@ public final class GenerationProposer {
         }
         return PoolStart.continuedBy(step.log().cluster(), pool, command)
                 .filter(start -> isYoungerThan(step, start.first(), PoolStart.length(pool)))
-                .map(start -> start.adjust(command))
+                .map(start -> start.adjust(step.log().cluster(), command))
                 .orElse(command);
     }
 
@@ -218,9 +218,9 @@ public final class GenerationProposer {
                 : planned.plan();
     }
 
-    private static boolean isFirstAndEarly(StepContext step, Plan.Commit commit) {
+    private static boolean isFirstAndEarly(StepContext step, Pool pool, Plan.Commit commit) {
         return commit.command().effectiveWeights().values().stream().anyMatch(weight -> weight > 0)
-                && SlotFunctionChoice.pending(step);
+                && (SlotFunctionChoice.pending(step) || FirstVerdicts.delaysTraffic(step, pool));
     }
 
     /** Logs and proposes a pool's next generation. */
