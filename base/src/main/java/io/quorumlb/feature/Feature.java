@@ -111,6 +111,8 @@ public enum Feature {
     CONFIRMED_DEPARTURES(5),
     /** A member of a direct pool may become a node. */
     DIRECT_MEMBERS_JOIN(5),
+    /** A change of a fail-open table keeps the TCP connections that depend on it. */
+    FAIL_OPEN_HANDOVER(5),
 
     /** An owned VIP may have preferred nodes. */
     PREFERRED_NODES(5);

@@ -75,7 +75,8 @@ public record Handovers(
                                 Optional.empty(),
                                 new TreeMap<>(),
                                 new TreeMap<>(),
-                                new TreeSet<>()));
+                                new TreeSet<>(),
+                                Optional.empty()));
     }
 
     /** Returns true for the epoch of a handover that begins after this state. Epochs wrap around. */

@@ -22,6 +22,8 @@ import java.util.TreeSet;
  * @param learning the slots in which an unknown UDP flow counts as older, by the revision that began to track them
  * @param deleted the members that received traffic until they were deleted, by ID; they keep their connections
  * @param formerOwners the members that may have connections in tracked slots that they no longer own
+ * @param failOpenOwners the fail-open table before its first change, whose members have the connections without an
+ *     entry. While it is present, all slots of that table are tracked
  */
 @RecordBuilder
 public record PoolHandover(
@@ -31,7 +33,8 @@ public record PoolHandover(
         Optional<SlotTable> previousOwners,
         SortedMap<Long, List<Integer>> learning,
         SortedMap<Integer, TableMember> deleted,
-        SortedSet<Integer> formerOwners)
+        SortedSet<Integer> formerOwners,
+        Optional<SlotTable> failOpenOwners)
         implements PoolHandoverBuilder.With {
     public PoolHandover {
         learning = Collections.unmodifiableSortedMap(new TreeMap<>(learning));

@@ -122,10 +122,9 @@ final class HandoverCodec {
                 .setEpoch(handover.epoch())
                 .setRevision(handover.revision())
                 .setSinceMillis(handover.sinceMillis())
-                .addAllFormerOwners(handover.formerOwners());
-        handover.previousOwners()
-                .ifPresent(table ->
-                        IntStream.range(0, table.slots()).map(table::owner).forEach(message::addPreviousOwners));
+                .addAllFormerOwners(handover.formerOwners())
+                .addAllPreviousOwners(owners(handover.previousOwners()))
+                .addAllFailOpenOwners(owners(handover.failOpenOwners()));
         handover.learning()
                 .forEach((revision, slots) -> message.addLearning(
                         SnapshotLearningSlots.newBuilder().setRevision(revision).addAllSlots(slots)));
@@ -140,17 +139,25 @@ final class HandoverCodec {
         message.getDeletedList()
                 .forEach(one ->
                         deleted.put(one.getId(), SnapshotCodec.fromWire("snapshot.pool_handovers.deleted", one)));
-        int slots = message.getPreviousOwnersCount();
         return new PoolHandover(
                 WireField.number("snapshot.pool_handovers.epoch", message.getEpoch()),
                 WireField.number("snapshot.pool_handovers.revision", message.getRevision()),
                 message.getSinceMillis(),
-                slots == 0
-                        ? Optional.empty()
-                        : Optional.of(SlotTable.of(message.getPoolId(), slots, message::getPreviousOwners)),
+                table(message.getPoolId(), message.getPreviousOwnersList()),
                 learning,
                 deleted,
-                new TreeSet<>(message.getFormerOwnersList()));
+                new TreeSet<>(message.getFormerOwnersList()),
+                table(message.getPoolId(), message.getFailOpenOwnersList()));
+    }
+
+    private static List<Integer> owners(Optional<SlotTable> table) {
+        return table.stream()
+                .flatMap(present -> IntStream.range(0, present.slots()).mapToObj(present::owner))
+                .toList();
+    }
+
+    private static Optional<SlotTable> table(int poolId, List<Integer> owners) {
+        return owners.isEmpty() ? Optional.empty() : Optional.of(SlotTable.of(poolId, owners.size(), owners::get));
     }
 
     private static SnapshotListenerHandover toWire(int listenerId, SlotMappingChange change) {

@@ -19,6 +19,7 @@ import java.util.TreeSet;
  * @param lostUdp the members whose UDP flows go to the slot's owner
  * @param listenerOrder the IDs of the listeners that reach the pool, the earliest first; any other comes after them
  * @param affinity the pool's client affinity, if it has any
+ * @param failOpenOwners the previous owners of the fail-open table's slots, with any slot count
  */
 public record PoolTracking(
         int epoch,
@@ -27,7 +28,8 @@ public record PoolTracking(
         SortedSet<Integer> lostTcp,
         SortedSet<Integer> lostUdp,
         List<Integer> listenerOrder,
-        Optional<ClientAffinity> affinity) {
+        Optional<ClientAffinity> affinity,
+        Optional<SlotTable> failOpenOwners) {
     /** A pool without a handover and without failed members. */
     public static final PoolTracking IDLE =
             new PoolTracking(0, Optional.empty(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
@@ -46,21 +48,49 @@ public record PoolTracking(
             SortedSet<Integer> learning,
             SortedSet<Integer> lostTcp,
             SortedSet<Integer> lostUdp) {
-        this(epoch, previousOwners, learning, lostTcp, lostUdp, List.of(), Optional.empty());
+        this(epoch, previousOwners, learning, lostTcp, lostUdp, List.of(), Optional.empty(), Optional.empty());
     }
 
     /** Returns this state with another order of the listeners. */
     public PoolTracking withListenerOrder(List<Integer> other) {
-        return new PoolTracking(epoch, previousOwners, learning, lostTcp, lostUdp, other, affinity);
+        return new PoolTracking(epoch, previousOwners, learning, lostTcp, lostUdp, other, affinity, failOpenOwners);
     }
 
     /** Returns this state with client affinity. */
     public PoolTracking with(ClientAffinity other) {
-        return new PoolTracking(epoch, previousOwners, learning, lostTcp, lostUdp, listenerOrder, Optional.of(other));
+        return new PoolTracking(
+                epoch, previousOwners, learning, lostTcp, lostUdp, listenerOrder, Optional.of(other), failOpenOwners);
+    }
+
+    /** Returns this state with other previous owners in the fail-open table. */
+    public PoolTracking withFailOpenOwners(Optional<SlotTable> other) {
+        return new PoolTracking(epoch, previousOwners, learning, lostTcp, lostUdp, listenerOrder, affinity, other);
     }
 
     /** Returns the previous owner of a slot, or {@link SlotTable#NO_OWNER} if the slot is not tracked. */
     public int previousOwner(int slot) {
-        return previousOwners.isPresent() ? previousOwners.get().owner(slot) : SlotTable.NO_OWNER;
+        return owner(previousOwners, slot);
+    }
+
+    /** Returns the same for a slot of the fail-open table. */
+    public int previousFailOpenOwner(int slot) {
+        return owner(failOpenOwners, slot);
+    }
+
+    /** Returns true if a UDP flow without an entry counts as older than the change in a slot. */
+    public boolean isLearning(int slot) {
+        return previousOwners.isPresent()
+                && learning.contains(slot % previousOwners.get().slots());
+    }
+
+    /** Returns the largest slot count of the previous owners; 0 if no slot is tracked. */
+    public int slots() {
+        return Math.max(
+                previousOwners.map(SlotTable::slots).orElse(0),
+                failOpenOwners.map(SlotTable::slots).orElse(0));
+    }
+
+    private static int owner(Optional<SlotTable> table, int slot) {
+        return table.isPresent() ? table.get().owner(slot % table.get().slots()) : SlotTable.NO_OWNER;
     }
 }

@@ -179,7 +179,8 @@ final class RandomIntents {
                 some(ids),
                 some(ids),
                 List.of(),
-                oneIn(3) ? Optional.of(new ClientAffinity(Duration.ofMinutes(5), some(ids))) : Optional.empty());
+                oneIn(3) ? Optional.of(new ClientAffinity(Duration.ofMinutes(5), some(ids))) : Optional.empty(),
+                handover && id % 2 == 1 ? Optional.of(all) : Optional.empty());
         return new ServedPool(
                 id,
                 1,

@@ -102,6 +102,8 @@ public final class HandoverUpdate {
                 || before.model().forwardingOf(id) != after.model().forwardingOf(id);
         if (cut) {
             handovers = handovers.withPools(handovers.pools().without(id));
+        } else {
+            handovers = SlotHandovers.afterFailOpenChange(before, after, handovers, id, millis);
         }
         handovers
                 .pools()

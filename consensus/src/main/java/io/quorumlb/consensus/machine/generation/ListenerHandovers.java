@@ -1,15 +1,18 @@
 package io.quorumlb.consensus.machine.generation;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.FailOpenPools;
 import io.quorumlb.consensus.model.Affinity;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.consensus.pool.SlotMapping;
 import io.quorumlb.consensus.pool.SlotMappingChange;
 import io.quorumlb.consensus.pool.SlotMappingChange.Held;
+import io.quorumlb.consensus.pool.TableCache;
 import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.SlotFunction;
+import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.Protocol;
@@ -18,6 +21,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Begins, extends and drops the handover of a listener when its slot mapping changes. */
@@ -72,7 +76,7 @@ final class ListenerHandovers {
         if (change == null) {
             if (!changed
                     || !usable.test(from.pool())
-                    || after.membersWithConnections(from.pool()).isEmpty()
+                    || !keepsConnections(after, listener, from, to)
                     || followsSlots(before, after, listener, from, to)) {
                 return handovers;
             }
@@ -135,9 +139,18 @@ final class ListenerHandovers {
                 change.held().filter(held -> pools.contains(held.pool())));
     }
 
+    /** Returns true if a listener can have connections on its former mapping that must continue. */
+    private static boolean keepsConnections(ClusterState after, Listener listener, SlotMapping from, SlotMapping to) {
+        boolean staysOpen = from.failOpen() && to.failOpen() && from.pool() == to.pool();
+        return !after.membersWithConnections(from.pool()).isEmpty()
+                || (staysOpen
+                        && accepts(listener, Protocol.TCP)
+                        && FailOpenPools.carriesConnections(after, from.pool()));
+    }
+
     /**
      * Returns true if only the fail-open state changes and tracking would do harm: it would keep all UDP flows on the
-     * first member that passes its check, and the first checks of a new pool are not a change.
+     * first member that passes its check, or start a new pool with a handover that no connection needs.
      */
     private static boolean followsSlots(
             ClusterState before, ClusterState after, Listener listener, SlotMapping from, SlotMapping to) {
@@ -145,7 +158,23 @@ final class ListenerHandovers {
                 Stream.of(before, after).anyMatch(state -> state.emptySince().getOrDefault(from.pool(), 0L) == 1);
         return from.failOpen() != to.failOpen()
                 && new SlotMapping(from.pool(), to.failOpen(), from.hash(), from.function()).equals(to)
-                && (neverServed || !accepts(listener, Protocol.TCP));
+                && (!accepts(listener, Protocol.TCP)
+                        || (neverServed && !(from.failOpen() && movesConnections(before, after, from.pool()))));
+    }
+
+    /** Returns true if a pool's own table may send a connection to another member than its fail-open table did. */
+    private static boolean movesConnections(ClusterState before, ClusterState after, int pool) {
+        if (!FailOpenPools.carriesConnections(before, pool)) {
+            return false;
+        }
+        SlotTable to = after.generation(pool).orElseThrow().build();
+        SlotTable from =
+                FailOpenPools.definition(before, pool).map(TableCache::of).orElse(to);
+        SortedSet<Integer> alive = after.membersWithConnections(pool);
+        return after.isInHandover(pool)
+                || from.slots() != to.slots()
+                || IntStream.range(0, to.slots())
+                        .anyMatch(slot -> from.owner(slot) != to.owner(slot) && alive.contains(from.owner(slot)));
     }
 
     /** Returns true if a pool keeps its mode, and its connections can continue beside those of another mode. */

@@ -4,11 +4,13 @@ import static io.quorumlb.maglev.SlotTable.NO_OWNER;
 
 import io.quorumlb.consensus.machine.command.Command.CommitGeneration;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.FailOpenPools;
 import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolHandover;
 import io.quorumlb.consensus.pool.Remembered;
+import io.quorumlb.consensus.pool.TableCache;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.Forwarding;
@@ -88,6 +90,29 @@ final class SlotHandovers {
     }
 
     /**
+     * Returns the handovers after a command that may have changed a pool's fail-open table. That table follows the
+     * configuration without a generation, so there is no step 1.
+     */
+    static Handovers afterFailOpenChange(
+            ClusterState before, ClusterState after, Handovers handovers, int poolId, long millis) {
+        if (!FailOpenPools.carriesConnections(before, poolId)) {
+            return handovers;
+        }
+        Optional<SlotTable> former = FailOpenPools.definition(before, poolId)
+                .filter(definition -> !FailOpenPools.definition(after, poolId).equals(Optional.of(definition)))
+                .map(TableCache::of)
+                .filter(table -> !table.isEmpty())
+                .map(table -> SlotTable.of(poolId, table.slots(), table::owner));
+        if (former.isEmpty()) {
+            return handovers;
+        }
+        Handovers changed = handovers.changed(poolId, millis);
+        PoolHandover handover = changed.pools().find(poolId).orElseThrow();
+        return changed.withPool(
+                poolId, handover.withFailOpenOwners(handover.failOpenOwners().or(() -> former)));
+    }
+
+    /**
      * Returns the handover with each lost previous owner replaced by the slot's owner. The slot stays tracked, because
      * its interim owners may have connections. While it has no owner, it keeps the lost one.
      */
@@ -115,6 +140,7 @@ final class SlotHandovers {
      */
     static boolean isObsolete(ClusterState state, int poolId, PoolHandover handover) {
         return handover.deleted().isEmpty()
+                && handover.failOpenOwners().isEmpty()
                 && Collections.disjoint(handover.formerOwners(), state.membersWithConnections(poolId))
                 && state.listenerOrder(poolId).stream()
                         .noneMatch(state.handovers().listeners()::containsKey);

@@ -454,11 +454,7 @@ public record SwitchIntent(
         /** Returns the number of slots that packets are hashed to. A handover keeps a former, larger number. */
         public int hashedSlots() {
             return Math.max(
-                    table.slots(),
-                    slotTracking()
-                            .flatMap(PoolTracking::previousOwners)
-                            .map(SlotTable::slots)
-                            .orElse(0));
+                    table.slots(), slotTracking().map(PoolTracking::slots).orElse(0));
         }
 
         /** Returns the pool's client affinity, if it has any. */

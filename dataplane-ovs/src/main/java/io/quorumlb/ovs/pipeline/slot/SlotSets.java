@@ -28,7 +28,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
 
 /**
  * Table 11: maps slots to their owners. A pool has one slot set, and a second one over all enabled members if a
@@ -108,16 +107,11 @@ public final class SlotSets {
                 .map(table -> Math.max(table.slots(), pool.hashedSlots()))
                 .orElse(0);
         var slots = new SlotFlows.Builder(pool.hashedSlots() + failOpenSlots);
-        addSlots(
-                pool,
-                Cookie.Kind.SLOT,
-                pool.id(),
-                pool.table(),
-                (slot, owner) -> instructions(pool, slot, owner),
-                slots);
+        addSlots(pool, Cookie.Kind.SLOT, pool.id(), pool.table(), slots);
+
         addFailClose(pool, pool.id(), flows);
         pool.failOpen().ifPresent(table -> {
-            addSlots(pool, Cookie.Kind.FAIL_OPEN, failOpen(pool.id()), table, (_, owner) -> untracked(owner), slots);
+            addSlots(pool, Cookie.Kind.FAIL_OPEN, failOpen(pool.id()), table, slots);
             addFailClose(pool, failOpen(pool.id()), flows);
         });
         flows.addSlots(pool.id(), slots.build());
@@ -151,22 +145,18 @@ public final class SlotSets {
         return Match.of().with(Field.REG0, REJECT, REJECT);
     }
 
-    /** @param instructions gives the instructions for a slot and its owner; none if the slot needs no flow */
-    private static void addSlots(
-            ServedPool pool,
-            Cookie.Kind kind,
-            int set,
-            SlotTable table,
-            BiFunction<Integer, Integer, List<Instruction>> instructions,
-            SlotFlows.Builder flows) {
+    private static void addSlots(ServedPool pool, Cookie.Kind kind, int set, SlotTable table, SlotFlows.Builder flows) {
+
         Map<Long, List<Instruction>> byVariant = new HashMap<>();
         int slots = Math.max(table.slots(), pool.hashedSlots());
         for (int slot = 0; slot < slots; slot++) {
             int owner = table.owner(slot % table.slots());
-            Long variant = kind == Cookie.Kind.SLOT ? variant(pool, slot, owner) : owner;
+            int previous = previousOwner(pool, set, slot);
+            boolean learning = isLearning(pool, set, slot);
+            Long variant = (learning ? Long.MIN_VALUE : 0) | (long) previous << Integer.SIZE | owner;
             List<Instruction> ofSlot = byVariant.get(variant);
             if (ofSlot == null) {
-                ofSlot = instructions.apply(slot, owner);
+                ofSlot = previous == SlotTable.NO_OWNER ? untracked(owner) : tracked(owner, previous, learning);
                 byVariant.put(variant, ofSlot);
             }
             if (!ofSlot.isEmpty()) {
@@ -176,15 +166,21 @@ public final class SlotSets {
         }
     }
 
-    /** Packs everything in which the {@link #instructions} of a pool's slots differ. */
-    private static long variant(ServedPool pool, int slot, int owner) {
-        boolean learning = pool.slotTracking().isPresent()
-                && pool.slotTracking().get().learning().contains(slot);
-        return (learning ? Long.MIN_VALUE : 0) | (long) previousOwner(pool, slot) << Integer.SIZE | owner;
+    /** Returns a slot's previous owner in one of a pool's sets, or {@link SlotTable#NO_OWNER} if it is not tracked. */
+    public static int previousOwner(ServedPool pool, int set, int slot) {
+        if (pool.slotTracking().isEmpty()) {
+            return SlotTable.NO_OWNER;
+        }
+        return set == pool.id()
+                ? pool.tracking().previousOwner(slot)
+                : pool.tracking().previousFailOpenOwner(slot);
     }
 
-    private static int previousOwner(ServedPool pool, int slot) {
-        return pool.slotTracking().isPresent() ? pool.tracking().previousOwner(slot) : SlotTable.NO_OWNER;
+    /** Returns true if a slot learns its UDP flows. The fail-open set never does, because a failed member loses them. */
+    public static boolean isLearning(ServedPool pool, int set, int slot) {
+        return set == pool.id()
+                && pool.slotTracking().isPresent()
+                && pool.tracking().isLearning(slot);
     }
 
     /** Returns the key of the flow that drops packets of unowned slots. It exists for as long as its slot set. */
@@ -194,13 +190,6 @@ public final class SlotSets {
 
     private static void addFailClose(ServedPool pool, int set, FlowList flows) {
         flows.add(new Flow(failCloseKey(set), Cookie.of(Cookie.Kind.FAIL_CLOSE, pool.id(), 0), List.of()));
-    }
-
-    private static List<Instruction> instructions(ServedPool pool, int slot, int owner) {
-        int previousOwner = previousOwner(pool, slot);
-        return previousOwner == SlotTable.NO_OWNER
-                ? untracked(owner)
-                : tracked(owner, previousOwner, pool.tracking().learning().contains(slot));
     }
 
     private static List<Instruction> untracked(int owner) {

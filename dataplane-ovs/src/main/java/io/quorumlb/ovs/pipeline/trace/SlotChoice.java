@@ -4,7 +4,6 @@ import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.ovs.connection.ListenerHandover;
-import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.hash.SlotFormula;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
@@ -61,14 +60,10 @@ record SlotChoice(OptionalInt slot, int owner, int previous, boolean learning) {
         ServedPool pool = served.orElseThrow();
         int slot = SlotFormula.slot(function, hash, tuple, pool.id(), pool.hashedSlots());
         int owner = table.get().owner(slot % table.get().slots());
-        if (set == pool.id() && pool.slotTracking().isPresent()) {
-            PoolTracking tracking = pool.slotTracking().get();
-            return new SlotChoice(
-                    OptionalInt.of(slot),
-                    owner,
-                    tracking.previousOwner(slot),
-                    tracking.learning().contains(slot));
-        }
-        return new SlotChoice(OptionalInt.of(slot), owner, SlotTable.NO_OWNER, false);
+        return new SlotChoice(
+                OptionalInt.of(slot),
+                owner,
+                SlotSets.previousOwner(pool, set, slot),
+                SlotSets.isLearning(pool, set, slot));
     }
 }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.SlotFunction;
+import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpFamily;
@@ -126,6 +127,21 @@ public class ConnectionTablePacketsTest {
             assertAlive(node, older, interim, newer);
         }
         assertEquals(FlatHost.OK, network.client().echo(interim.getFirst(), 300_000));
+    }
+
+    @Test
+    void connectionsSurviveChangesOfTheFailOpenTable() throws DatapathException {
+        failOpen(onFirst(), PoolTracking.IDLE);
+        List<Greeting> older = connect(1, FIRST);
+        PoolTracking tracking = handingOver(epoch, onFirst())
+                .tracking()
+                .withFailOpenOwners(Optional.of(onFirst().table().spread(2 * SLOTS)));
+        failOpen(onSecond(), tracking);
+        List<Greeting> interim = connect(1, SECOND);
+        assertAlive(2, older);
+        failOpen(onFirst(), tracking);
+        awaitCopies(interim);
+        assertAlive(3, older, interim);
     }
 
     @Test
@@ -468,6 +484,32 @@ public class ConnectionTablePacketsTest {
             node.install(intent(node.number(), listeners, pools));
         }
         via(1);
+    }
+
+    /** Serves an empty pool whose fail-open table is the table of the given pool. */
+    private void failOpen(ServedPool enabled, PoolTracking tracking) throws DatapathException {
+        ServedListener tcp = listener(1, POOL, Protocol.TCP);
+        SlotTable empty = reweighted(enabled, SLOTS, 0, 0).table();
+        serve(
+                List.of(new ServedListener(
+                        1,
+                        POOL,
+                        tcp.vip(),
+                        tcp.traffic(),
+                        tcp.hash(),
+                        new EmptyPolicy.FailOpen(),
+                        Optional.empty(),
+                        false)),
+                new ServedPool(
+                        POOL,
+                        1,
+                        empty.digest(),
+                        empty,
+                        enabled.members(),
+                        Optional.of(enabled.table()),
+                        SwitchIntent.PoolStatus.EMPTY,
+                        enabled.forwarding(),
+                        tracking));
     }
 
     private void via(int node) {

@@ -137,6 +137,7 @@ class FeatureTest {
         "GROUPED_ENTRIES, group",
         "FAIR_SHARES, evicted",
         "WITNESSES, witness",
+        "FAIL_OPEN_HANDOVER, fail_open_owners",
         "CLIENT_RATE_LIMIT, max_new_connections_per_second_per_client",
         "PREFERRED_NODES, preferred_nodes"
     })

@@ -58,7 +58,7 @@ public final class ServedPools {
                 table.digest(),
                 table.table(),
                 members,
-                FailOpenTable.table(cluster, generation, before),
+                FailOpenTable.table(cluster, generation.poolId(), before),
                 cluster.empty(generation.poolId()) ? PoolStatus.EMPTY : PoolStatus.SERVING,
                 cluster.model().forwardingOf(generation.poolId()),
                 TrackingIntents.pool(cluster, generation),

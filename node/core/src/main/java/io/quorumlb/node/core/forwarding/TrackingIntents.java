@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.forwarding;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.FailOpenPools;
 import io.quorumlb.consensus.model.Affinity;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Pool;
@@ -32,6 +33,7 @@ final class TrackingIntents {
         lostTcp.removeAll(cluster.membersWithConnections(poolId));
         SortedSet<Integer> lostUdp = new TreeSet<>(lostTcp);
         lostUdp.addAll(generation.retention().failed());
+        FailOpenPools.keptMembers(cluster, generation).forEach(lostTcp::remove);
         Optional<PoolHandover> handover = cluster.handovers().pools().find(poolId);
         SortedSet<Integer> learning = new TreeSet<>();
         handover.ifPresent(running -> running.learning().values().forEach(learning::addAll));
@@ -41,7 +43,8 @@ final class TrackingIntents {
                         learning,
                         lostTcp,
                         lostUdp)
-                .withListenerOrder(listenerOrder(cluster, poolId));
+                .withListenerOrder(listenerOrder(cluster, poolId))
+                .withFailOpenOwners(handover.flatMap(PoolHandover::failOpenOwners));
         return cluster.model()
                 .pools()
                 .find(poolId)

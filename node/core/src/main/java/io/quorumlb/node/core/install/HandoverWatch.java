@@ -127,7 +127,8 @@ public final class HandoverWatch {
                         .filter(served -> served.generation() == generation)
                         .map(ServedPool::tracking)
                         .filter(tracking -> tracking.epoch() == handover.epoch()
-                                && tracking.previousOwners().equals(handover.previousOwners()))
+                                && tracking.previousOwners().equals(handover.previousOwners())
+                                && tracking.failOpenOwners().equals(handover.failOpenOwners()))
                         .isPresent();
     }
 }

@@ -49,11 +49,15 @@ final class RunningHandovers {
     private static RunningHandover.Builder describe(ClusterState cluster, int id) {
         Pool pool = cluster.model().pools().find(id).orElseThrow();
         PoolHandover handover = cluster.handovers().pools().find(id).orElseThrow();
+        Optional<Integer> failOpenSlots =
+                handover.failOpenOwners().filter(_ -> cluster.empty(id)).map(SlotTable::slots);
         return RunningHandover.newBuilder()
                 .setPool(pool.name())
                 .setSinceMillis(handover.sinceMillis())
-                .setTrackedSlots(handover.trackedSlots())
-                .setSlots(handover.previousOwners().map(SlotTable::slots).orElse(pool.slots()))
+                .setTrackedSlots(failOpenSlots.orElseGet(handover::trackedSlots))
+                .setSlots(failOpenSlots
+                        .or(() -> handover.previousOwners().map(SlotTable::slots))
+                        .orElse(pool.slots()))
                 .addAllListeners(cluster.listenersReaching(id).stream()
                         .filter(listener -> cluster.handovers()
                                 .listeners()

@@ -1,0 +1,80 @@
+package io.quorumlb.consensus.machine.state;
+
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.feature.Feature;
+import io.quorumlb.maglev.PoolDefinition;
+import io.quorumlb.maglev.TableMember;
+import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.Protocol;
+import java.util.List;
+import java.util.Optional;
+
+/** The rules for a pool's fail-open table, which covers all enabled members regardless of their health. */
+public final class FailOpenPools {
+    private FailOpenPools() {}
+
+    /** Returns the table's definition; empty before the pool's first generation, or if the weights yield no table. */
+    public static Optional<PoolDefinition> definition(ClusterState state, int poolId) {
+        return state.generation(poolId)
+                .map(generation -> new PoolDefinition(
+                        generation.algorithm(),
+                        poolId,
+                        generation.slots(),
+                        generation.members().stream()
+                                .map(member -> member.withEffective(isEnabled(state, member) ? member.weight() : 0))
+                                .toList()))
+                .filter(definition -> definition.validate().isEmpty());
+    }
+
+    /** Returns true if TCP connections depend on the table. Source NAT needs it only for a connection's first packet. */
+    public static boolean carriesConnections(ClusterState state, int poolId) {
+        return state.supports(Feature.FAIL_OPEN_HANDOVER)
+                && state.usesConnectionTable(poolId)
+                && state.model().forwardingOf(poolId) != Forwarding.SOURCE_NAT
+                && (failsOpen(state, poolId) || isPreviousMapping(state, poolId));
+    }
+
+    /** Returns true if a listener's handover sends its older connections through the table. */
+    public static boolean isPreviousMapping(ClusterState state, int poolId) {
+        return !state.handovers().listeners().isEmpty()
+                && state.listenerOrder(poolId).stream()
+                        .flatMap(listener -> state.handovers().listeners().find(listener).stream())
+                        .anyMatch(change -> change.previous().failOpen()
+                                && change.previous().pool() == poolId);
+    }
+
+    /**
+     * Returns the IDs of the members that keep their TCP connections in a handover although they fail their check,
+     * because a listener fails open. These are the table's members, and the drained ones that were not released.
+     */
+    public static List<Integer> keptMembers(ClusterState state, PoolGeneration generation) {
+        int poolId = generation.poolId();
+        if (!state.isInHandover(poolId) || !failsOpen(state, poolId) || !carriesConnections(state, poolId)) {
+            return List.of();
+        }
+        return OutgoingMembers.andPresent(state, poolId).stream()
+                .filter(member -> state.acceptsTraffic(member)
+                        || (!member.retired()
+                                && !member.acceptsTraffic()
+                                && !generation.retention().released().contains(member.id())))
+                .map(Member::id)
+                .toList();
+    }
+
+    private static boolean failsOpen(ClusterState state, int poolId) {
+        return state.empty(poolId)
+                && state.model().listenersOf(poolId).stream()
+                        .anyMatch(listener -> listener.whenEmpty() instanceof EmptyPolicy.FailOpen
+                                && listener.traffic().transport().orElse(Protocol.TCP) == Protocol.TCP);
+    }
+
+    private static boolean isEnabled(ClusterState state, TableMember member) {
+        return state.model()
+                .members()
+                .find(member.id())
+                .filter(state::acceptsTraffic)
+                .isPresent();
+    }
+}
