@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ApplyResult;
@@ -45,13 +46,12 @@ import java.util.stream.IntStream;
 final class DnsPool {
     static final int ID = 1;
 
-    ClusterState state = ClusterState.empty();
+    ClusterState state = TestStates.latest();
     final SortedSet<Integer> down = new TreeSet<>();
     private DnsListing listing = DnsListing.unknown("");
 
     /** Creates the pool; with port 0 it uses SRV records. */
     DnsPool(int port) {
-        apply(new Command.SetFeatureLevel(2));
         apply(new Command.CreateSegment(new Segment(
                 0, "p2", IpPrefix.parse("10.20.0.0/24"), new TreeMap<>(Map.of(new NodeId("n1"), key(251).address())))));
         apply(new Command.CreatePool(plain("web").withDns(Optional.of(DnsSource.withDefaults("web.test", port)))));

@@ -15,7 +15,7 @@ class CommittedEntryTest {
     @Test
     @SuppressWarnings("NullAway") // The null is the injected defect.
     void exceptionRejectsTheEntryAndKeepsTheState() {
-        ClusterState state = ClusterState.empty();
+        ClusterState state = TestStates.latest();
         var write = new Command.CreatePool(null);
         assertThrows(RuntimeException.class, () -> StateMachine.apply(state, write));
 

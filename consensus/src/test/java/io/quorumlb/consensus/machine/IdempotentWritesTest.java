@@ -164,15 +164,8 @@ class IdempotentWritesTest {
         done(write("later", drain, Duration.ofMinutes(11)));
     }
 
-    private void raised() {
-        if (state.featureLevel() == 0) {
-            state = StateMachine.apply(state, new Command.SetFeatureLevel(1)).state();
-        }
-    }
-
     @Test
     void olderHalfIsEvictedIfTheClockDoesNotAdvance() {
-        raised();
         SortedMap<RequestId, RequestCache.CachedResult> first = new TreeMap<>();
         for (int i = 1; i <= RequestCache.COUNT_MAX; i++) {
             first.put(new RequestId("r" + i), new RequestCache.CachedResult("content", new Outcome.Done(i, i)));
@@ -188,7 +181,6 @@ class IdempotentWritesTest {
 
     @Test
     void aClockThatIsAheadByMoreThanTenYearsIsRefused() {
-        raised();
         done(write("a", enable, Duration.ZERO));
         Duration far = Duration.ofDays(11 * 365);
         String message = refused(Cause.LIMIT, write("b", drain, far)).message();

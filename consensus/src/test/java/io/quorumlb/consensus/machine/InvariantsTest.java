@@ -45,7 +45,7 @@ class InvariantsTest {
     @SeededTest(50)
     void holdAfterEveryCommand(long seed) {
         RandomCommands source = new RandomCommands(seed);
-        ClusterState state = ClusterState.empty();
+        ClusterState state = source.initialState();
         int done = 0;
         for (int i = 0; i < COMMANDS; i++) {
             Command command = source.next(state);

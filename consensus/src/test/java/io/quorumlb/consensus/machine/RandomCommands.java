@@ -67,9 +67,11 @@ public final class RandomCommands {
     private final RandomObjects objects;
     private final RandomGenerations generations;
     private final RandomFilters filters;
+    private final boolean startsAtLevelZero;
     private long millis;
 
     public RandomCommands(long seed) {
+        startsAtLevelZero = seed % 4 == 2;
         random = new SplittableRandom(seed);
         labelling = new SplittableRandom(seed + 1_000_000);
         upgrading = new SplittableRandom(seed + 2_000_000);
@@ -84,10 +86,15 @@ public final class RandomCommands {
         filters = new RandomFilters(new SplittableRandom(seed + 140_000_000));
     }
 
+    /** Returns the start of this history: the highest feature level, or level 0 for every fourth seed, to cover upgrades. */
+    public ClusterState initialState() {
+        return startsAtLevelZero ? TestStates.atLevel(0) : TestStates.latest();
+    }
+
     /** Returns the state after some commands. */
     public static ClusterState state(long seed, int commands) {
         RandomCommands source = new RandomCommands(seed);
-        ClusterState state = ClusterState.empty();
+        ClusterState state = source.initialState();
         for (int i = 0; i < commands; i++) {
             state = StateMachine.apply(state, source.next(state)).state();
         }

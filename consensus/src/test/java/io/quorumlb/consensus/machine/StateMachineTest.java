@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.Outcome.Cause;
@@ -14,6 +15,7 @@ import io.quorumlb.consensus.machine.state.ClusterState.LastIds;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.monitor.MonitorCheck;
@@ -24,12 +26,14 @@ import io.quorumlb.consensus.pool.PoolSettings;
 import io.quorumlb.consensus.pool.Remembered;
 import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.pool.Retention;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Protocol;
@@ -45,7 +49,7 @@ class StateMachineTest {
                     HashAlgoVersion.V1, 1, 1024, List.of(TableMember.full(1, MemberKey.parse("10.20.0.2:8080"), 1))))
             .digest();
 
-    private ClusterState state = ClusterState.empty();
+    private ClusterState state = TestStates.latest();
 
     /** Segment p2, pool web with member be1 (weight 1), listener www. */
     private void configure() {
@@ -205,7 +209,8 @@ class StateMachineTest {
     }
 
     @Test
-    void createFailsWhenIdsAreExhausted() {
+    void createFailsAfterTheHighestIdWithoutIdReuse() {
+        state = TestStates.before(Feature.ID_REUSE, state);
         configure();
         state = state.withLastIds(new LastIds(65_535, 65_535, 16_777_215, 65_535));
         refused(Cause.INVALID, "segment.id", "IDs are in use", segment("p3", "10.30.0.0/24"));
@@ -217,7 +222,7 @@ class StateMachineTest {
 
     @Test
     void theFeatureLevelNeverFallsAndIsNoConfiguration() {
-        assertEquals(0, state.featureLevel());
+        state = TestStates.atLevel(0);
         done(new Command.SetFeatureLevel(2));
         done(new Command.SetFeatureLevel(2));
         refused(
@@ -232,6 +237,20 @@ class StateMachineTest {
     }
 
     @Test
+    void sourceNatServiceMayHaveItsVipInTheMembersSegment() {
+        done(new Command.CreateSegment(new Segment(
+                0,
+                "lan",
+                IpPrefix.parse("10.20.0.0/24"),
+                new TreeMap<>(Map.of(new NodeId("n1"), IpAddress.parse("10.20.0.251"))))));
+        done(pool("web"));
+        done(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
+        done(member("web", "lan", "be1", "10.20.0.2:8080"));
+        done(listener("web", "www", "10.20.0.77", 80));
+        assertTrue(state.model().ownedVips().containsKey(IpAddress.parse("10.20.0.77")));
+    }
+
+    @Test
     void networksOfSegmentsMembersAndVipsFitTogether() {
         configure();
         refused(Cause.INVALID, "segment.prefix", "overlaps segment 'p2'", segment("p3", "10.20.0.128/25"));
@@ -243,7 +262,7 @@ class StateMachineTest {
                 "10.30.0.2 is outside segment 'p2' (10.20.0.0/24)",
                 member("web", "p2", "be3", "10.30.0.2:8080"));
         done(pool("api"));
-        refused(Cause.INVALID, "listener.vip", "is inside segment 'p2'", listener("api", "api", "10.20.0.77", 80));
+        refused(Cause.INVALID, "listener.vip", "would have no IPv4 gateway", listener("api", "api", "10.20.0.77", 80));
         refused(
                 Cause.ALREADY_EXISTS,
                 "listener.vip",
@@ -327,7 +346,7 @@ class StateMachineTest {
     }
 
     @Test
-    void aGenerationHasTheNextNumberAndThePresentRevision() {
+    void generationNeedsTheNextNumberAndSurvivesAConcurrentDrain() {
         configure();
         refused(Cause.STALE, "generation.number", "the next is 1", generation(1, 0));
         refused(Cause.STALE, "generation.number", "the next is 1", generation(1, 2));
@@ -335,8 +354,8 @@ class StateMachineTest {
         refused(Cause.STALE, "generation.number", "the next is 2", generation(1, 1));
         Command planned = generation(1, 2);
         done(Command.setMemberAdmin("web", "be1", AdminState.DRAINED));
-        refused(Cause.STALE, "generation.revision", "planned from revision 4, now 5", planned);
-        done(generation(1, 2));
+        done(planned);
+        assertEquals(2, state.generationNumber(1));
     }
 
     @Test

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.machine.RandomCommands;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ApplyResult;
@@ -61,10 +62,9 @@ class ManifestDiffTest {
         ClusterState other = edited(one, seed + 1_000);
         reaches(one, Manifest.of(other.model()));
         reaches(other, Manifest.of(one.model()));
-        ClusterState empty = StateMachine.apply(ClusterState.empty(), new Command.SetFeatureLevel(one.featureLevel()))
-                .state();
+        ClusterState empty = TestStates.atLevel(one.featureLevel());
         reaches(empty, Manifest.of(one.model()));
-        reaches(one, Manifest.of(ClusterState.empty().model()));
+        reaches(one, Manifest.of(TestStates.latest().model()));
     }
 
     private static void reaches(ClusterState from, Manifest wanted) {
@@ -149,7 +149,7 @@ class ManifestDiffTest {
                 ManifestPlan.Changes.class,
                 ManifestDiff.between(
                         Manifest.of(edited(from, seed).model()),
-                        ClusterState.empty().model(),
+                        TestStates.latest().model(),
                         Absent.KEPT,
                         LabelSelector.ALL));
         assertTrue(changes.changes().stream().allMatch(change -> change.verb() == Verb.CREATE));
@@ -178,8 +178,8 @@ class ManifestDiffTest {
         Manifest site = site(SEGMENT, POOL, "10.20.0.2:80");
         var changes = assertInstanceOf(
                 ManifestPlan.Changes.class,
-                ManifestDiff.between(site, ClusterState.empty().model(), Absent.KEPT, LabelSelector.ALL));
-        ClusterState state = applied(ClusterState.empty(), changes).state();
+                ManifestDiff.between(site, TestStates.latest().model(), Absent.KEPT, LabelSelector.ALL));
+        ClusterState state = applied(TestStates.latest(), changes).state();
         fixed(
                 state,
                 "members[web/be1].address",

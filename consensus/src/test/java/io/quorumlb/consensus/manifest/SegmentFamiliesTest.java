@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ApplyResult;
@@ -16,6 +17,7 @@ import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.monitor.MonitorCheck;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.IpAddress;
@@ -33,7 +35,7 @@ class SegmentFamiliesTest {
     private static final String V4 = "10.20.0.0/24";
     private static final String V6 = "fd00:20::/64";
 
-    private ClusterState state = ClusterState.empty();
+    private ClusterState state = TestStates.latest();
 
     private static Segment segment(String name, String... prefixes) {
         return new Segment(
@@ -93,7 +95,7 @@ class SegmentFamiliesTest {
     @ParameterizedTest
     @ValueSource(strings = {V4, V6})
     void addedFamilyCanBeUndoneAndRedone(String first) {
-        commit(new Command.SetFeatureLevel(2), new Command.CreateSegment(segment("p2", first)));
+        commit(new Command.CreateSegment(segment("p2", first)));
         commit(apply(V4, V6));
         assertEquals(V4 + ", " + V6, prefixes());
         commit(undo(state.revision()));
@@ -104,14 +106,14 @@ class SegmentFamiliesTest {
 
     @Test
     void addingNeedsFeatureLevelTwo() {
-        commit(new Command.SetFeatureLevel(1), new Command.CreateSegment(segment("p2", V4)));
+        state = TestStates.before(Feature.SEGMENT_FAMILY_CHANGES);
+        commit(new Command.CreateSegment(segment("p2", V4)));
         assertRejected("needs feature level 2", apply(V4, V6));
     }
 
     @Test
     void addedNetworkIsValidatedLikeANewOne() {
         commit(
-                new Command.SetFeatureLevel(2),
                 new Command.CreateSegment(segment("p2", V4)),
                 new Command.CreateSegment(segment("p3", "fd00:30:0:1::/64")),
                 pool(),
@@ -125,7 +127,7 @@ class SegmentFamiliesTest {
 
     @Test
     void networkWithAMemberCannotBeRemoved() {
-        commit(new Command.SetFeatureLevel(2), new Command.CreateSegment(segment("p2", V4)), pool());
+        commit(new Command.CreateSegment(segment("p2", V4)), pool());
         commit(apply(V4, V6));
         long added = state.revision();
         commit(new Command.CreateMember(

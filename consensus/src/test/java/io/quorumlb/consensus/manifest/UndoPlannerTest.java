@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.machine.RandomCommands;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ApplyResult;
@@ -43,7 +44,7 @@ import org.junit.jupiter.api.Test;
 class UndoPlannerTest {
     private static final int COMMANDS = 300;
 
-    private ClusterState state = ClusterState.empty();
+    private ClusterState state = TestStates.latest();
 
     /** What operators have asked of objects, without ids and revisions; a site has no ceilings. */
     private record Requested(Manifest site, SortedMap<String, Integer> ceilings) {
@@ -76,8 +77,7 @@ class UndoPlannerTest {
 
     private static Counters undoEach(long seed) {
         var source = new RandomCommands(seed);
-        ClusterState before = StateMachine.apply(ClusterState.empty(), new Command.SetFeatureLevel(1))
-                .state();
+        ClusterState before = TestStates.latest();
         int undone = 0;
         int made = 0;
         for (int i = 0; i < COMMANDS; i++) {
@@ -132,8 +132,7 @@ class UndoPlannerTest {
     @SeededTest(50)
     void everyRetainedRevisionCanBeReconstructed(long seed) {
         var source = new RandomCommands(seed);
-        ClusterState now = StateMachine.apply(ClusterState.empty(), new Command.SetFeatureLevel(1))
-                .state();
+        ClusterState now = TestStates.latest();
         SortedMap<Long, Configuration> seen = new TreeMap<>(Map.of(0L, now.configuration()));
         for (int i = 0; i < COMMANDS; i++) {
             now = StateMachine.apply(now, source.next(now)).state();
@@ -178,7 +177,6 @@ class UndoPlannerTest {
 
     @BeforeEach
     void configure() {
-        done(new Command.SetFeatureLevel(1));
         done(new Command.CreateSegment(new Segment(0, "p2", IpPrefix.parse("10.20.0.0/24"), new TreeMap<>())));
         done(new Command.CreatePool(TestObjects.pool(
                 0,

@@ -2,6 +2,7 @@ package io.quorumlb.consensus.plan;
 
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.consensus.machine.command.Outcome;
@@ -43,7 +44,7 @@ final class BusyCluster {
 
     final long seed;
     private final Random random;
-    private ClusterState state = ClusterState.empty();
+    private ClusterState state = TestStates.latest();
     private long minute;
     private long clockErrorMillis;
     private long entries;
@@ -53,7 +54,6 @@ final class BusyCluster {
     private BusyCluster(long seed) {
         this.seed = seed;
         this.random = new Random(seed);
-        apply(new Command.SetFeatureLevel(1));
     }
 
     static BusyCluster young(long seed) {

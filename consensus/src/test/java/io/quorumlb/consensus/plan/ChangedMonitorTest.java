@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.pool.GenerationCause;
+import io.quorumlb.feature.Feature;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,7 +23,6 @@ class ChangedMonitorTest {
 
     private static PoolFixture changed(int members) {
         PoolFixture web = PoolFixture.up(members);
-        web.apply(new Command.SetFeatureLevel(1));
         web.apply(Command.setPoolMonitor("web", OTHER));
         return web;
     }
@@ -103,14 +104,13 @@ class ChangedMonitorTest {
     @Test
     void theSameMonitorAgainIsNoChange() {
         PoolFixture web = PoolFixture.up(2);
-        web.apply(new Command.SetFeatureLevel(1));
         web.apply(Command.setPoolMonitor("web", web.pool().monitor()));
         assertFalse(web.pool().monitorUntried());
     }
 
     @Test
     void monitorHasNoTrialAtFeatureLevelZero() {
-        PoolFixture web = PoolFixture.up(2);
+        PoolFixture web = PoolFixture.up(2, TestStates.before(Feature.MONITOR_TRIAL));
         web.apply(Command.setPoolMonitor("web", OTHER));
         assertFalse(web.pool().monitorUntried());
     }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ApplyResult;
@@ -22,6 +23,7 @@ import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.revision.RevisionHistory;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.net.Ipv4Address;
 import java.time.Duration;
@@ -39,13 +41,7 @@ class ConcurrentWritesTest {
     private static final NodeId N1 = new NodeId("n1");
     private static final NodeId N2 = new NodeId("n2");
 
-    private final PoolFixture web = atLevel(2);
-
-    private static PoolFixture atLevel(int level) {
-        PoolFixture pool = PoolFixture.up(4);
-        pool.apply(new Command.SetFeatureLevel(level));
-        return pool;
-    }
+    private final PoolFixture web = PoolFixture.up(4);
 
     private static Command.CommitGeneration command(Plan plan) {
         return assertInstanceOf(Plan.Commit.class, plan).command();
@@ -85,7 +81,7 @@ class ConcurrentWritesTest {
 
     @Test
     void levelOneRejectsAGenerationAfterAnyWrite() {
-        PoolFixture old = atLevel(1);
+        PoolFixture old = PoolFixture.up(4, TestStates.before(Feature.CONCURRENT_WRITES));
         old.see(DOWN, 1);
         var planned = command(old.plan());
         old.apply(otherPool(old));
@@ -208,7 +204,7 @@ class ConcurrentWritesTest {
 
     @Test
     void deletedSegmentDoesNotHoldUpGatewayFailoverFromLevelTwo() {
-        for (PoolFixture site : List.of(web, atLevel(1))) {
+        for (PoolFixture site : List.of(web, PoolFixture.up(4, TestStates.before(Feature.CONCURRENT_WRITES)))) {
             site.apply(segment("stays", 30));
             site.apply(segment("goes", 40));
             SortedMap<GatewayId, NodeId> moved =
@@ -217,7 +213,7 @@ class ConcurrentWritesTest {
             ApplyResult applied =
                     StateMachine.apply(site.state, new Command.AssignGateways(new TreeMap<>(), moved, "n1 is silent"));
             assertEquals(
-                    site.state.featureLevel() == 2 ? Map.of(new GatewayId(2, N1), N2) : Map.of(),
+                    site == web ? Map.of(new GatewayId(2, N1), N2) : Map.of(),
                     applied.state().movedGateways());
         }
     }

@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.Outcome.Cause;
 import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Protocol;
@@ -26,7 +28,6 @@ class GuardedDeletionTest {
     /** Pool web with its members up, and a listener. */
     private static PoolFixture served(int members) {
         PoolFixture web = PoolFixture.up(members);
-        web.apply(new Command.SetFeatureLevel(1));
         web.apply(new Command.CreateListener(
                 "web", TestObjects.listener(0, "www", IpAddress.parse("192.0.2.10"), Protocol.TCP, 80, 0)));
         return web;
@@ -131,7 +132,7 @@ class GuardedDeletionTest {
 
     @Test
     void deletionIsNotGuardedAtFeatureLevelZero() {
-        PoolFixture web = PoolFixture.up(1);
+        PoolFixture web = PoolFixture.up(1, TestStates.before(Feature.DELETION_GUARD));
         web.apply(new Command.CreateListener(
                 "web", TestObjects.listener(0, "www", IpAddress.parse("192.0.2.10"), Protocol.TCP, 80, 0)));
         web.apply(delete(1));

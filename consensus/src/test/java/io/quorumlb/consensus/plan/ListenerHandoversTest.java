@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.generation.HandoverGroup;
 import io.quorumlb.consensus.machine.state.ClusterState;
@@ -222,7 +223,6 @@ class ListenerHandoversTest {
 
     @Test
     void listenerLearnsItsUdpFlowsWhenItBeginsToRememberThemAndNeverAgain() {
-        web.apply(new Command.SetFeatureLevel(Feature.AFFINITY_HANDOVER.level()));
         cluster.listen("dns", "web", Protocol.UDP, 53);
         cluster.setListener("dns", "web", listener -> listener.withAffinity(Affinity.REMEMBERED));
         assertEquals(
@@ -239,7 +239,8 @@ class ListenerHandoversTest {
     }
 
     @Test
-    void releasedLevelsRememberUdpFlowsWithoutAHandover() {
+    void olderLevelsRememberUdpFlowsWithoutAHandover() {
+        web.state = TestStates.before(Feature.AFFINITY_HANDOVER, web.state);
         cluster.listen("dns", "web", Protocol.UDP, 53);
         cluster.setListener("dns", "web", listener -> listener.withAffinity(Affinity.REMEMBERED));
         assertEquals(Set.of(), poolsInHandover());

@@ -13,7 +13,6 @@ import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ClusterChanges;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.BalanceMethod;
-import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
 import io.quorumlb.consensus.model.NodeId;
@@ -39,7 +38,6 @@ class LoadPlanTest {
 
     @BeforeEach
     void useLeastConnections() {
-        pool.apply(new Command.SetFeatureLevel(FeatureLevel.known()));
         Segment segment = pool.state.model().segment("p2").orElseThrow();
         pool.apply(new Command.SetSegmentGateways(new Segment(
                 segment.id(),

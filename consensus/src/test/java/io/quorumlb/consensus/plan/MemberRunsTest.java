@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.Outcome.Cause;
 import io.quorumlb.consensus.machine.command.RunAction;
 import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.model.AdminState;
-import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Listener;
@@ -59,13 +59,7 @@ class MemberRunsTest {
     private static final RunAction RELEASE = new RunAction.Release();
     private static final RunAction STOP = new RunAction.Stop();
 
-    private PoolFixture web = pool(3);
-
-    private static PoolFixture pool(int members) {
-        PoolFixture fixture = PoolFixture.up(members);
-        fixture.apply(new Command.SetFeatureLevel(FeatureLevel.known()));
-        return fixture;
-    }
+    private PoolFixture web = PoolFixture.up(3);
 
     private static Command.StepMemberRun step(String run, RunAction action, int... members) {
         return new Command.StepMemberRun(
@@ -132,7 +126,7 @@ class MemberRunsTest {
 
     @Test
     void guardCountsDrainsThatNoGenerationReflectsYet() {
-        web = pool(2);
+        web = PoolFixture.up(2);
         steps("a", 1, CLAIM, DRAIN_FREELY);
         steps("b", 2, CLAIM);
         assertEquals(List.of(1, 2), web.eligible());
@@ -147,7 +141,7 @@ class MemberRunsTest {
 
     @Test
     void drainThatTheDisruptionGuardWouldHoldNeedsAnOverride() {
-        web = pool(4);
+        web = PoolFixture.up(4);
         web.apply(step("a", CLAIM, 1, 2, 3));
 
         assertTrue(rejected(Cause.LIMIT, step("a", DRAIN, 1, 2, 3)).contains("slots of pool 'web' (limit 60 %)"));
@@ -159,7 +153,7 @@ class MemberRunsTest {
 
     @Test
     void lastMemberIsKeptButOneThatIsDownCanBeDrained() {
-        web = pool(2);
+        web = PoolFixture.up(2);
         web.see(PoolFixture.DOWN, 1);
         web.commit();
         web.apply(step("a", CLAIM, 1, 2));
@@ -172,8 +166,7 @@ class MemberRunsTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 4})
     void lastMemberIsKeptWhileItsCheckFailsFromLevelFour(int level) {
-        web = PoolFixture.up(2);
-        web.apply(new Command.SetFeatureLevel(level));
+        web = PoolFixture.up(2, TestStates.atLevel(level));
         web.apply(step("a", CLAIM, 1, 2));
         for (int member : List.of(1, 2)) {
             web.see(PoolFixture.DOWN, member);
@@ -215,7 +208,7 @@ class MemberRunsTest {
 
     @Test
     void adjustmentToTheLoadIsNoDisruption() {
-        web = pool(2);
+        web = PoolFixture.up(2);
         useSourceNat();
         web.apply(Command.CommitGeneration.repeating(web.current(), web.state.revision(), "load")
                 .withCause(GenerationCause.LOAD)
@@ -360,7 +353,7 @@ class MemberRunsTest {
     void interleavedRunsAllFinishWithoutAHeldDrainOrAnEmptyPool(long seed) {
         var random = new SplittableRandom(seed);
         int size = random.nextInt(2, 6);
-        web = pool(size);
+        web = PoolFixture.up(size);
         List<Deque<Command.StepMemberRun>> runs = new ArrayList<>();
         for (int run = 0; run < 6; run++) {
             int[] members =

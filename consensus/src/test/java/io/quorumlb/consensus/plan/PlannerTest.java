@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ClusterState;
@@ -33,7 +34,7 @@ class PlannerTest {
     private static final Verdict DOWN = new Verdict.Down(2);
     private static final Verdict UNDECIDED = new Verdict.Undecided();
 
-    private ClusterState state = ClusterState.empty();
+    private ClusterState state = TestStates.latest();
 
     PlannerTest() {
         apply(new Command.CreateSegment(new Segment(0, "p2", IpPrefix.parse("10.20.0.0/24"), new TreeMap<>())));

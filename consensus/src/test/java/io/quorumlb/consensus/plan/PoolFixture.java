@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ClusterState;
@@ -36,7 +37,7 @@ final class PoolFixture {
     static final Verdict UNDECIDED = new Verdict.Undecided();
     static final int WEB = 1;
 
-    ClusterState state = ClusterState.empty();
+    ClusterState state = TestStates.latest();
 
     final SortedMap<Integer, Verdict> verdicts = new TreeMap<>();
     final SortedSet<Integer> disputed = new TreeSet<>();
@@ -52,7 +53,13 @@ final class PoolFixture {
 
     /** Makes the pool with members of weight 1, all up. */
     static PoolFixture up(int members) {
+        return up(members, TestStates.latest());
+    }
+
+    /** Like {@link #up(int)}, from one of the {@link TestStates}. */
+    static PoolFixture up(int members, ClusterState initial) {
         var fixture = new PoolFixture();
+        fixture.state = initial;
         fixture.apply(new Command.CreateSegment(new Segment(0, "p2", IpPrefix.parse("10.20.0.0/24"), new TreeMap<>())));
         var monitor = TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
         fixture.apply(new Command.CreatePool(TestObjects.pool(0, "web", HashAlgoVersion.V2, 1024, monitor)));

@@ -23,10 +23,6 @@ class PoolUpgradeTest {
 
     private final PoolFixture web = PoolFixture.up(4);
 
-    PoolUpgradeTest() {
-        web.apply(new Command.SetFeatureLevel(1));
-    }
-
     private Pool pool() {
         return web.pool();
     }

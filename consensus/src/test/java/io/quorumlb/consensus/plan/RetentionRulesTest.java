@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.field.PoolFields;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.OnFailure;
@@ -18,6 +19,7 @@ import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.Protocol;
@@ -296,8 +298,7 @@ class RetentionRulesTest {
 
     @Test
     void nothingIsReleasedBelowTheFeatureLevel() {
-        PoolFixture old = PoolFixture.up(4);
-        old.apply(new Command.SetFeatureLevel(1));
+        PoolFixture old = PoolFixture.up(4, TestStates.before(Feature.CONNECTION_RETENTION));
         old.drain(1);
         old.commit();
         old.unreachable.add(1);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.Outcome.Cause;
@@ -20,6 +21,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
@@ -39,7 +41,7 @@ class RetiredMembersTest {
     private static final int SLOTS = 1024;
     private static final int MEMBERS = 5;
 
-    private ClusterState state = ClusterState.empty();
+    private ClusterState state = TestStates.latest();
 
     /** Pool web of five members be1 to be5, all up and in the table. */
     private void fiveUp(HashAlgoVersion version) {
@@ -146,7 +148,8 @@ class RetiredMembersTest {
     }
 
     @Test
-    void atMostAQuarterOfTheBaseMayBeRetired() {
+    void atMostAQuarterMayBeRetiredWithoutAutomaticCompaction() {
+        state = TestStates.before(Feature.AUTOMATIC_COMPACTION, state);
         fiveUp(HashAlgoVersion.V2);
         done(delete("be1"));
         refused(Cause.LIMIT, "weight 20 of 50", delete("be2"));
@@ -158,7 +161,6 @@ class RetiredMembersTest {
 
     @Test
     void aRollingReplacementNeedsNoCompaction() {
-        done(new Command.SetFeatureLevel(1));
         fiveUp(HashAlgoVersion.V2);
         for (int i = 1; i <= MEMBERS; i++) {
             create("new" + i, 10 + i, 10);
@@ -172,7 +174,6 @@ class RetiredMembersTest {
 
     @Test
     void whenTooManyAreRetiredTheBaseIsCompactedByItself() {
-        done(new Command.SetFeatureLevel(1));
         fiveUp(HashAlgoVersion.V2);
         for (int i = 1; i < MEMBERS; i++) {
             done(Command.setMemberAdmin("web", "be" + i, AdminState.DRAINED));
@@ -187,7 +188,6 @@ class RetiredMembersTest {
 
     @Test
     void blockedDrainDeadlineDeletesOncePossible() {
-        done(new Command.SetFeatureLevel(1));
         fiveUp(HashAlgoVersion.V2);
         done(new Command.CreateListener(
                 "web", TestObjects.listener(0, "http", Ipv4Address.parse("10.99.0.10"), Protocol.TCP, 80, 0)));
@@ -205,7 +205,8 @@ class RetiredMembersTest {
     }
 
     @Test
-    void rejectionNamesTheMemberToDelete() {
+    void rejectionWithoutAutomaticCompactionNamesTheMember() {
+        state = TestStates.before(Feature.AUTOMATIC_COMPACTION, state);
         fiveUp(HashAlgoVersion.V2);
         done(delete("be4"));
         refused(Cause.LIMIT, "deleting member 'be2' would", delete("be2"));
@@ -231,7 +232,7 @@ class RetiredMembersTest {
         Movement movement = plan();
         assertEquals(moves, movement.moved(), "what was said is what happens");
         Digest compacted = digest();
-        state = ClusterState.empty();
+        state = TestStates.latest();
         fiveUp(HashAlgoVersion.V2);
         done(Command.setMemberWeight("web", "be5", 0));
         plan();

@@ -12,12 +12,12 @@ import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.generation.Primaries;
 import io.quorumlb.consensus.machine.state.FormerLeases;
 import io.quorumlb.consensus.model.Affinity;
-import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.ListenerBuilder;
@@ -55,7 +55,6 @@ class SinglePrimaryPlanTest {
 
     @BeforeEach
     void convert() {
-        web.apply(new Command.SetFeatureLevel(FeatureLevel.known()));
         web.apply(new Command.SetSegmentGateways(new Segment(
                 0,
                 "p2",
@@ -183,7 +182,7 @@ class SinglePrimaryPlanTest {
 
     @Test
     void aLowerFeatureLevelRecordsNoFormerLease() {
-        web.state = web.state.withFeatureLevel(Feature.FORMER_LEASES.level() - 1);
+        web.state = TestStates.before(Feature.FORMER_LEASES, web.state);
         web.apply(new Command.CreateListener("web", listener()));
         web.apply(new Command.DeleteListener("db"));
         assertEquals(List.of(), web.state.formerLeases());

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ClusterState;
@@ -85,7 +86,7 @@ class SlotHandoversTest {
         assertInstanceOf(
                 Outcome.Rejected.class, StateMachine.apply(web.state, again).outcome());
         assertEquals(OptionalInt.of(2), FeatureLevels.unmetLevel(again, 1));
-        ClusterState tagged = StateMachine.apply(ClusterState.empty(), again).state();
+        ClusterState tagged = StateMachine.apply(TestStates.latest(), again).state();
         assertEquals(OptionalLong.of(77_777), tagged.connectionTag());
         assertFalse((again + " " + tagged).contains("77777"));
     }

@@ -31,7 +31,6 @@ final class TrackedPools {
 
     TrackedPools(int members) {
         web = PoolFixture.up(members);
-        web.apply(new Command.SetFeatureLevel(2));
         web.guards(new PoolGuards(100, 100, 0, PoolGuards.Flapping.DEFAULT, Duration.ZERO, Duration.ZERO));
         listen("www", "web", Protocol.TCP, 80);
         web.apply(new Command.SetConnectionTag(0x1234));

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.backup.BackupFile;
 import io.quorumlb.backup.BackupHeader;
 import io.quorumlb.consensus.machine.RandomCommands;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.generation.Primaries;
@@ -84,7 +85,7 @@ class ClusterBootstrapTest {
     @Test
     void eachRestoreStartsNewWebhookStreamsThatAreEqualOnAllNodes() throws IOException {
         WebhookQueue queue = WebhookQueue.empty(TestWebhooks.webhook("ops"), 1).appendTest(5);
-        BackupFile backup = backup(ClusterState.empty().withFeatureLevel(2).withWebhooks(Webhooks.NONE.put(queue)), 7);
+        BackupFile backup = backup(TestStates.latest().withWebhooks(Webhooks.NONE.put(queue)), 7);
         List<Long> streams = new ArrayList<>();
         for (String identity : List.of("first", "first", "second")) {
             Path node = directory.resolve("n" + streams.size());

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorumlb.consensus.machine.RandomCommands;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.wire.EntryCodec;
@@ -51,7 +52,7 @@ class LogFuzzTest extends FuzzTarget {
                         .allocating(LogFuzzTest::protobufAllocation)
                         .checking(command -> {
                             assertEquals(command, EntryCodec.fromWire(EntryCodec.toWire(command)));
-                            assertTrue(StateMachine.apply(ClusterState.empty(), command)
+                            assertTrue(StateMachine.apply(TestStates.latest(), command)
                                             .state()
                                             .revision()
                                     <= 1);
@@ -89,7 +90,7 @@ class LogFuzzTest extends FuzzTarget {
         List<byte[]> encoded = new ArrayList<>();
         for (long seed = 0; seed < 3; seed++) {
             var source = new RandomCommands(seed);
-            ClusterState state = ClusterState.empty();
+            ClusterState state = source.initialState();
             for (int i = 0; i < steps; i++) {
                 Command command = source.next(state);
                 state = StateMachine.apply(state, command).state();

@@ -35,7 +35,7 @@ class RoundTripTest {
     @SeededTest(20)
     void commandsAndOutcomesRoundTrip(long seed) {
         RandomCommands source = new RandomCommands(seed);
-        ClusterState state = ClusterState.empty();
+        ClusterState state = source.initialState();
         for (int i = 0; i < 200; i++) {
             Command command = source.next(state);
             assertEquals(

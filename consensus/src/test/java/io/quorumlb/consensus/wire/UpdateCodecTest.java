@@ -85,7 +85,7 @@ class UpdateCodecTest {
         int applied = 0;
         for (long seed = 0; seed < 30; seed++) {
             var source = new RandomCommands(seed);
-            ClusterState state = ClusterState.empty();
+            ClusterState state = source.initialState();
             for (int i = 0; i < 300; i++) {
                 Command command = source.next(state);
                 ApplyResult result = StateMachine.apply(state, command);

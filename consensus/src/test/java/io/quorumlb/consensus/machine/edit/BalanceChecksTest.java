@@ -11,7 +11,6 @@ import static io.quorumlb.net.Forwarding.SOURCE_NAT;
 import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.command.Command;
-import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.FollowedPool;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,7 +22,6 @@ class BalanceChecksTest {
 
     @BeforeEach
     void createPools() {
-        net.commit(new Command.SetFeatureLevel(FeatureLevel.known()));
         net.commit(
                 createPool("s", SOURCE_NAT),
                 member("s", "a", "192.0.2.21", 80),

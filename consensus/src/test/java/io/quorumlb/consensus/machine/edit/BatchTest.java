@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import io.quorumlb.consensus.machine.RandomCommands;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.Outcome.Cause;
@@ -50,7 +51,7 @@ class BatchTest {
     private static final HealthMonitor MONITOR =
             TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
 
-    private ClusterState state = ClusterState.empty();
+    private ClusterState state = TestStates.latest();
 
     private static Command.Edit segment(String name, String prefix, String... nodes) {
         var gateways = new TreeMap<NodeId, IpAddress>();
@@ -148,9 +149,9 @@ class BatchTest {
                 new Command.DeleteSegment("p2"));
         refused(
                 Cause.INVALID,
-                "listeners[two].port",
-                "would be indistinguishable from",
-                new Command.CreateListener("web", listener("two", "192.0.2.2")));
+                "listeners[two].vip",
+                "loopback",
+                new Command.CreateListener("web", listener("two", "127.0.0.1")));
     }
 
     @Test
@@ -213,12 +214,6 @@ class BatchTest {
         configure();
         var _ = done(member("web", "be3", "10.20.0.4:80", 1), member("web", "be4", "10.20.0.5:80", 1));
         generation("web");
-        refused(
-                Cause.LIMIT,
-                "members[web/be2].name",
-                "at most a quarter is allowed",
-                new Command.DeleteMember("web", "be1"),
-                new Command.DeleteMember("web", "be2"));
         var _ = done(
                 new Command.DeleteListener("www"),
                 new Command.DeleteMember("web", "be1"),

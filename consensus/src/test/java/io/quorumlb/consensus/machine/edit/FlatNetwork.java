@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ApplyResult;
@@ -43,11 +44,10 @@ public final class FlatNetwork {
             .withSourceAddresses(new TreeMap<>(Map.of(N1, new TreeSet<>(List.of(ip("192.0.2.241"))))));
     static final Segment.Network V6 = network("fd00:2::/64", "fd00:2::251").withRouter(Optional.of(ip("fe80::1")));
 
-    ClusterState state = ClusterState.empty();
+    ClusterState state = TestStates.latest();
 
     FlatNetwork() {
         commit(
-                new Command.SetFeatureLevel(2),
                 new Command.BootstrapCluster(List.of(node("n1", "192.0.2.11"))),
                 new Command.CreateSegment(segment("lan", V4, V6)));
     }

@@ -20,6 +20,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.manifest.UndoPlan;
 import io.quorumlb.consensus.manifest.UndoPlanner;
@@ -168,10 +169,8 @@ class ForwardingRulesTest {
     @Test
     void directMemberBecomesANodeOnlyFromItsFeatureLevelOn() {
         var add = new Command.SetNode(Optional.empty(), node("n2", "192.0.2.21"));
-        net.commit(
-                new Command.SetFeatureLevel(Feature.DIRECT_NODE_MEMBERS.level()),
-                createPool("d", DIRECT),
-                member("d", "m", "192.0.2.21", 80));
+        net.state = TestStates.before(Feature.DIRECT_MEMBERS_JOIN, net.state);
+        net.commit(createPool("d", DIRECT), member("d", "m", "192.0.2.21", 80));
         net.assertRejected(add, "node.address", "member 'd/m'");
 
         net.commit(new Command.SetFeatureLevel(Feature.DIRECT_MEMBERS_JOIN.level()), setMode("d", Forwarding.TUNNEL));
@@ -184,6 +183,7 @@ class ForwardingRulesTest {
 
     @Test
     void nodeIsADirectMemberOnlyFromItsFeatureLevelOn() {
+        net.state = TestStates.before(Feature.DIRECT_NODE_MEMBERS, net.state);
         net.commit(createPool("s", SOURCE_NAT), member("s", "self", "192.0.2.11", 80), createPool("d", DIRECT));
         net.assertRejected(member("d", "self", "192.0.2.11", 80), "member.address", "is node n1");
         net.assertRejected(setMode("s", DIRECT), "pool.forwarding", "is node n1");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ApplyResult;
@@ -37,7 +38,7 @@ class LinkedPoolsTest {
     private static final HealthMonitor MONITOR =
             TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
 
-    private ClusterState state = ClusterState.empty();
+    private ClusterState state = TestStates.latest();
 
     private ApplyResult apply(Command command) {
         ApplyResult applied = StateMachine.apply(state, command);
@@ -89,7 +90,6 @@ class LinkedPoolsTest {
 
     @BeforeEach
     void configure() {
-        done(new Command.SetFeatureLevel(1));
         done(new Command.CreateSegment(new Segment(0, "dc1", IpPrefix.parse("10.20.0.0/24"), new TreeMap<>())));
         done(new Command.CreatePool(pool("web")));
         done(create("web", "be1", "10.20.0.1:80"));

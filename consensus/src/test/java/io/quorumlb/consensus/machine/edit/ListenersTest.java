@@ -7,17 +7,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.Outcome.Cause;
 import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.ReplyKey;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.monitor.MonitorCheck;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.IpAddress;
@@ -37,7 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Segment p2 of both families; pools a (member .2:8080), b (.3:8080) and six (IPv6, ::2 port 8080). */
 class ListenersTest {
-    private ClusterState state = ClusterState.empty();
+    private ClusterState state = TestStates.latest();
 
     @BeforeEach
     void configure() {
@@ -146,40 +149,21 @@ class ListenersTest {
     @ParameterizedTest
     @CsvSource({
         "tcp 80,       tcp 81",
-        "tcp 80,       tcp 81>8080",
-        "tcp 80>90,    tcp 81>90",
-        "tcp 80,       tcp 8000-8100",
-        "tcp 80,       tcp all",
-        "tcp 80,       any",
-        "udp all,      any",
-        "udp 53>5353,  udp 5000-6000",
-        "any,          any"
-    })
-    void aReplyBelongsToOneListener(String first, String second) {
-        done(listener("first", "a", "192.0.2.1", first));
-        refused(
-                Cause.INVALID,
-                "listener.port",
-                "replies from 10.20.0.2:8080 to listener 'second'",
-                listener("second", "a", "192.0.2.2", second));
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "tcp 80,       tcp 81",
         "tcp 80>90,    tcp 81>90",
         "tcp 80,       tcp 80>8080",
+        "tcp 80, tcp 81>8080",
         "udp 10-20,    udp 10-20",
         "tcp all,      tcp all"
     })
     void listenersMayShareThePortsOfAMember(String first, String second) {
+        state = TestStates.before(Feature.SHARED_MEMBER_PORTS, state);
         done(listener("first", "a", "192.0.2.1", first));
         refused(
                 Cause.INVALID,
                 "listener.port",
                 "sharing a member port needs feature level 1, upgrade all nodes first",
                 listener("second", "a", "192.0.2.2", second));
-        done(new Command.SetFeatureLevel(1));
+        done(new Command.SetFeatureLevel(FeatureLevel.known()));
         done(listener("second", "a", "192.0.2.2", second));
         done(member("a", "10.20.0.4:8080"));
         done(new Command.DeleteListener("first"));
@@ -192,10 +176,10 @@ class ListenersTest {
         "tcp 80,       any",
         "udp 53>5353,  udp 5000-6000",
         "udp 10-20,    udp 11-20",
+        "udp all, any",
         "any,          any"
     })
     void partialOverlapOfMemberPortsIsRejected(String first, String second) {
-        done(new Command.SetFeatureLevel(1));
         done(listener("first", "a", "192.0.2.1", first));
         refused(
                 Cause.INVALID,
@@ -206,7 +190,6 @@ class ListenersTest {
 
     @Test
     void listenersPerSharedMemberPortAreLimited() {
-        done(new Command.SetFeatureLevel(1));
         for (int i = 1; i <= ReplyKey.SHARING_MAX; i++) {
             done(listener("l" + i, "a", "192.0.2." + i, "tcp 80"));
         }
@@ -281,8 +264,8 @@ class ListenersTest {
 
     @ParameterizedTest
     @CsvSource({"10.20.0.9", "fd00:20::9"})
-    void aVipLiesOutsideTheSegments(String vip) {
-        refused(Cause.INVALID, "listener.vip", "is inside segment 'p2'", listener("www", "a", vip, "any"));
+    void vipInsideASegmentNeedsAGateway(String vip) {
+        refused(Cause.INVALID, "listener.vip", "give each node a gateway", listener("www", "a", vip, "any"));
     }
 
     @ParameterizedTest

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.Outcome.Cause;
@@ -36,7 +37,7 @@ class LoadBalancersTest {
     private static final HealthMonitor MONITOR =
             TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
 
-    private ClusterState state = ClusterState.empty();
+    private ClusterState state = TestStates.latest();
 
     private Outcome.Done done(Command command) {
         ApplyResult applied = StateMachine.apply(state, command);
@@ -121,7 +122,7 @@ class LoadBalancersTest {
                 "VIP 192.0.2.1 as that of load balancer 'shop'",
                 create("news", "192.0.2.1"));
         refused(Cause.ALREADY_EXISTS, "load_balancer.name", "load balancer 'shop'", create("shop", "192.0.2.2"));
-        refused(Cause.INVALID, "load_balancer.vip", "is inside segment 'p2'", create("news", "10.20.0.9"));
+        refused(Cause.INVALID, "load_balancer.vip", "would have no IPv4 gateway", create("news", "10.20.0.9"));
         refused(Cause.INVALID, "load_balancer.vip", "loopback", create("news", "127.0.0.1"));
         refused(
                 Cause.INVALID,

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ApplyResult;
@@ -12,6 +13,7 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.ClusterState.LastIds;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.monitor.MonitorCheck;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.HashAlgoVersion;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +21,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ObjectIdsTest {
-    private ClusterState state = ClusterState.empty();
+    private ClusterState state = TestStates.latest();
 
     private static Command.Edit pool(String name) {
         var monitor = TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
@@ -38,7 +40,6 @@ class ObjectIdsTest {
 
     @Test
     void freeIdsAreReusedAfterTheHighest() {
-        done(new Command.SetFeatureLevel(1));
         assertEquals(1, done(pool("a")));
         assertEquals(2, done(pool("b")));
         lastPool(65_534);
@@ -50,12 +51,13 @@ class ObjectIdsTest {
     }
 
     @Test
-    void idsAreScarceFromEightyPercent() {
+    void idsAreScarceFromEightyPercentUntilTheyAreReused() {
+        state = TestStates.before(Feature.ID_REUSE);
         lastPool(52_427);
         assertEquals(Set.of(), ObjectIds.nearlyExhausted(state));
         lastPool(52_428);
         assertEquals(Set.of(ObjectKind.POOL), ObjectIds.nearlyExhausted(state));
-        done(new Command.SetFeatureLevel(1));
+        done(new Command.SetFeatureLevel(Feature.ID_REUSE.level()));
         assertEquals(Set.of(), ObjectIds.nearlyExhausted(state), "from now on they are given again");
     }
 }

@@ -15,13 +15,14 @@ import static io.quorumlb.consensus.machine.edit.FlatNetwork.setLan;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
-import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.net.Forwarding;
 import java.util.List;
 import java.util.Map;
@@ -139,10 +140,8 @@ class OwnedVipRulesTest {
 
     @Test
     void ownedVipNeedsFeatureLevelTwo() {
-        net.state = ClusterState.empty();
-        net.commit(
-                new Command.SetFeatureLevel(1),
-                new Command.CreateSegment(segment("lan", network("192.0.2.0/24", "192.0.2.251"))));
+        net.state = TestStates.before(Feature.VIP_OWNERSHIP);
+        net.commit(new Command.CreateSegment(segment("lan", network("192.0.2.0/24", "192.0.2.251"))));
         net.assertRejected(loadBalancer("192.0.2.50"), "load_balancer.vip", "upgrade all nodes first");
     }
 

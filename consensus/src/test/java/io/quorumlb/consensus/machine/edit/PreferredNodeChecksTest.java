@@ -20,7 +20,6 @@ import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.model.VipGroup;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.consensus.wire.SnapshotCodec;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.InvalidFieldException;
 import java.util.List;
@@ -43,7 +42,6 @@ class PreferredNodeChecksTest {
     @BeforeEach
     void addNodesAndPool() {
         net.commit(
-                new Command.SetFeatureLevel(Feature.PREFERRED_NODES.level()),
                 new Command.SetNode(Optional.empty(), FlatNetwork.node("n2", "192.0.2.12")),
                 new Command.SetNode(
                         Optional.empty(), FlatNetwork.node("w", "192.0.2.13").withWitness(true)),

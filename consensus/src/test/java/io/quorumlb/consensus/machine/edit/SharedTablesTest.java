@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.AuditInfo;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Origin;
@@ -47,7 +48,7 @@ class SharedTablesTest {
     private static final Caller OPERATOR = new Caller("otto", Role.OPERATOR, "");
     private static final long START = Duration.ofDays(20_000).toMillis();
 
-    private ClusterState state = ClusterState.empty().withFeatureLevel(3);
+    private ClusterState state = TestStates.latest();
     private long now = START;
     private int requests;
 
@@ -91,7 +92,7 @@ class SharedTablesTest {
     @ParameterizedTest
     @CsvSource({"2, false", "3, true"})
     void repeatedWriteErasesNoRealChangeFromTheAuditTrail(int level, boolean kept) {
-        state = ClusterState.empty().withFeatureLevel(level);
+        state = TestStates.atLevel(level);
         write(OPERATOR, createPool("web", 256));
         write(TENANT, setLabels("1"));
         for (int i = 0; i < AuditTrail.COUNT_MAX; i++, now += 1_000) {
@@ -108,7 +109,7 @@ class SharedTablesTest {
     @ParameterizedTest
     @CsvSource({"2, false", "3, true"})
     void revisionCanBeUndoneAfterAnotherCallerHasFilledTheHistory(int level, boolean possible) {
-        state = ClusterState.empty().withFeatureLevel(level);
+        state = TestStates.atLevel(level);
         write(OPERATOR, createPool("web", 256));
         write(OPERATOR, createPool("mistake", 256));
         for (int i = 1; i <= RevisionHistory.COUNT_MAX + 10; i++, now += 1_000) {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.machine.RandomCommands;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.consensus.machine.command.Outcome;
@@ -26,6 +27,7 @@ import io.quorumlb.consensus.revision.MemberTimers.Ramp;
 import io.quorumlb.consensus.revision.Timers;
 import io.quorumlb.consensus.wire.OriginCodec;
 import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
@@ -47,7 +49,7 @@ class TimersTest {
     private static final long START = Duration.ofDays(20_000).toMillis();
     private static final int BE1 = 1;
 
-    private ClusterState state = ClusterState.empty();
+    private ClusterState state = TestStates.latest();
     private long writes;
 
     @BeforeEach
@@ -296,7 +298,8 @@ class TimersTest {
     }
 
     @Test
-    void undeletableMemberStaysDrainedWhileOthersAreDeleted() {
+    void undeletableMemberStaysDrainedWithoutDeletionRetry() {
+        state = TestStates.before(Feature.DELETION_RETRY, state);
         var weights = new TreeMap<Integer, Integer>();
         List.of(1, 2, 3).forEach(member -> weights.put(member, 100));
         Digest any = SlotTable.build(PoolDefinition.of(HashAlgoVersion.V1, 1, 256, List.of()))

@@ -7,17 +7,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.Outcome.Cause;
 import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.monitor.MonitorCheck;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.MemberKey;
@@ -37,7 +40,7 @@ class WhenEmptyTest {
     private static final HealthMonitor MONITOR =
             TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
 
-    private ClusterState state = ClusterState.empty();
+    private ClusterState state = TestStates.latest();
 
     @BeforeEach
     void configure() {
@@ -143,7 +146,16 @@ class WhenEmptyTest {
     }
 
     @Test
-    void repliesOfAFallbackMemberBelongToOneListener() {
+    void listenersMayShareAFallbackMember() {
+        done(fallBack("www", "busy"));
+        done(fallBack("www", "sorry"));
+        done(fallBack("api", "sorry"));
+        done(listener("own", "sorry", "192.0.2.4", new EmptyPolicy.Drop()));
+    }
+
+    @Test
+    void fallbackMemberServesOneListenerWithoutSharedPorts() {
+        state = TestStates.before(Feature.SHARED_MEMBER_PORTS, state);
         refused(
                 Cause.INVALID,
                 "listener.fallback_pool",
@@ -191,8 +203,9 @@ class WhenEmptyTest {
         done(new Command.Batch(large));
         Command.Edit last = new Command.CreatePool(TestObjects.pool(0, "last", HashAlgoVersion.V2, 65_536, MONITOR));
         ClusterState before = state;
+        state = TestStates.before(Feature.SLOT_LIMIT, state);
         done(last);
-        done(new Command.SetFeatureLevel(1));
+        done(new Command.SetFeatureLevel(FeatureLevel.known()));
         done(member("large0", "be9", "10.20.0.9:8080"));
         refused(
                 Cause.LIMIT,
@@ -200,7 +213,6 @@ class WhenEmptyTest {
                 "would have 525568 slots",
                 new Command.SetWhenEmpty("www", new EmptyPolicy.FailOpen()));
         state = before;
-        done(new Command.SetFeatureLevel(1));
         refused(Cause.LIMIT, "pool.slots", "at most 524288 are allowed", last);
         done(new Command.SetWhenEmpty("www", new EmptyPolicy.FailOpen()));
         done(new Command.DeletePool("large0"));

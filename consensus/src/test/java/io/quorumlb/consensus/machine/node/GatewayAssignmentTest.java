@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ApplyResult;
@@ -16,7 +17,9 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.net.Ipv4Address;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,7 +32,7 @@ class GatewayAssignmentTest {
     private static final GatewayId OF_N1 = new GatewayId(1, N1);
     private static final SortedMap<GatewayId, NodeId> HOME = new TreeMap<>();
 
-    private ClusterState state = ClusterState.empty();
+    private ClusterState state = TestStates.latest();
 
     @BeforeEach
     void configure() {
@@ -71,11 +74,18 @@ class GatewayAssignmentTest {
     }
 
     @Test
-    void onlyGatewaysThatExistGoToNodesThatAreAttached() {
-        refused(Outcome.Cause.INVALID, HOME, away(new GatewayId(2, N1), N2));
-        refused(Outcome.Cause.INVALID, HOME, away(new GatewayId(1, N3), N2));
-        refused(Outcome.Cause.INVALID, HOME, away(OF_N1, N3));
-        refused(Outcome.Cause.INVALID, HOME, away(OF_N1, N1));
+    void invalidMoveIsSkippedOrWithoutConcurrentWritesRejected() {
+        ClusterState latest = state;
+        state = TestStates.before(Feature.CONCURRENT_WRITES, state);
+        for (var move : List.of(
+                away(new GatewayId(2, N1), N2), away(new GatewayId(1, N3), N2), away(OF_N1, N3), away(OF_N1, N1))) {
+            assertEquals(
+                    HOME,
+                    StateMachine.apply(latest, new Command.AssignGateways(HOME, move, "test"))
+                            .state()
+                            .movedGateways());
+            refused(Outcome.Cause.INVALID, HOME, move);
+        }
     }
 
     private void refused(Outcome.Cause cause, SortedMap<GatewayId, NodeId> before, SortedMap<GatewayId, NodeId> moved) {

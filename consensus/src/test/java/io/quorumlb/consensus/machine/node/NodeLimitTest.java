@@ -3,6 +3,7 @@ package io.quorumlb.consensus.machine.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.ClusterNode;
@@ -18,8 +19,7 @@ class NodeLimitTest {
     @ParameterizedTest
     @CsvSource({"1, 16", "2, 100"})
     void limitDependsOnTheFeatureLevel(int level, int limit) {
-        ClusterState state = StateMachine.apply(ClusterState.empty(), new Command.SetFeatureLevel(level))
-                .state();
+        ClusterState state = TestStates.atLevel(level);
         state = StateMachine.apply(state, new Command.BootstrapCluster(List.of(node(1, VotingRole.VOTER))))
                 .state();
         for (int number = 2; number <= 120; number++) {

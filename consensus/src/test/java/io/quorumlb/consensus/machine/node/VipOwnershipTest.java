@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ApplyResult;
@@ -60,11 +61,10 @@ class VipOwnershipTest {
     private static final IpAddress VIP = IpAddress.parse("10.20.0.50");
     private static final IpAddress OTHER = IpAddress.parse("10.20.0.51");
 
-    private ClusterState state = ClusterState.empty();
+    private ClusterState state = TestStates.latest();
 
     @BeforeEach
     void configure() {
-        commit(new Command.SetFeatureLevel(Feature.VIP_OWNERSHIP.level()));
         SortedMap<NodeId, IpAddress> gateways = new TreeMap<>();
         SortedMap<NodeId, SortedMap<String, NodeLink>> links = new TreeMap<>();
         List<ClusterNode> members = new ArrayList<>();
@@ -115,6 +115,7 @@ class VipOwnershipTest {
 
     @Test
     void eachNewOwnerIsQueuedForWebhooksFromLevelThree() {
+        state = TestStates.before(Feature.VIP_EVENTS, state);
         Webhook selective = TestWebhooks.webhook("vips").withEvents(List.of("vip.owner"));
         Command create = new Command.OnWebhooks(new WebhookCommand.Create(selective, 1));
         assertEquals(OptionalInt.of(3), FeatureLevels.unmetLevel(create, 2));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.AuditInfo;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Origin;
@@ -28,7 +29,7 @@ class AuditTrailTest {
             new Caller("anna", Role.OPERATOR, "10.40.0.9:51000"), "SetSlotFunction", "", new NodeId("n2"));
     private static final Command COMMAND = new Command.SetSlotFunction(SlotFunction.MULTIPATH);
 
-    private ClusterState state = ClusterState.empty();
+    private ClusterState state = TestStates.latest();
 
     private static Origin origin(String id, long millis) {
         return new Origin(
@@ -54,7 +55,7 @@ class AuditTrailTest {
     void retriedWriteLeavesOneRecord() {
         apply(origin("a", 1_000).withAuthor(Optional.of(ANNA)));
         apply(origin("a", 2_000).withAuthor(Optional.of(ANNA)));
-        assertEquals(List.of(new WriteRecord(1, 1_000, ANNA, new RequestId("a"), 0, false)), records());
+        assertEquals(List.of(new WriteRecord(1, 1_000, ANNA, new RequestId("a"), 0, true)), records());
     }
 
     @Test

@@ -154,8 +154,9 @@ class ClusterChangesTest {
     @SeededTest(30)
     void replayedChangesReproduceTheState(long seed) {
         RandomCommands source = new RandomCommands(seed);
-        ClusterState state = ClusterState.empty();
+        ClusterState state = source.initialState();
         var follower = new Follower();
+        follower.featureLevel = state.featureLevel();
         for (int i = 0; i < COMMANDS; i++) {
             ClusterState next = StateMachine.apply(state, source.next(state)).state();
             ClusterChanges.between(state, next).forEach(follower::take);
@@ -195,7 +196,7 @@ class ClusterChangesTest {
     @SeededTest(30)
     void unchangedPoolsAreNotListed(long seed) {
         RandomCommands source = new RandomCommands(seed);
-        ClusterState state = ClusterState.empty();
+        ClusterState state = source.initialState();
         for (int i = 0; i < COMMANDS; i++) {
             ClusterState before = state;
             ClusterState next = StateMachine.apply(state, source.next(state)).state();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.model.AdminState;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class EmptyPoolsTest {
     private static final int WEB = 1;
 
-    private ClusterState state = ClusterState.empty();
+    private ClusterState state = TestStates.latest();
 
     @BeforeEach
     void configure() {

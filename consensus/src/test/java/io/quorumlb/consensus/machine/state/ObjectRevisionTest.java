@@ -46,7 +46,7 @@ class ObjectRevisionTest {
     @SeededTest(30)
     void objectRecordsItsLastRevision(long seed) {
         var source = new RandomCommands(seed);
-        ClusterState before = ClusterState.empty();
+        ClusterState before = source.initialState();
         for (int i = 0; i < 400; i++) {
             ClusterState after = StateMachine.apply(before, source.next(before)).state();
             SortedMap<String, ConfigObject> known = objects(before.model());

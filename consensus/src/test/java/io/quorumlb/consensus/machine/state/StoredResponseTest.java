@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.AuditChange;
 import io.quorumlb.consensus.machine.command.AuditInfo;
 import io.quorumlb.consensus.machine.command.Command;
@@ -16,6 +17,7 @@ import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.feature.Feature;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -51,9 +53,25 @@ class StoredResponseTest {
     }
 
     @Test
-    void aWriteBeyondTheBoundKeepsOnlyItsOutcome() {
-        ClusterState state = StateMachine.apply(ClusterState.empty(), new Command.SetFeatureLevel(2))
-                .state();
+    void writeBeyondTheCallersShareKeepsOnlyItsOutcome() {
+        ClusterState state = TestStates.latest();
+        int fitting = RequestCache.RESPONSE_BYTES_MAX / StoredResponse.BYTES_MAX;
+        for (int i = 1; i <= fitting; i++) {
+            state = StateMachine.apply(state, write("r" + i, StoredResponse.BYTES_MAX))
+                    .state();
+        }
+        RequestCache cache = state.requests();
+        assertTrue(cache.lookup(new RequestId("r1")).orElseThrow().response().isPresent());
+        assertTrue(cache.lookup(new RequestId("r" + fitting))
+                .orElseThrow()
+                .response()
+                .isEmpty());
+        assertEquals(state, SnapshotCodec.fromWire(SnapshotCodec.toWire(state)));
+    }
+
+    @Test
+    void oneCallerMayFillTheBoundWithoutFairShares() {
+        ClusterState state = TestStates.before(Feature.FAIR_SHARES);
         int fitting = RequestCache.RESPONSE_BYTES_MAX / StoredResponse.BYTES_MAX;
         for (int i = 1; i <= fitting + 1; i++) {
             state = StateMachine.apply(state, write("r" + i, StoredResponse.BYTES_MAX))

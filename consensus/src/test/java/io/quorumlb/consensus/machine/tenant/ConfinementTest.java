@@ -8,6 +8,7 @@ import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.RandomCommands;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.AuditInfo;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Origin;
@@ -58,7 +59,7 @@ class ConfinementTest {
         int changes = 0;
         for (long seed = 0; seed < 30; seed++) {
             var commands = new RandomCommands(seed);
-            ClusterState state = ClusterState.empty().withFeatureLevel(2);
+            ClusterState state = commands.initialState();
             for (int step = 0; step < 300; step++) {
                 Command command = commands.next(state);
                 for (LabelSelector selector : SELECTORS) {
@@ -145,8 +146,7 @@ class ConfinementTest {
                 .withDns(Optional.of(DnsSource.withDefaults("web.test", 80)))
                 .withMeta(ObjectMeta.NONE.withLabels(new Labels(new TreeMap<>(Map.of("team", "a"))))));
 
-        Outcome outcome = StateMachine.apply(
-                        ClusterState.empty().withFeatureLevel(2), asTenant(LabelSelector.parse("team=a"), create))
+        Outcome outcome = StateMachine.apply(TestStates.latest(), asTenant(LabelSelector.parse("team=a"), create))
                 .outcome();
 
         assertTrue(outcome.toString().contains("cannot change the DNS name"), outcome::toString);
@@ -163,7 +163,7 @@ class ConfinementTest {
                         TestObjects.monitor(check, Duration.ofSeconds(1), Duration.ofSeconds(1), 1, 1))
                 .withMeta(ObjectMeta.NONE.withLabels(new Labels(new TreeMap<>(Map.of("team", "a"))))));
         LabelSelector selector = LabelSelector.parse("team=a");
-        ClusterState empty = ClusterState.empty();
+        ClusterState empty = TestStates.latest();
 
         Outcome rejected = StateMachine.apply(empty, asTenant(selector, create)).outcome();
         Outcome unrelated = StateMachine.apply(

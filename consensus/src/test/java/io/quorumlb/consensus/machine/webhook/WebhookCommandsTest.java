@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.quorumlb.consensus.machine.RandomCommands;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ApplyResult;
@@ -35,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Mixes webhook commands into random histories. */
 class WebhookCommandsTest {
-    private ClusterState state = ClusterState.empty().withFeatureLevel(2);
+    private ClusterState state = TestStates.latest();
 
     private Outcome apply(WebhookCommand change) {
         Command command = new Command.OnWebhooks(change).proposedAt(1234);
