@@ -32,7 +32,6 @@ class ChangedMonitorTest {
     }
 
     private void change(String path) {
-        cluster.until(() -> cluster.log.state().featureLevel() > 0, Duration.ofMinutes(2));
         var monitor = TestObjects.monitor(TestObjects.http(path), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3);
         cluster.log.operator(Command.setPoolMonitor("web", monitor));
     }

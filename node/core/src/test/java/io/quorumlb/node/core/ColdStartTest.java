@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.AdminState;
-import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolHandover;
 import io.quorumlb.net.Protocol;
@@ -42,7 +41,6 @@ class ColdStartTest {
         ClusterFixture.configure(cluster.log);
         cluster.log.operator(new Command.CreateListener(
                 "web", TestObjects.listener(0, "dns", ClusterFixture.VIP, Protocol.UDP, 53, ClusterFixture.WEB)));
-        cluster.log.operator(new Command.SetFeatureLevel(FeatureLevel.known()));
         cluster.log.operator(new Command.SetConnectionTag(42));
         cluster.log.elect(ClusterFixture.N1);
     }

@@ -58,15 +58,7 @@ class DigestAgreementTest {
         NodeSettings site = ClusterFixture.settings(ClusterFixture.N1, 1);
         return new NodeDriver(
                 new NodeSettings(
-                                site.clusterId(),
-                                ClusterFixture.N1,
-                                all,
-                                1,
-                                site.uplink(),
-                                site.nextHops(),
-                                site.segments())
-                        // Nothing to propose but generations.
-                        .withFeatureLevel(0),
+                        site.clusterId(), ClusterFixture.N1, all, 1, site.uplink(), site.nextHops(), site.segments()),
                 new FakeSwitch(ClusterFixture.PORTS),
                 log,
                 new MonotonicTime(5_000_000_000L));

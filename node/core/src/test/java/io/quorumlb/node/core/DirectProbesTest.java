@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
-import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.monitor.ProbeAddress;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.maglev.SlotFunction;
@@ -51,7 +50,6 @@ class DirectProbesTest {
     @BeforeEach
     void configure() {
         ClusterFixture.configure(cluster.log);
-        cluster.log.operator(new Command.SetFeatureLevel(2));
         cluster.log.operator(new Command.DeleteListener("web-http"));
         cluster.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.DIRECT)));
         cluster.nodes()
@@ -169,7 +167,6 @@ class DirectProbesTest {
     }
 
     private void serveTcpAndUdp(Forwarding mode) {
-        cluster.log.operator(new Command.SetFeatureLevel(FeatureLevel.known()));
         cluster.log.operator(new Command.SetConnectionTag(42));
         cluster.log.operator(new Command.SetSlotFunction(SlotFunction.DP_HASH));
         cluster.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(mode)));

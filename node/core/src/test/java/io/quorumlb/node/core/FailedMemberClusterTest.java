@@ -36,7 +36,6 @@ class FailedMemberClusterTest {
 
     @BeforeEach
     void configure() {
-        cluster.until(() -> cluster.log.state().featureLevel() >= 2, LONG);
         cluster.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
         cluster.log.operator(new Command.UpdatePool("web", PoolFields.ON_FAILURE.to(OnFailure.DRAIN)));
         cluster.until(() -> keeps(BE1), LONG);

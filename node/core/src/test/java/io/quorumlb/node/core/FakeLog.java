@@ -3,6 +3,7 @@ package io.quorumlb.node.core;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ApplyResult;
@@ -29,15 +30,23 @@ public final class FakeLog {
     final SortedMap<NodeId, UnaryOperator<ClusterState>> bent = new TreeMap<>();
 
     private final SortedMap<NodeId, Consumer<NodeEvent>> nodes = new TreeMap<>();
-    private ClusterState state = ClusterState.empty();
+    private ClusterState state;
     private long index;
     private long term;
     private Optional<NodeId> leader = Optional.empty();
 
+    /** Creates an empty log at the highest feature level. */
+    public FakeLog() {
+        this(TestStates.latest());
+    }
+
+    FakeLog(ClusterState initial) {
+        state = initial;
+    }
+
     /** Returns a log of its own that is as far; nobody hears it yet. */
     FakeLog copy() {
-        var copy = new FakeLog();
-        copy.state = state;
+        var copy = new FakeLog(state);
         copy.index = index;
         copy.term = term;
         copy.leader = leader;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.node.core.leader.FeatureLevelUpgrade;
@@ -16,7 +17,7 @@ class FeatureLevelUpgradeTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final Duration SOON = Duration.ofSeconds(3);
 
-    private final SimCluster cluster = SimCluster.started();
+    private final SimCluster cluster = SimCluster.started(TestStates.atLevel(0));
 
     private int committed() {
         return cluster.log.state().featureLevel();

@@ -16,7 +16,6 @@ import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.BalanceMethod;
-import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
@@ -51,7 +50,6 @@ class LoadBalancingClusterTest {
 
     private static SimCluster withSourceNat() {
         SimCluster cluster = SimCluster.tracking();
-        cluster.until(() -> cluster.log.state().featureLevel() == FeatureLevel.known(), LONG);
         cluster.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
         cluster.run(PROMPT);
         return cluster;

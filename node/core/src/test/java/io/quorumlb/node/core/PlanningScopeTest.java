@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.plan.Plan;
 import io.quorumlb.consensus.pool.Health;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.node.core.report.state.InstallState;
@@ -135,7 +137,7 @@ class PlanningScopeTest {
 
     @Test
     void fourGenerationsAreInFlightWhileEachNeedsItsOwnEntry() {
-        cluster.log.bent.put(ClusterFixture.N1, state -> state.withFeatureLevel(2));
+        cluster.log.bent.put(ClusterFixture.N1, state -> TestStates.before(Feature.GROUPED_ENTRIES, state));
         drainInEveryPoolWhileNothingCommits();
         assertEquals(4, leader.logged("generation proposed").size());
     }

@@ -5,6 +5,7 @@ import static io.quorumlb.node.core.ClusterFixture.N2;
 import static io.quorumlb.node.core.ClusterFixture.N3;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.feature.Feature;
@@ -91,7 +92,7 @@ class RedundancyTest {
 
     @Test
     void voterOfThePreviousReleaseMakesTheAnswerUnknown() {
-        SimCluster mixed = SimCluster.started();
+        SimCluster mixed = SimCluster.started(TestStates.before(Feature.PORT_CHECKS));
         mixed.featureLevels.put(N3, Feature.PORT_CHECKS.level() - 1);
         mixed.restartControllers(N3);
         mixed.log.elect(N1);

@@ -49,7 +49,6 @@ class ReportedWeightsClusterTest {
 
     @BeforeEach
     void configure() {
-        cluster.until(() -> cluster.log.state().featureLevel() >= 2, LONG);
         cluster.log.operator(new Command.Batch(IntStream.rangeClosed(1, 4)
                 .<Command.Edit>mapToObj(id -> Command.setMemberWeight("web", "be" + id, 100))
                 .toList()));

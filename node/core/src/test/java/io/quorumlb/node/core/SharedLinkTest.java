@@ -17,7 +17,6 @@ import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Forwarding;
@@ -110,7 +109,6 @@ class SharedLinkTest {
     }
 
     private void serve() {
-        log.operator(new Command.SetFeatureLevel(2));
         log.operator(new Command.CreateSegment(new Segment(
                 0, "lan", IpPrefix.parse("192.0.2.0/24"), new TreeMap<NodeId, IpAddress>(Map.of(N1, GATEWAY)))));
         log.operator(new Command.CreatePool(TestObjects.pool(0, "web", HashAlgoVersion.V2, 256, ClusterFixture.MONITOR)
@@ -322,7 +320,6 @@ class SharedLinkTest {
     /** Adds a direct pool on the second VIP, whose only member is the node's host. */
     private void serveFromHost() {
         serve();
-        log.operator(new Command.SetFeatureLevel(Feature.highestLevel()));
         log.operator(new Command.CreatePool(TestObjects.pool(0, "edge", HashAlgoVersion.V2, 256, ClusterFixture.MONITOR)
                 .withForwarding(Forwarding.DIRECT)));
         log.operator(new Command.CreateMember(
@@ -445,7 +442,6 @@ class SharedLinkTest {
     void nodeWithoutAGatewayProbesADeletedMemberOnlyIfItNoLongerServes(boolean outgoing) {
         ovs.ports.put(ProbeNetwork.INTERFACE, new SwitchPort(99, ProbeNetwork.INTERFACE, new MacAddress(99)));
         serve();
-        log.operator(new Command.SetFeatureLevel(Feature.highestLevel()));
         log.operator(new Command.SetConnectionTag(42));
         log.operator(new Command.DeleteListener("vip-192-0-2-50"));
         log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.DIRECT)));

@@ -1,7 +1,10 @@
 package io.quorumlb.node.core;
 
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.state.ClusterMembership;
@@ -50,7 +53,12 @@ final class SimCluster {
 
     /** Starts the nodes of the site; nothing is configured and nobody leads. */
     static SimCluster started() {
-        var cluster = new SimCluster(new FakeLog());
+        return started(TestStates.latest());
+    }
+
+    /** Like {@link #started()}, from one of the {@link TestStates}. */
+    static SimCluster started(ClusterState initial) {
+        var cluster = new SimCluster(new FakeLog(initial));
         ClusterFixture.NODES.forEach(id -> cluster.start(id, new FakeSwitch(ClusterFixture.PORTS)));
         return cluster;
     }
@@ -78,7 +86,8 @@ final class SimCluster {
     }
 
     private static SimCluster converge() {
-        var cluster = started();
+        // As in a new cluster, the leader raises the feature level.
+        var cluster = started(TestStates.atLevel(0));
         ClusterFixture.configure(cluster.log);
         cluster.log.elect(ClusterFixture.N1);
         cluster.until(
@@ -87,6 +96,7 @@ final class SimCluster {
                                 .allMatch(node -> node.report().announced()),
                 Duration.ofSeconds(5));
         cluster.run(Duration.ofSeconds(1));
+        assert cluster.log.state().featureLevel() == FeatureLevel.known();
         cluster.forget();
         return cluster;
     }

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.TextFormat;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Command.Service;
 import io.quorumlb.consensus.machine.state.ClusterState;
@@ -46,7 +47,7 @@ class StopAllUpgradeTest {
 
     private static final IpAddress ROUTER6 = IpAddress.parse("fd00:10::1");
 
-    private final SimCluster cluster = SimCluster.started();
+    private final SimCluster cluster = SimCluster.started(TestStates.atLevel(0));
 
     private ClusterState state() {
         return cluster.log.state();

@@ -100,7 +100,6 @@ class TableCompletenessTest {
         SimCluster fresh = SimCluster.started();
         fresh.nodes().forEach(node -> node.answering.clear());
         ClusterFixture.configure(fresh.log);
-        fresh.log.operator(new Command.SetFeatureLevel(2));
         fresh.log.operator(new Command.SetConnectionTag(7));
         fresh.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
         fresh.log.elect(N1);

@@ -14,11 +14,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.OnFailure;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.MemberKey;
@@ -105,7 +107,7 @@ class TrackedHandoverTest {
 
     @Test
     void leaderProposesItsTagOnceAllNodesSupportIt() {
-        var log = new FakeLog();
+        var log = new FakeLog(TestStates.before(Feature.CONNECTION_TABLE));
         var now = new MonotonicTime(0);
         NodeSettings settings = ClusterFixture.settings(N1, 1)
                 .withMembership(ClusterMembership.configured(

@@ -36,7 +36,7 @@ class UnprobedMembersTest {
     void memberIsUpWithoutProbesWhileItsAddressResolves() {
         IntStream.rangeClosed(1, 4).forEach(this::respondsToArp);
         cluster.answers(BE1, false);
-        cluster.until(() -> !serves(BE1) && cluster.log.state().featureLevel() >= 2, LONG);
+        cluster.until(() -> !serves(BE1), LONG);
         cluster.log.operator(Command.setPoolMonitor(
                 "web",
                 TestObjects.monitor(new MonitorCheck.None(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3)));

@@ -107,7 +107,6 @@ class DeletedMembersTest {
     @ValueSource(booleans = {false, true})
     void deletedMemberStaysWhenItsServerJoinsTheFallbackPool(boolean sharedPort) {
         if (sharedPort) {
-            log.operator(new Command.SetFeatureLevel(1));
             listener("second", "web", "10.99.0.20", Traffic.port(Protocol.TCP, 80));
             assertEquals(2, model().listenersReaching(ClusterFixture.WEB).size());
         }
