@@ -93,7 +93,6 @@ class AuditRecordsTest {
 
     @Test
     void undoIsAuditedAndEnforcesRoles() throws Exception {
-        site.node.raiseFeatureLevel();
         var otto = site.as("operator");
         long revision = otto.createSegment(SEGMENT).getRevision();
         var one = site.as("viewer")

@@ -10,14 +10,17 @@ import io.grpc.Channel;
 import io.quorumlb.backup.BackupFile;
 import io.quorumlb.backup.BackupHeader;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.raft.ClusterBootstrap;
 import io.quorumlb.consensus.webhook.TestWebhooks;
 import io.quorumlb.consensus.webhook.WebhookCommand;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.consensus.wire.SnapshotSecrets;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.proto.v1.BackupRequest;
 import io.quorumlb.proto.v1.BackupResponse;
 import io.quorumlb.proto.v1.BackupSecrets;
@@ -63,8 +66,7 @@ class BackupSecretsTest {
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException, GeneralSecurityException {
-        roles = new NodeWithRoles(directory);
-        roles.node.raiseFeatureLevel(2);
+        roles = new NodeWithRoles(directory, TestStates.before(Feature.PACKED_SECRETS));
         Channel admin = roles.as("admin").getChannel();
         call(admin, "Apply", OBJECTS.formatted("old"));
         call(admin, "Apply", OBJECTS.formatted("new"));
@@ -74,7 +76,7 @@ class BackupSecretsTest {
                 "name: 'ops' settings {url: 'http://me:s3cret@127.0.0.1:9/s3cret' paused: true secrets: 'whsec_%s'}"
                         .formatted(KEY));
         belowLevel3 = snapshot(fetch(BackupSecrets.BACKUP_SECRETS_UNSPECIFIED));
-        roles.node.raiseFeatureLevel(3);
+        roles.node.raiseFeatureLevel(FeatureLevel.known());
         complete = snapshot(fetch(BackupSecrets.BACKUP_SECRETS_INCLUDE));
     }
 

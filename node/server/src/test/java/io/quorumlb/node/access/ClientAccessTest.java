@@ -107,7 +107,6 @@ class ClientAccessTest {
 
     @Test
     void onlyAnAdminSetsAWebhookAndNoRoleReadsItsSecrets() throws IOException {
-        site.node.raiseFeatureLevel(2);
         var settings = WebhookSettings.newBuilder()
                 .setUrl("http://me:hunter2@127.0.0.1:1/hunter2")
                 .addSecrets(TestWebhooks.SECRET)

@@ -61,7 +61,6 @@ class ConnectionApiTest {
         site = new NodeWithRoles(directory);
         operator = site.as("operator").getChannel();
         tenant = site.node.api(site.anonymous(), NodeWithRoles.TENANT_TOKEN).getChannel();
-        site.node.raiseFeatureLevel(3);
         call(site.as("admin").getChannel(), "Apply", OBJECTS);
         // A read waits until the node has published the write.
         call(operator, "ListPools", "");

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
+import io.quorumlb.consensus.machine.TestStates;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.node.api.SecuredNode;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.CreateSegmentRequest;
@@ -51,6 +53,11 @@ final class NodeWithRoles implements AutoCloseable {
 
     /** Starts the node; its files, and those of the authority, are in the directory. */
     NodeWithRoles(Path directory) throws IOException, GeneralSecurityException {
+        this(directory, TestStates.latest());
+    }
+
+    /** Starts the node from one of the {@link TestStates}. */
+    NodeWithRoles(Path directory, ClusterState initial) throws IOException, GeneralSecurityException {
         this.directory = directory;
         ca = new TestCa(Files.createDirectory(directory.resolve("ca")), "ca")
                 .issue("one", "CN=n1")
@@ -62,11 +69,13 @@ final class NodeWithRoles implements AutoCloseable {
         Files.writeString(
                 directory.resolve("tokens"),
                 "dashboard viewer %s\ntina tenant %s team=a\n".formatted(sha256(TOKEN), sha256(TENANT_TOKEN)));
-        node = new SecuredNode(new AccessSettings.Secured(
-                directory.resolve("node.crt"),
-                directory.resolve("node.key"),
-                ca.certificate("ca"),
-                Optional.of(directory.resolve("tokens"))));
+        node = new SecuredNode(
+                new AccessSettings.Secured(
+                        directory.resolve("node.crt"),
+                        directory.resolve("node.key"),
+                        ca.certificate("ca"),
+                        Optional.of(directory.resolve("tokens"))),
+                initial);
         client = HttpClient.newBuilder().sslContext(trusting()).build();
     }
 

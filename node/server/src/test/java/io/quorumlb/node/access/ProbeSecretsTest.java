@@ -39,7 +39,6 @@ class ProbeSecretsTest {
     @BeforeEach
     void start(@TempDir Path directory) throws IOException, GeneralSecurityException {
         roles = new NodeWithRoles(directory);
-        roles.node.raiseFeatureLevel();
         viewer = roles.as("viewer").getChannel();
         operator = roles.as("operator").getChannel();
         call(operator, "CreatePool", "pool { name: 'web' slots: 256 %s }".formatted(monitor("s3cret-old")));

@@ -72,7 +72,6 @@ class TenantTest {
         site = new NodeWithRoles(directory);
         admin = site.as("admin").getChannel();
         tenant = site.node.api(site.anonymous(), NodeWithRoles.TENANT_TOKEN).getChannel();
-        site.node.raiseFeatureLevel(3);
         write(admin, "Apply", OBJECTS);
     }
 

@@ -59,7 +59,6 @@ class TrafficApiTest {
         site = new NodeWithRoles(directory);
         viewer = site.node.api(site.anonymous(), NodeWithRoles.TOKEN).getChannel();
         tenant = site.node.api(site.anonymous(), NodeWithRoles.TENANT_TOKEN).getChannel();
-        site.node.raiseFeatureLevel(3);
         site.node.reportTraffic(TrafficApiTest::report);
         var _ = call(site.as("admin").getChannel(), "Apply", OBJECTS);
         // Waits until the node has applied the write.

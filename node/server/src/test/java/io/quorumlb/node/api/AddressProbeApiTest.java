@@ -24,7 +24,6 @@ import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.UndoRequest;
 import io.quorumlb.proto.v1.WriteOptions;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,12 +61,7 @@ class AddressProbeApiTest {
 
     @BeforeEach
     void start() throws InterruptedException {
-        var _ = cluster.node.commit(new Command.SetFeatureLevel(2));
         cluster.node.shareSegment();
-        assertTrue(cluster.node.watch.await(
-                state -> state.cluster().featureLevel() == 2
-                        && state.network().view().isPresent(),
-                Duration.ofSeconds(60)));
         var _ = cluster.apply(FLAT);
         cluster.node.probe = requests -> {
             probes.add(requests.size());

@@ -14,6 +14,7 @@ import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.CreatePoolRequest;
@@ -138,15 +139,19 @@ class ApiErrorsTest {
     }
 
     @Test
-    void writeThatANodeCannotApplyIsRejectedWithTheNodesName() throws InvalidProtocolBufferException {
-        node.log.answer(_ -> new ProposeOutcome.TooNew(2, 1));
-        StatusRuntimeException tooNew = refused(Code.FAILED_PRECONDITION, () -> api.createPool(SampleRequests.POOL));
-        assertEquals(
-                "FEATURE_LEVEL", detail(tooNew, ErrorInfo.class).orElseThrow().getReason());
-        assertEquals(
-                "needs feature level 2, the cluster is at 1: node n1 supports only level 0; upgrade the"
-                        + " older nodes, then retry",
-                tooNew.getStatus().getDescription());
+    void writeThatANodeCannotApplyIsRejectedWithTheNodesName() throws IOException {
+        try (StandaloneNode old = StandaloneNode.leading(TestStates.atLevel(1))) {
+            old.log.answer(_ -> new ProposeOutcome.TooNew(2, 1));
+            StatusRuntimeException tooNew =
+                    refused(Code.FAILED_PRECONDITION, () -> old.api().createPool(SampleRequests.POOL));
+            assertEquals(
+                    "FEATURE_LEVEL",
+                    detail(tooNew, ErrorInfo.class).orElseThrow().getReason());
+            assertEquals(
+                    "needs feature level 2, the cluster is at 1: node n1 supports only level 1; upgrade the"
+                            + " older nodes, then retry",
+                    tooNew.getStatus().getDescription());
+        }
     }
 
     private static CreateSegmentRequest changed(

@@ -31,7 +31,6 @@ class AuditDetailsTest {
     private final Channel channel = node.channel(InsecureChannelCredentials.create());
 
     AuditDetailsTest() throws IOException, InterruptedException {
-        var _ = site.node.commit(new Command.SetFeatureLevel(2));
         var _ = site.node.commit(new Command.BootstrapCluster(List.of(
                 new ClusterNode(StandaloneNode.N1, Ipv4Address.parse("192.0.2.11"), VotingRole.VOTER, "disk"))));
         assertTrue(site.node.watch.await(

@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Message;
 import io.grpc.Status.Code;
 import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.revision.Timers;
 import io.quorumlb.consensus.wire.FeatureLevels;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.proto.v1.ChangeMembersResponse;
 import io.quorumlb.proto.v1.DeleteCascadeResponse;
 import io.quorumlb.proto.v1.Guard;
@@ -58,14 +61,17 @@ class BulkWritesTest {
     private static final String HOLD = "hold { held_as: HELD_AS_DOWN duration_millis: 600000 }";
 
     @AutoClose
-    private final StandaloneCluster cluster = new StandaloneCluster();
+    private StandaloneCluster cluster = new StandaloneCluster();
 
     BulkWritesTest() throws IOException {
         // Only the field initializer throws.
     }
 
-    private void start(int level) throws InterruptedException {
-        var _ = cluster.node.commit(new Command.SetFeatureLevel(level));
+    private void startBefore(Feature feature) throws IOException, InterruptedException {
+        cluster.close();
+        ClusterState initial = TestStates.before(feature);
+        int level = initial.featureLevel();
+        cluster = new StandaloneCluster(initial);
         // Like the real Raft log, rejects entries that an older node could not apply.
         cluster.node.log.answer(command -> {
             OptionalInt needed = FeatureLevels.unmetLevel(command, level);
@@ -73,6 +79,10 @@ class BulkWritesTest {
                     ? new ProposeOutcome.TooNew(needed.getAsInt(), level)
                     : cluster.node.commit(command);
         });
+        start();
+    }
+
+    private void start() throws InterruptedException {
         call("Apply", MANIFEST);
         assertTrue(cluster.node.watch.await(
                 state -> Stream.of("web", "tls", "mail")
@@ -108,7 +118,7 @@ class BulkWritesTest {
 
     @Test
     void drainByHostIsOneRevisionAcrossPoolsAndCanBeUndone() throws Exception {
-        start(1);
+        start();
         Site before = cluster.exported();
         long revision = cluster.revision();
         ChangeMembersResponse preview = change(HOST + "drain {} dry_run: true");
@@ -133,7 +143,7 @@ class BulkWritesTest {
 
     @Test
     void retryDoesNotTouchMembersThatMatchOnlySince() throws Exception {
-        start(2);
+        start();
         String request = "selector { label_selector: 'rack=7' pool: 'mail' } drain {} options { request_id: 'r' }";
         ChangeMembersResponse first = change(request);
         assertEquals(List.of("mail/a"), first.getMembersList());
@@ -145,7 +155,7 @@ class BulkWritesTest {
 
     @Test
     void retryBelowLevelTwoReturnsTheFirstRevision() throws Exception {
-        start(1);
+        startBefore(Feature.WRITE_DETAILS);
         String drain = "selector { label_selector: 'rack=7' pool: 'mail' } drain {} options { request_id: 'r' }";
         ChangeMembersResponse drained = change(drain);
         call("SetLabels", "kind: OBJECT_KIND_MEMBER name: 'mail/b' labels { key: 'rack' value: '7' }");
@@ -158,7 +168,7 @@ class BulkWritesTest {
 
     @Test
     void selectorIsEvaluatedAgainAfterAConcurrentWrite() throws Exception {
-        start(2);
+        start();
         var concurrent = new AtomicBoolean(true);
         cluster.node.log.answer(command -> {
             if (command instanceof Command.Requested && concurrent.getAndSet(false)) {
@@ -171,7 +181,7 @@ class BulkWritesTest {
 
     @Test
     void holdCoversLinkedPoolsAndReleaseOrUndoEndsIt() throws Exception {
-        start(2);
+        start();
         long revision = cluster.revision();
         assertEquals(
                 List.of("mail/a", "tls/a", "web/a"), names(change(HOST + HOLD).getChangesList()));
@@ -185,7 +195,7 @@ class BulkWritesTest {
 
     @Test
     void plainDrainCancelsADeadlineAndRampSparesEnabledMembers() throws Exception {
-        start(2);
+        start();
         var _ = change(HOST + "drain { deadline_millis: 600000 final_action: DRAIN_ACTION_DELETE }");
         assertEquals(2, timers().members().size());
         var _ = change(HOST + "drain {}");
@@ -198,7 +208,7 @@ class BulkWritesTest {
 
     @Test
     void guardHoldsBackADrainOfAWholePoolAndTheResponseWarns() throws Exception {
-        start(2);
+        start();
         ChangeMembersResponse response = change("selector { pool: 'web' } drain {}");
         assertEquals(
                 Stream.of("http on 10.99.0.20", "https on 10.99.0.20")
@@ -212,8 +222,18 @@ class BulkWritesTest {
     }
 
     @Test
+    void holdNeedsBatchedTimersButDrainAndCascadeDoNot() throws Exception {
+        startBefore(Feature.BATCHED_TIMERS);
+        long revision = cluster.revision();
+        refused(Code.FAILED_PRECONDITION, "needs feature level 2", () -> change(HOST + HOLD));
+        var _ = change(HOST + "drain {}");
+        var _ = delete("POOL", "web", "");
+        assertEquals(revision + 2, cluster.revision());
+    }
+
+    @Test
     void invalidRequestsChangeNothing() throws Exception {
-        start(1);
+        start();
         long revision = cluster.revision();
         refused(
                 Code.NOT_FOUND,
@@ -225,7 +245,6 @@ class BulkWritesTest {
         refused(Code.INVALID_ARGUMENT, "10.20.0.2:80", () -> change("selector { hosts: '10.20.0.2:80' } drain {}"));
         refused(Code.INVALID_ARGUMENT, "an action is required", () -> change(HOST));
         refused(Code.FAILED_PRECONDITION, "member drain web/a", () -> change("selector { pool: 'tls' } drain {}"));
-        refused(Code.FAILED_PRECONDITION, "needs feature level 2", () -> change(HOST + HOLD));
         refused(Code.ABORTED, "999", () -> change(HOST + "drain {} options { expected_revision: 999 }"));
         refused(Code.INVALID_ARGUMENT, "kind must be", () -> delete("LISTENER", "http", ""));
         refused(Code.NOT_FOUND, "did you mean 'web'", () -> delete("POOL", "wbe", ""));
@@ -234,7 +253,7 @@ class BulkWritesTest {
 
     @Test
     void poolCascadeDeletesDependantsAndCanBeUndone() throws Exception {
-        start(1);
+        start();
         Site before = cluster.exported();
         long revision = cluster.revision();
         DeleteCascadeResponse preview = delete("POOL", "web", "dry_run: true");
@@ -253,7 +272,7 @@ class BulkWritesTest {
 
     @Test
     void loadBalancerCascadeKeepsThePools() throws Exception {
-        start(1);
+        start();
         assertEquals(
                 List.of("http", "https", "shop"),
                 names(delete("LOAD_BALANCER", "shop", "").getChangesList()));
@@ -261,7 +280,7 @@ class BulkWritesTest {
 
     @Test
     void segmentCascadeIsSubjectToTheDisruptionGuard() throws Exception {
-        start(1);
+        start();
         refused(Code.FAILED_PRECONDITION, "--guard disruption", () -> delete("SEGMENT", "p2", ""));
         List.of("web", "tls", "mail")
                 .forEach(pool -> call("SetPoolGuards", "pool: '%s' guards { moved_max_percent: 100 }".formatted(pool)));
@@ -272,7 +291,7 @@ class BulkWritesTest {
 
     @Test
     void linkingAServingPoolToAnEmptyOneWarns() throws InterruptedException {
-        start(2);
+        start();
         call("OverrideGuards", "pool: 'tls' guards: GUARD_DISRUPTION");
         var response = (UpdatePoolResponse)
                 call("UpdatePool", "pool { name: 'tls' follow: 'empty' } update_mask { paths: 'follow' }");

@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status.Code;
+import io.quorumlb.consensus.machine.TestStates;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.MemberSlots;
@@ -110,17 +112,19 @@ class DryRunTest {
     }
 
     @Test
-    void dryRunPredictsALimitedNumberOfTables() {
+    void dryRunPredictsALimitedNumberOfTablesWithoutTheSlotLimit() throws IOException {
         Site.Builder large = Site.newBuilder();
         for (int i = 0; i < 257; i++) {
             large.addPools(SITE.getPools(0).toBuilder().setName("p" + i).setSlots(65_536));
         }
         ApplyRequest.Builder request = ApplyRequest.newBuilder().setSite(large);
-        refused(
-                Code.FAILED_PRECONDITION,
-                "have 16842752 slots",
-                () -> site.api().apply(request.setDryRun(true).build()));
-        // What is written has no such limit.
-        assertEquals(257, site.api().apply(request.setDryRun(false).build()).getChangesCount());
+        try (var old = new StandaloneCluster(TestStates.before(Feature.SLOT_LIMIT))) {
+            refused(
+                    Code.FAILED_PRECONDITION,
+                    "have 16842752 slots",
+                    () -> old.api().apply(request.setDryRun(true).build()));
+            // What is written has no such limit.
+            assertEquals(257, old.api().apply(request.setDryRun(false).build()).getChangesCount());
+        }
     }
 }

@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.FieldMask;
 import io.grpc.Status.Code;
-import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.TestStates;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.CreateListenerRequest;
 import io.quorumlb.proto.v1.CreatePoolRequest;
@@ -24,11 +25,9 @@ import io.quorumlb.proto.v1.UpdatePoolRequest;
 import io.quorumlb.proto.v1.UpdatePoolResponse;
 import io.quorumlb.proto.v1.WriteOptions;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -48,15 +47,6 @@ class ForwardingApiTest {
 
     ForwardingApiTest() throws IOException {
         // Only the field initializer throws.
-    }
-
-    @BeforeEach
-    void raiseLevel() throws InterruptedException {
-        var _ = cluster.node.commit(new Command.SetFeatureLevel(2));
-        assertTrue(cluster.node.watch.await(
-                state -> state.cluster().featureLevel() == 2
-                        && state.network().view().isPresent(),
-                Duration.ofSeconds(60)));
     }
 
     @AfterEach
@@ -230,10 +220,24 @@ class ForwardingApiTest {
         Site.Builder source = oneMember.toBuilder();
         source.getSegmentsBuilder(0).addSourceAddresses(address("10.20.0.3"));
         refused(Code.INVALID_ARGUMENT, neighbour, () -> cluster.apply(source.build()));
-        refused(
-                Code.INVALID_ARGUMENT,
-                "is node n1, but a node in a direct pool needs feature level 4",
-                () -> cluster.api().createMember(SampleRequests.member("self", "10.20.0.251:8080")));
+    }
+
+    @Test
+    void nodeIsADirectMemberOnlyFromItsFeatureLevelOn() throws IOException, InterruptedException {
+        Site direct =
+                flat(site -> site.removeMembers(1).getPoolsBuilder(0).setForwarding(Forwarding.FORWARDING_DIRECT));
+        var self = SampleRequests.member("self", "10.20.0.251:8080");
+        try (var old = new StandaloneCluster(TestStates.before(Feature.DIRECT_NODE_MEMBERS))) {
+            var _ = old.apply(direct);
+            refused(
+                    Code.INVALID_ARGUMENT,
+                    "is node n1, but a node in a direct pool needs feature level 4",
+                    () -> old.api().createMember(self));
+        }
+        cluster.node.shareSegment();
+        var _ = cluster.apply(direct);
+        var _ = cluster.api().createMember(self);
+        assertEquals(2, cluster.exported().getMembersCount());
     }
 
     @Test

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.grpc.Status.Code;
 import io.quorumlb.consensus.log.LogCondition;
-import io.quorumlb.consensus.machine.command.Command;
-import io.quorumlb.consensus.model.FeatureLevel;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -24,7 +22,6 @@ class FullDiskWritesTest {
     void fullDiskRejectsLargeWritesAndALowReserveAllButRetries() throws Exception {
         try (var site = StandaloneCluster.serving()) {
             StandaloneNode node = site.node;
-            var _ = node.commit(new Command.SetFeatureLevel(FeatureLevel.known()));
             node.report(LogCondition.DISK_FULL);
             CallAssertions.refused(
                     Code.FAILED_PRECONDITION,

@@ -43,7 +43,6 @@ class HandoverApiTest {
 
     HandoverApiTest() {
         ClusterFixture.configure(log);
-        log.operator(new Command.SetFeatureLevel(2));
         log.operator(
                 new Command.CreatePool(TestObjects.pool(0, "green", HashAlgoVersion.V2, 256, ClusterFixture.MONITOR)));
         log.operator(member("g1", "10.20.0.9:8080"));

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.TextFormat;
 import io.grpc.Status.Code;
-import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.proto.v1.ApplyRequest;
@@ -22,7 +21,6 @@ import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.UndoRequest;
 import io.quorumlb.proto.v1.WriteOptions;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,12 +44,7 @@ class InferenceApiTest {
     }
 
     @BeforeEach
-    void createSegment() throws InterruptedException, IOException {
-        var _ = cluster.node.commit(new Command.SetFeatureLevel(2));
-        assertTrue(cluster.node.watch.await(
-                state -> state.cluster().featureLevel() == 2
-                        && state.network().view().isPresent(),
-                Duration.ofSeconds(60)));
+    void createSegment() throws IOException {
         var _ = apply(
                 "segments {name: 'p2' prefix: '10.20.0.0/24' router: '10.20.0.1' gateways {node: 'n1' address: '10.20.0.241'}}");
     }

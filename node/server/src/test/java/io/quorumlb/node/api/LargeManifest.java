@@ -1,13 +1,13 @@
 package io.quorumlb.node.api;
 
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.manifest.ManifestDiff;
 import io.quorumlb.consensus.manifest.ManifestPlan;
-import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.node.api.config.ManifestCodec;
 import io.quorumlb.node.core.report.ServiceHealthEvaluator;
@@ -109,10 +109,7 @@ enum LargeManifest {
 
     /** Returns a node of an empty cluster at the current feature level. */
     static NodeState emptyNode() {
-        ClusterState cluster = StateMachine.apply(
-                        ClusterState.empty(), new Command.SetFeatureLevel(FeatureLevel.known()))
-                .state();
-        return with(NodeState.initial(StandaloneNode.settings(List.of(StandaloneNode.N1)), NOW), cluster);
+        return with(NodeState.initial(StandaloneNode.settings(List.of(StandaloneNode.N1)), NOW), TestStates.latest());
     }
 
     static NodeState with(NodeState node, ClusterState cluster) {

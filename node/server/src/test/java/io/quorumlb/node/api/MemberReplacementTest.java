@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.TextFormat;
 import io.grpc.StatusRuntimeException;
-import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ApplyResponse;
@@ -35,7 +34,6 @@ class MemberReplacementTest {
 
     @BeforeEach
     void createMembers() throws IOException, InterruptedException {
-        var _ = cluster.node.commit(new Command.SetFeatureLevel(2));
         var _ = cluster.apply(TextFormat.parse("""
                 segments {name: 'p2' prefix: '10.20.0.0/24' gateways {node: 'n1' address: '10.20.0.241'}}
                 segments {name: 'p3' prefix: '10.30.0.0/24' gateways {node: 'n1' address: '10.30.0.241'}}

@@ -15,7 +15,6 @@ import io.quorumlb.consensus.model.Enrollment;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.consensus.wire.NodesCodec;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.proto.v1.AddNodeRequest;
 import io.quorumlb.proto.v1.GetNodeStatusRequest;
@@ -120,8 +119,6 @@ class MembershipHandlerTest {
 
     @Test
     void repeatedCallsKeepTheEnrollmentAndANewAddressChangesIt() throws InterruptedException {
-        var _ = node.commit(new Command.SetFeatureLevel(Feature.ENROLLMENTS.level()));
-        assertTrue(node.watch.await(state -> state.cluster().supports(Feature.ENROLLMENTS), Await.HANG));
         add("n4", "192.0.2.14", io.quorumlb.proto.v1.VotingRole.VOTING_ROLE_JOINING);
         Enrollment first = committed("n4").enrollment();
         assertFalse(first.isNone());

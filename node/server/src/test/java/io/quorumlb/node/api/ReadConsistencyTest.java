@@ -38,7 +38,6 @@ class ReadConsistencyTest {
     private final StandaloneCluster site = StandaloneCluster.serving();
 
     ReadConsistencyTest() throws IOException, InterruptedException {
-        var _ = site.node.commit(new Command.SetFeatureLevel(2));
         var _ = site.node.commit(new Command.BootstrapCluster(List.of(
                 new ClusterNode(StandaloneNode.N1, Ipv4Address.parse("192.0.2.11"), VotingRole.VOTER, "disk"))));
         assertTrue(site.node.watch.await(

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
-import io.quorumlb.consensus.machine.command.Command;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.stream.Collectors;
@@ -26,9 +25,7 @@ class RejectedWritesTest {
 
     private final StandaloneNode node = StandaloneNode.leading();
 
-    RejectedWritesTest() throws IOException {
-        var _ = node.commit(new Command.SetFeatureLevel(3));
-    }
+    RejectedWritesTest() throws IOException {}
 
     @AfterEach
     void close() {

@@ -3,6 +3,7 @@ package io.quorumlb.node.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.IpPrefix;
@@ -48,10 +49,13 @@ class RemovalHandlerTest {
     private static final IpAddress VIP = IpAddress.parse("10.20.0.50");
     private static final NodeId N4 = new NodeId("n4");
 
-    private final StandaloneCluster site = StandaloneCluster.serving();
+    private StandaloneCluster site = StandaloneCluster.serving();
 
     RemovalHandlerTest() throws IOException, InterruptedException {
-        var _ = site.node.commit(new Command.SetFeatureLevel(Feature.VIP_OWNERSHIP.level()));
+        addOwnerN4();
+    }
+
+    private void addOwnerN4() throws InterruptedException {
         var _ = site.node.commit(new Command.BootstrapCluster(List.of(
                 new ClusterNode(StandaloneNode.N1, IpAddress.parse("192.0.2.11"), VotingRole.VOTER, "disk"),
                 new ClusterNode(N4, IpAddress.parse("192.0.2.14"), VotingRole.NON_VOTER, "other disk"))));
@@ -113,8 +117,11 @@ class RemovalHandlerTest {
 
     @ParameterizedTest
     @CsvSource({"VIP_OWNERSHIP, true", "CONFIRMED_DEPARTURES, true", "CONFIRMED_DEPARTURES, false"})
-    void resumedReplacementEndsOnlyItsOwnMaintenance(Feature level, boolean own) {
-        var _ = site.node.commit(new Command.SetFeatureLevel(level.level()));
+    void resumedReplacementEndsOnlyItsOwnMaintenance(Feature level, boolean own)
+            throws IOException, InterruptedException {
+        site.close();
+        site = StandaloneCluster.serving(TestStates.atLevel(level.level()));
+        addOwnerN4();
         var _ = site.api()
                 .setNodeMaintenance(SetNodeMaintenanceRequest.newBuilder()
                         .setNode("n4")
@@ -145,7 +152,6 @@ class RemovalHandlerTest {
 
     @Test
     void dryRunsOfMembershipChangesDescribeThemAndChangeNothing() {
-        var _ = site.node.commit(new Command.SetFeatureLevel(Feature.WITNESSES.level()));
         List<Command> before = site.node.log.proposed();
 
         var added = dryRun(DryRunRequest.newBuilder()

@@ -1,6 +1,5 @@
 package io.quorumlb.node.api;
 
-import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.node.traffic.TrafficReporter;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.Forwarding;
@@ -34,7 +33,6 @@ final class SampleServices implements TrafficReporter {
     /** Creates the services next to www, and makes the node report their traffic. */
     SampleServices(StandaloneNode node) {
         this.node = node;
-        var _ = node.commit(new Command.SetFeatureLevel(2));
         var _ = node.api()
                 .apply(ApplyRequest.newBuilder()
                         .setSite(Site.newBuilder()

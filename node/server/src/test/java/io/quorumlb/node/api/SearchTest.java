@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.FieldMask;
 import io.grpc.StatusRuntimeException;
-import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.DrainMemberRequest;
 import io.quorumlb.proto.v1.Forwarding;
@@ -168,7 +167,6 @@ class SearchTest {
 
     @Test
     void aStandbyThatFailsItsCheckIsTroubledOnlyIfItShouldPass() {
-        var _ = node.commit(new Command.SetFeatureLevel(3));
         node.silentMember = "10.20.0.31:5432";
         var pool = SampleRequests.POOL.getPool().toBuilder()
                 .clearId()

@@ -8,6 +8,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.grpc.stub.MetadataUtils;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Model;
@@ -68,7 +69,12 @@ public final class SecuredNode implements AutoCloseable {
 
     /** Leads alone. */
     public SecuredNode(AccessSettings settings) throws IOException {
-        this(settings, StandaloneNode.leading(), (_, _) -> {});
+        this(settings, TestStates.latest());
+    }
+
+    /** Leads alone, from one of the {@link TestStates}. */
+    public SecuredNode(AccessSettings settings, ClusterState initial) throws IOException {
+        this(settings, StandaloneNode.leading(initial), (_, _) -> {});
     }
 
     /** Takes what peers say. */
@@ -134,11 +140,6 @@ public final class SecuredNode implements AutoCloseable {
     /** Returns the configuration that the node has now. */
     public Model configured() {
         return inner.watch.current().cluster().model();
-    }
-
-    /** Lets the log take what the first release did not know. */
-    public void raiseFeatureLevel() {
-        var _ = inner.commit(new Command.SetFeatureLevel(1));
     }
 
     /** Commits a feature level. */

@@ -7,14 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Message;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
-import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.proto.v1.ObjectChange;
 import io.quorumlb.proto.v1.UpdateServiceResponse;
 import io.quorumlb.testing.Prerequisites;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -35,12 +33,7 @@ class ServiceRpcsTest {
     }
 
     @BeforeEach
-    void createSegment() throws InterruptedException {
-        var _ = cluster.node.commit(new Command.SetFeatureLevel(4));
-        assertTrue(cluster.node.watch.await(
-                state -> state.cluster().featureLevel() == 4
-                        && state.network().view().isPresent(),
-                Duration.ofSeconds(60)));
+    void createSegment() {
         call(
                 "CreateSegment",
                 "segment {name: 'p2' prefix: '10.20.0.0/24' gateways {node: 'n1' address: '10.20.0.241'}}");

@@ -2,6 +2,8 @@ package io.quorumlb.node.api;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.machine.TestStates;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
@@ -29,16 +31,26 @@ final class StandaloneCluster implements AutoCloseable {
             .addListeners(io.quorumlb.node.api.SampleRequests.LISTENER.getListener())
             .build();
 
-    final StandaloneNode node = StandaloneNode.leading();
+    final StandaloneNode node;
 
     /** Nothing is configured yet. */
     StandaloneCluster() throws IOException {
-        // Only the field initializers throw.
+        this(TestStates.latest());
+    }
+
+    /** Starts from one of the {@link TestStates}. */
+    StandaloneCluster(ClusterState initial) throws IOException {
+        node = StandaloneNode.leading(initial);
     }
 
     /** Returns a node that has {@link #SITE}, and whose members take traffic. */
     static StandaloneCluster serving() throws IOException, InterruptedException {
-        StandaloneCluster site = new StandaloneCluster();
+        return serving(TestStates.latest());
+    }
+
+    /** Like {@link #serving()}, from one of the {@link TestStates}. */
+    static StandaloneCluster serving(ClusterState initial) throws IOException, InterruptedException {
+        StandaloneCluster site = new StandaloneCluster(initial);
         var _ = site.apply(SITE);
         site.awaitServing();
         return site;

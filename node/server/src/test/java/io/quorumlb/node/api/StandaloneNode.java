@@ -10,11 +10,13 @@ import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.LogCondition;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.StateDigest;
+import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
@@ -135,12 +137,16 @@ final class StandaloneNode implements AutoCloseable {
     private final Thread loop;
     private final SortedMap<FlowKey, InstalledFlow> flows = new TreeMap<>();
     private final SortedMap<Integer, Group> groups = new TreeMap<>();
-    private ClusterState cluster = ClusterState.empty();
+    private ClusterState cluster;
     private long index;
 
-    private StandaloneNode(List<NodeId> voters, SortedMap<NodeId, InetSocketAddress> peers) throws IOException {
-        // With nothing above the level of an empty log, it writes nothing but what it is told to.
-        NodeSettings settings = settings(voters).withFeatureLevel(0);
+    private StandaloneNode(List<NodeId> voters, SortedMap<NodeId, InetSocketAddress> peers, ClusterState initial)
+            throws IOException {
+        // The level and the slot function are settled, so the node proposes neither between a test's writes.
+        NodeSettings settings = settings(voters).withFeatureLevel(initial.featureLevel());
+        cluster = initial.with(SlotFunction.MULTIPATH);
+        inbox.deliver(new NodeEvent.LogAdvanced(index, cluster));
+        journal.advanced(index, cluster);
         watch = new StateWatch(NodeState.initial(settings, new MonotonicTime(System.nanoTime())));
         tracing = new PacketTracing(watch, (intent, tuple) -> question.trace(intent, tuple));
         log.answer(this::commit);
@@ -185,6 +191,9 @@ final class StandaloneNode implements AutoCloseable {
                 watch,
                 NodeState::ready);
         loop = Thread.ofVirtual().start(this::run);
+        Await.until(
+                "the node has its initial state",
+                () -> watch.current().cluster().featureLevel() == initial.featureLevel());
         channel = TestChannels.to(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.3"), server.apiPort()))
                 .build();
     }
@@ -201,7 +210,12 @@ final class StandaloneNode implements AutoCloseable {
 
     /** A cluster of one: it is its own majority. */
     static StandaloneNode leading() throws IOException {
-        StandaloneNode node = new StandaloneNode(List.of(N1), new TreeMap<>());
+        return leading(TestStates.latest());
+    }
+
+    /** Like {@link #leading()}, from one of the {@link TestStates}. The node supports no higher level. */
+    static StandaloneNode leading(ClusterState initial) throws IOException {
+        StandaloneNode node = new StandaloneNode(List.of(N1), new TreeMap<>(), initial);
         node.inbox.deliver(new NodeEvent.LeadershipChanged(new Leadership.Leading(1)));
         // Writes are validated against the node's own addresses.
         Await.until(
@@ -213,7 +227,7 @@ final class StandaloneNode implements AutoCloseable {
     /** One of three, of which it can reach those whose addresses are given. */
     static StandaloneNode ofThree(Leadership leadership, SortedMap<NodeId, InetSocketAddress> peers)
             throws IOException {
-        StandaloneNode node = new StandaloneNode(List.of(N1, N2, N3), peers);
+        StandaloneNode node = new StandaloneNode(List.of(N1, N2, N3), peers, TestStates.latest());
         node.inbox.deliver(new NodeEvent.LeadershipChanged(leadership));
         return node;
     }
@@ -225,7 +239,7 @@ final class StandaloneNode implements AutoCloseable {
 
     /** Returns the leader of two nodes, which cannot reach the other. */
     static StandaloneNode ofTwo() throws IOException {
-        StandaloneNode node = new StandaloneNode(List.of(N1, N2), new TreeMap<>());
+        StandaloneNode node = new StandaloneNode(List.of(N1, N2), new TreeMap<>(), TestStates.latest());
         node.hear(new Leadership.Leading(1));
         return node;
     }

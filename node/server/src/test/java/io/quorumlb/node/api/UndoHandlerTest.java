@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
-import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ChangeVerb;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
@@ -38,8 +37,6 @@ class UndoHandlerTest {
     private final ControlServiceGrpc.ControlServiceBlockingStub api = node.api();
 
     UndoHandlerTest() throws IOException {
-        // What was before is kept from that on.
-        var _ = node.commit(new Command.SetFeatureLevel(1));
         var _ = api.createSegment(SampleRequests.SEGMENT);
         var _ = api.createPool(SampleRequests.POOL);
         var _ = api.createMember(SampleRequests.member("be1", "10.20.0.2:8080"));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status.Code;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.consensus.wire.FeatureLevels;
@@ -18,7 +19,6 @@ import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.UpdateMemberResponse;
 import io.quorumlb.proto.v1.UpdatePoolResponse;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Masked updates of pools and members through the API. */
 @Tag("slow")
 class UpdateHandlerTest {
-    private final StandaloneCluster cluster = StandaloneCluster.serving();
+    private StandaloneCluster cluster = StandaloneCluster.serving();
 
     UpdateHandlerTest() throws IOException, InterruptedException {
         // Only the field initializers throw.
@@ -40,11 +40,6 @@ class UpdateHandlerTest {
     @AfterEach
     void close() {
         cluster.close();
-    }
-
-    private void raiseLevel() throws InterruptedException {
-        var _ = cluster.node.commit(new Command.SetFeatureLevel(2));
-        assertTrue(cluster.node.watch.await(state -> state.cluster().featureLevel() == 2, Duration.ofSeconds(60)));
     }
 
     private static String mask(String paths) {
@@ -87,8 +82,7 @@ class UpdateHandlerTest {
     }
 
     @Test
-    void setsOnlyTheMaskedFieldsAsOneRevisionThatCanBeUndone() throws InterruptedException {
-        raiseLevel();
+    void setsOnlyTheMaskedFieldsAsOneRevisionThatCanBeUndone() {
         Pool before = pool();
         long revision = cluster.revision();
         var response = updatePool(
@@ -111,11 +105,10 @@ class UpdateHandlerTest {
     }
 
     @Test
-    void timeoutsNeedLevelTwoAndAreUnsetAtTheirDefaults() throws InterruptedException {
+    void timeoutsNeedLevelTwoAndAreUnsetAtTheirDefaults() {
         String values =
                 "tcp_idle_timeout_millis: 86400000 udp_idle_timeout_millis: 60000 affinity_timeout_millis: 1000";
         String paths = "tcp_idle_timeout_millis,udp_idle_timeout_millis,affinity_timeout_millis";
-        raiseLevel();
         Pool before = pool();
         var response = updatePool(values, paths, "");
         assertEquals(2, FeatureLevels.required(writes().getLast()));
@@ -150,7 +143,9 @@ class UpdateHandlerTest {
     }
 
     @Test
-    void belowLevelTwoWritesTheReleasedEntries() {
+    void belowLevelTwoWritesTheReleasedEntries() throws IOException, InterruptedException {
+        cluster.close();
+        cluster = StandaloneCluster.serving(TestStates.atLevel(1));
         var _ = updateMember("weight: 50", "weight", "");
         assertEquals(50, writes().getLast().getSetMemberWeight().getWeight());
 
@@ -195,8 +190,7 @@ class UpdateHandlerTest {
     }
 
     @Test
-    void aMaskedSecretKeepsItsValue() throws InterruptedException {
-        raiseLevel();
+    void aMaskedSecretKeepsItsValue() {
         String headers = "monitor { headers { key: 'Authorization' value: '%s' } }";
         var _ = updatePool(headers.formatted("secret"), "monitor.headers", "");
         assertEquals(

@@ -5,11 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.FieldMask;
 import io.quorumlb.consensus.log.Leadership;
-import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.consensus.pool.Suspicion;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.node.core.gossip.state.EntryContent;
 import io.quorumlb.node.core.gossip.state.EntryKey;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
@@ -70,7 +68,6 @@ class WebUiStatusTest extends WebUiFixture {
 
     @Test
     void showsForwardingModesAndVipOwners() throws IOException {
-        var _ = node.commit(new Command.SetFeatureLevel(Feature.VIP_OWNERSHIP.level()));
         var _ = node.api()
                 .apply(ApplyRequest.newBuilder()
                         .setSite(Site.newBuilder()
@@ -212,7 +209,6 @@ class WebUiStatusTest extends WebUiFixture {
     @Test
     void showsTheBalanceMethodAndConnectionLimits() throws IOException {
         var _ = new SampleServices(node);
-        var _ = node.commit(new Command.SetFeatureLevel(3));
         open("/services/shop");
         browser.await("#facts", "Balance\\s+hash");
         var _ = node.api()

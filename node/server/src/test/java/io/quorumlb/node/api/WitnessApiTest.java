@@ -7,7 +7,6 @@ import io.grpc.InsecureChannelCredentials;
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.command.Command;
-import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Segment;
@@ -45,7 +44,6 @@ class WitnessApiTest {
 
     WitnessApiTest() {
         ClusterFixture.configure(log);
-        log.operator(new Command.SetFeatureLevel(FeatureLevel.known()));
     }
 
     private NodeState node(NodeSettings settings) {

@@ -10,12 +10,15 @@ import com.google.protobuf.Message;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.Status.Code;
 import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.StoredResponse;
 import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.webhook.TestWebhooks;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.access.AccessSettings;
 import io.quorumlb.node.core.state.NodeState;
@@ -46,7 +49,7 @@ class WriteRetryTest {
             "monitor { type: MONITOR_TYPE_TCP interval_millis: 100 timeout_millis: 50 rise: 1 fall: 1 }";
     private static final String BE1 = "pool: 'web' member: 'be1' ";
 
-    private final StandaloneCluster site = StandaloneCluster.serving();
+    private StandaloneCluster site = StandaloneCluster.serving();
     private final List<Write> writes = new ArrayList<>();
 
     private record Write(String method, String request, NodeState before, Message first) {}
@@ -60,8 +63,7 @@ class WriteRetryTest {
         site.close();
     }
 
-    private void raiseLevel() throws InterruptedException {
-        var _ = site.node.commit(new Command.SetFeatureLevel(2));
+    private void bootstrap() throws InterruptedException {
         var _ = site.node.commit(new Command.BootstrapCluster(List.of(
                 new ClusterNode(StandaloneNode.N1, Ipv4Address.parse("192.0.2.11"), VotingRole.VOTER, "disk"))));
         assertTrue(site.node.watch.await(
@@ -122,7 +124,6 @@ class WriteRetryTest {
                 "site { segments { name: 'p2' prefix: '10.20.0.0/24' gateways { node: 'n1' address: '10.20.0.251' } } }");
         write("CreateLoadBalancer", "load_balancer { name: 'owned' vip: '10.20.0.50' }");
         assertTrue(site.node.watch.await(state -> !state.cluster().vipOwners().isEmpty(), Duration.ofSeconds(60)));
-        var _ = site.node.commit(new Command.SetFeatureLevel(3));
         write(
                 "CreatePool",
                 "pool { name: 'db' slots: 256 forwarding: FORWARDING_SOURCE_NAT single_primary: true %s }"
@@ -162,8 +163,6 @@ class WriteRetryTest {
         write("SetNodeMaintenance", "node: 'n4' maintenance: true force: true");
         write("ReplaceNode", "id: 'n4' address: '192.0.2.15'");
         write("RemoveNode", "id: 'n4'");
-        var _ = site.node.commit(new Command.SetFeatureLevel(4));
-        assertTrue(site.node.watch.await(state -> state.cluster().featureLevel() == 4, Duration.ofSeconds(60)));
         write("CreateService", "service { name: 'mail' vip: '10.99.0.77:25' }");
         write("UpdateService", "service { name: 'mail' vip: '10.99.0.77:25,587' }");
         write("DeleteService", "name: 'mail'");
@@ -172,7 +171,7 @@ class WriteRetryTest {
 
     @Test
     void everyWriteReturnsItsFirstResultOnAnyNode() throws Exception {
-        raiseLevel();
+        bootstrap();
         NodeState start = site.node.watch.current();
         write("CreatePool", "pool { name: 'idle' slots: 256 %s }".formatted(MONITOR));
         writeEverything();
@@ -219,7 +218,7 @@ class WriteRetryTest {
     @ValueSource(booleans = {true, false})
     void aResponseThatIsTooLargeToStoreHasFieldsUnlessItIsBrief(boolean brief)
             throws IOException, InterruptedException {
-        raiseLevel();
+        bootstrap();
         var request = ApplyRequest.newBuilder().setBrief(brief);
         request.getOptionsBuilder().setRequestId("large");
         request.getSiteBuilder()
@@ -244,10 +243,13 @@ class WriteRetryTest {
     }
 
     @Test
-    void aRetryIsRecognizedAfterTheFeatureLevelHasRisen() throws InterruptedException {
+    void aRetryIsRecognizedAfterTheFeatureLevelHasRisen() throws IOException, InterruptedException {
+        site.close();
+        site = StandaloneCluster.serving(TestStates.before(Feature.WRITE_DETAILS));
         write("SetMemberWeight", BE1 + "weight: 50");
         write("SetMemberWeight", BE1 + "weight: 60");
-        raiseLevel();
+        var _ = site.node.commit(new Command.SetFeatureLevel(FeatureLevel.known()));
+        bootstrap();
         Write write = writes.getFirst();
         assertEquals(write.first(), call(site.node.channel, write.method(), write.request()));
         assertEquals(60, site.exported().getMembers(0).getWeight());
@@ -255,7 +257,7 @@ class WriteRetryTest {
 
     @Test
     void anIdIsNotSharedByEqualRequestsOfDifferentMethods() throws InterruptedException {
-        raiseLevel();
+        bootstrap();
         write("AddNode", "id: 'n4' address: '192.0.2.14' role: VOTING_ROLE_NON_VOTER");
         write("ReplaceNode", "id: 'n4'");
         refused(

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.quorumlb.consensus.machine.RandomCommands;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.SnapshotCodec;
@@ -59,7 +60,7 @@ class BackupPagerTest {
         int count = 1;
         while (!part.getNextPageToken().isEmpty()) {
             // Others ask meanwhile, of a state that has gone on.
-            BackupResponse _ = parts.first(node(ClusterState.empty()), BackupSecrets.BACKUP_SECRETS_INCLUDE, "");
+            BackupResponse _ = parts.first(node(TestStates.latest()), BackupSecrets.BACKUP_SECRETS_INCLUDE, "");
             part = parts.next(part.getNextPageToken()).orElseThrow();
             assertTrue(part.getPart().size() <= PART);
             all = all.concat(part.getPart());

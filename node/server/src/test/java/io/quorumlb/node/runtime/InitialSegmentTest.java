@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.util.JsonFormat;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.ClusterNode;
@@ -40,7 +41,7 @@ class InitialSegmentTest {
     @TempDir
     private Path data;
 
-    private ClusterState cluster = ClusterState.empty().withFeatureLevel(2);
+    private ClusterState cluster = TestStates.latest();
 
     @BeforeEach
     void commitMembership() {
@@ -61,8 +62,8 @@ class InitialSegmentTest {
     @Test
     void leaderCreatesTheSegmentOnceAllNodesHaveStarted() throws Exception {
         InitialSegment.write(data, LAN);
-        assertFalse(step(ClusterState.empty(), true));
-        assertFalse(step(ClusterState.empty().withFeatureLevel(2), true), "a majority raises the level on its own");
+        assertFalse(step(TestStates.atLevel(0), true));
+        assertFalse(step(TestStates.latest(), true), "a majority raises the level on its own");
         assertFalse(step(cluster, false));
         assertEquals(0, cluster.revision());
 
