@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.FailOpenPools;
 import io.quorumlb.consensus.wire.SnapshotCodec;
@@ -28,7 +29,6 @@ class FailOpenHandoversTest {
     private final SlotTable original = web.current().build();
 
     FailOpenHandoversTest() {
-        web.apply(new Command.SetFeatureLevel(Feature.highestLevel()));
         web.apply(new Command.SetWhenEmpty("www", new EmptyPolicy.FailOpen()));
         web.see(DOWN, 1, 2, 3, 4);
         web.commit();
@@ -71,7 +71,7 @@ class FailOpenHandoversTest {
 
     @Test
     void releasedLevelsTrackNothing() {
-        web.state = web.state.withFeatureLevel(Feature.FAIL_OPEN_HANDOVER.level() - 1);
+        web.state = TestStates.before(Feature.FAIL_OPEN_HANDOVER, web.state);
         web.drain(1);
         assertFalse(web.state.isInHandover(WEB));
     }

@@ -71,7 +71,6 @@ class ColdStartTest {
     @Test
     void membersThatPassTheirFirstChecksStartTogetherWithoutAHandover() {
         // A new leader would wait for the first verdicts anyway.
-        cluster.log.operator(new Command.SetFeatureLevel(FeatureLevel.known()));
         cluster.log.operator(new Command.SetConnectionTag(42));
         cluster.log.elect(ClusterFixture.N1);
         cluster.run(LIMIT);
