@@ -52,6 +52,7 @@ import io.quorumlb.node.wire.TraceCodec;
 import io.quorumlb.ovs.install.ConnectionTable;
 import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
 import io.quorumlb.proto.v1.Examination;
+import io.quorumlb.proto.v1.GetMembershipResponse;
 import io.quorumlb.proto.v1.NodeTrace;
 import io.quorumlb.proto.v1.TracedPacket;
 import java.nio.file.Path;
@@ -221,7 +222,7 @@ public final class Controller {
                         member -> ProbesCodec.toWire(state(), member, now()),
                         access::rejectedCalls,
                         examiner,
-                        () -> MembershipCodec.toWire(state()),
+                        this::membership,
                         peerStatistics,
                         new TableSender(
                                 connections,
@@ -231,6 +232,14 @@ public final class Controller {
                         sourceNat,
                         new AddressProber(watch, links, probe)::respond,
                         certificates));
+    }
+
+    /**
+     * Reads the Raft log's state, because the loop's is empty until its first step. A peer that has lost its disk
+     * would take that for a new cluster, and vote.
+     */
+    GetMembershipResponse membership() {
+        return MembershipCodec.toWire(state(), journal.index(), journal.latest());
     }
 
     /** Creates the metrics. The caller closes them. */

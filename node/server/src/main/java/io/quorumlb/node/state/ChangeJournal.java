@@ -129,6 +129,11 @@ public final class ChangeJournal {
         }
     }
 
+    /** Returns the state after the last recorded entry; never blocks. */
+    public ClusterState latest() {
+        return last;
+    }
+
     /** Returns the revision after the last recorded entry; never blocks. */
     public long revision() {
         return last.revision();

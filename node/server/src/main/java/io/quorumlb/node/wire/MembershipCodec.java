@@ -1,5 +1,6 @@
 package io.quorumlb.node.wire;
 
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.wire.NodesCodec;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.proto.v1.GetMembershipResponse;
@@ -8,13 +9,13 @@ import io.quorumlb.proto.v1.GetMembershipResponse;
 public final class MembershipCodec {
     private MembershipCodec() {}
 
-    /** Returns the membership that this node has applied. */
-    public static GetMembershipResponse toWire(NodeState state) {
+    /** Returns the membership that this node's Raft log has applied at an index. */
+    public static GetMembershipResponse toWire(NodeState state, long index, ClusterState applied) {
         var response = GetMembershipResponse.newBuilder()
-                .setIndex(state.appliedIndex())
+                .setIndex(index)
                 .setIdentity(state.settings().identity())
                 .setCaughtUp(state.log().caughtUp() && !state.log().isLeaderless());
-        state.cluster().nodes().members().values().forEach(node -> response.addNodes(NodesCodec.toWire(node)));
+        applied.nodes().members().values().forEach(node -> response.addNodes(NodesCodec.toWire(node)));
         return response.build();
     }
 }

@@ -4,12 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.log.LogEvent;
+import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.node.config.ConfigurationFile;
 import io.quorumlb.node.config.ConfigurationFileTest;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.peer.MembershipQuery;
+import io.quorumlb.node.state.ReportedRevision;
+import io.quorumlb.node.traffic.LocalTraffic;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -37,6 +43,22 @@ class FirstLogCheckTest {
     private MembershipQuery.Result membership(String identity, String disk) {
         var self = new ClusterNode(node.self(), node.address(), VotingRole.VOTER, disk);
         return new MembershipQuery.Result(identity, new TreeMap<>(Map.of(node.self(), self)), false);
+    }
+
+    @Test
+    void restartedPeerReportsItsMembershipBeforeItsFirstStep() {
+        var peer = new Controller(
+                node.settings(1), System::nanoTime, _ -> {}, LocalTraffic.Origin.NETWORK, ReportedRevision.inMemory());
+        ClusterState stored = StateMachine.apply(ClusterState.empty(), new Command.SetFeatureLevel(2))
+                .state();
+        stored = StateMachine.apply(
+                        stored,
+                        new Command.BootstrapCluster(
+                                List.copyOf(membership("", "old").nodes().values())))
+                .state();
+        peer.onLogEvent(new LogEvent.Advanced(2, stored), failed -> stops.add(failed.reason()));
+
+        assertEquals("old", peer.membership().getNodes(0).getDisk());
     }
 
     @Test
