@@ -161,7 +161,7 @@ public final class Resets {
                 .map(packet -> packet.clientSide(packet.tuple(), 0))
                 .toList();
         List<Optional<NatConnection>> connections = context.table().complete(clients);
-        // An earlier packet may have replaced the connection already.
+        // An earlier packet may have replaced the connection already. A closed one is the predecessor of a handshake.
         List<Optional<ClientSide>> current = context.table()
                 .clientSides(clients.stream().map(ClientSide::request).toList());
         List<ClientSide> deletions = new ArrayList<>();
@@ -169,7 +169,8 @@ public final class Resets {
             ReportedPacket packet = packets.get(index);
             ClientSide client = clients.get(index);
             boolean replaced = current.get(index)
-                    .filter(found -> !found.translated().equals(client.translated()))
+                    .filter(found ->
+                            !found.state().isClosed() && !found.translated().equals(client.translated()))
                     .isPresent();
             if (!replaced) {
                 deletions.add(client);
@@ -300,7 +301,10 @@ public final class Resets {
         context.bridge().execute(requests);
     }
 
-    /** A connection that is closed or gone has been reset, here or by a peer. */
+    /**
+     * A connection that is closed or gone has been reset, here or by a peer. That node has freed its source port, so a
+     * closed entry would capture the replies of the port's next connection.
+     */
     private void deleteSilent(List<Ending> due) throws DatapathException {
         Iterator<Optional<NatConnection>> found = context.table()
                 .byRequest(due.stream()
@@ -313,8 +317,8 @@ public final class Resets {
                     .filter(ending.connection()::hasTuplesOf)
                     .map(NatConnection::client)
                     .ifPresent(client -> {
+                        deletions.add(client);
                         if (!client.state().isClosed()) {
-                            deletions.add(client);
                             probeBoth(ending);
                             schedule(ending);
                         } else {

@@ -282,6 +282,18 @@ public final class UserspaceNatTable implements NatTable {
         }
     }
 
+    /**
+     * A reused client port replaces only the client side of a closed connection. If that had a peer's source address, its
+     * member side would capture the replies of the next connection to which the peer gives the port.
+     */
+    private void deleteOrphan(NatConnection earlier, ClientSide later, Tuple sent) {
+        if (earlier.client().state().isClosed()
+                && !earlier.client().translated().equals(later.translated())
+                && !earlier.reply().destination().equals(sent.source())) {
+            repairs.addAll(packets.deleteMemberSide(earlier.client().translated()));
+        }
+    }
+
     /** The two reports of one packet can arrive in either order, and between those of other packets of its batch. */
     private void pair(Tuple translated, ReportedPacket packet) {
         boolean memberSide = SourceNatFlows.reportsMemberSide(packet.frame().cookie());
@@ -297,6 +309,9 @@ public final class UserspaceNatTable implements NatTable {
         ClientSide seen = (memberSide ? other : packet).clientSide(translated, 0);
         ClientSide client = seen.marked(REPORTING, 0).expiringIn(lifetime(seen));
         if (!client.state().isClosed()) {
+            current(client.request())
+                    .map(index::read)
+                    .ifPresent(earlier -> deleteOrphan(earlier, client, (memberSide ? packet : other).tuple()));
             boolean reused = current(client.request())
                     .filter(known -> known.entries() == Entries.INHERITED
                             || index.read(known).client().fins() != Fins.NONE)
