@@ -187,7 +187,7 @@ storms: ## run and check fault storms in all layouts, recreating the lab (as roo
 churn: ## create and delete objects in the running flat lab, and check that the use of resources levels off (as root, an hour); MINUTES
 	@verify/churn/churn $(MINUTES)
 
-soak_options = $(strip $(if $(SEEDS),--seeds $(SEEDS)) $(if $(MINUTES),--minutes $(MINUTES)) $(if $(FROM),--from $(FROM)) $(if $(PROFILE),--profile $(PROFILE)) $(if $(CLIENTS),--clients $(CLIENTS)) $(if $(NODES),--nodes $(NODES)))
-soak: ## run one fault storm of ten minutes in the running lab (SOAK_SECONDS=n); SEEDS=n or MINUTES=n simulates clusters instead, with FROM, PROFILE, CLIENTS, NODES
+soak_options = $(strip $(if $(SEEDS),--seeds $(SEEDS)) $(if $(MINUTES),--minutes $(MINUTES)) $(if $(FROM),--from $(FROM)) $(if $(PROFILE),--profile $(PROFILE)) $(if $(NODES),--nodes $(NODES)))
+soak: ## run one fault storm of ten minutes in the running lab (SOAK_SECONDS=n); SEEDS=n or MINUTES=n simulates clusters instead, with FROM, PROFILE, NODES
 	$(if $(and $(soak_options),$(SOAK_SECONDS)),$(error SOAK_SECONDS is for the lab; limit a simulation with SEEDS or MINUTES))
 	@$(if $(soak_options),verify/simulation/simulate $(soak_options),chaos/soak $${SOAK_SECONDS:-600})

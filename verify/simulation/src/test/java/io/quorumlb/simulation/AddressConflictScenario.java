@@ -37,12 +37,9 @@ final class AddressConflictScenario {
         this.dice = new SeededRandom(world.settings.seed()).fork("address conflicts");
     }
 
-    /** Runs for every fourth seed. Returns true if it did. */
-    boolean run() {
-        ClusterState cluster = world.checks.canon.latest();
-        if (world.settings.seed() % 4 != 1) {
-            return false;
-        }
+    void run() {
+        ClusterState cluster = world.latest();
+
         Segment segment =
                 cluster.model().segment(dice.pick(world.topology.segments())).orElseThrow();
         claim(segment, SimTopology.address(segment.name(), 90));
@@ -51,7 +48,6 @@ final class AddressConflictScenario {
                 .filter(vip -> !world.lan.answering(vip).isEmpty())
                 .toList();
         intrude(dice.pick(!vips.isEmpty() && dice.percent(40) ? vips : used));
-        return true;
     }
 
     private void claim(Segment segment, IpAddress address) {

@@ -15,17 +15,16 @@ final class AffinityChecks {
     private static final long COPY_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** A client's member since its first established connection, and the time of its last packet. */
-    private record Binding(int host, Optional<Integer> memberId, long since, long lastPacketAt) {}
+    private record Binding(int host, Optional<Integer> memberId, long since, long lastPacketAt, CommittedEnds ends) {}
 
     private final World world;
-    private final ConnectionTraffic traffic;
+
     private final Map<Ipv4Address, Binding> bindings = new HashMap<>();
     /** When a client last used a second member, or a node that was cut off. Its member is unknown for a while. */
     private final Map<Ipv4Address, Long> ambiguousAt = new HashMap<>();
 
-    AffinityChecks(World world, ConnectionTraffic traffic) {
+    AffinityChecks(World world) {
         this.world = world;
-        this.traffic = traffic;
     }
 
     void onEstablished(ClientConnection connection) {
@@ -36,7 +35,14 @@ final class AffinityChecks {
         Ipv4Address client = connection.tuple.client();
         int host = connection.socket().orElseThrow().host();
         if (!mayCountAsOlder(connection, host)) {
-            bindings.putIfAbsent(client, new Binding(host, presentMember(host), world.now(), world.now()));
+            bindings.putIfAbsent(
+                    client,
+                    new Binding(
+                            host,
+                            presentMember(host),
+                            world.now(),
+                            world.now(),
+                            new CommittedEnds(world, connection, world.now() - COPY_NANOS, true)));
         }
     }
 
@@ -50,7 +56,10 @@ final class AffinityChecks {
         Binding binding = bindings.remove(client);
         long timeout = timeoutNanos().orElse(0L);
         int host = connection.socket().orElseThrow().host();
-        if (connection.passedCutOffNode() || timeout == 0) {
+        if (connection.path().stream()
+                        .anyMatch(node ->
+                                world.timeline.within(Condition.OfNode.NOT_COPYING.of(node), FaultRecorder.CATCH_UP))
+                || timeout == 0) {
             ambiguousAt.put(client, world.now());
         }
         if (binding == null || world.now() - binding.lastPacketAt > timeout * 9 / 10) {
@@ -62,9 +71,8 @@ final class AffinityChecks {
                 && binding.memberId.isPresent()
                 && binding.memberId.equals(presentMember(binding.host))
                 && !mayCountAsOlder(connection, host)
-                && traffic.exclusions
-                        .find(binding.since, binding.host, client, true, true)
-                        .isEmpty();
+                && world.faults.troubledSince(binding.since).size() <= 1
+                && binding.ends.find().isEmpty();
         if (covered && host != binding.host) {
             throw new InvariantViolation(
                     Invariant.CLIENTS_KEEP_THEIR_MEMBER,
@@ -72,21 +80,21 @@ final class AffinityChecks {
                             .formatted(
                                     connection.tuple,
                                     SimTopology.hostName(host),
-                                    world.now() / 1_000_000,
+                                    world.millis(world.now()),
                                     SimTopology.hostName(binding.host),
-                                    binding.since / 1_000_000,
-                                    binding.lastPacketAt / 1_000_000,
+                                    world.millis(binding.since),
+                                    world.millis(binding.lastPacketAt),
                                     connection.history()));
         }
         if (covered) {
             world.coverage.count(Measure.AFFINITY);
-            int pool = pool(world.checks.canon.latest()).id();
+            int pool = pool(world.latest()).id();
             if (world.forwarders().stream().anyMatch(node -> node.ovs.hasClientLease(pool))) {
                 world.coverage.count(Measure.AFFINITY_LEASE);
             }
         }
         if (host == binding.host) {
-            bindings.put(client, new Binding(host, binding.memberId, binding.since, world.now()));
+            bindings.put(client, new Binding(host, binding.memberId, binding.since, world.now(), binding.ends));
         } else {
             ambiguousAt.put(client, world.now());
         }
@@ -99,13 +107,13 @@ final class AffinityChecks {
 
     /** Returns true while a listener's unknown UDP flows count as older than its handover. */
     private boolean isListenerLearning() {
-        return world.checks.canon.latest().handovers().listeners().values().stream()
+        return world.latest().handovers().listeners().values().stream()
                 .anyMatch(change -> change.learningRevision() != 0);
     }
 
     /** Returns true while the unknown UDP flows in a deleted member's slots count as its older ones. */
     private boolean isDeletedAndLearning(int host) {
-        ClusterState state = world.checks.canon.latest();
+        ClusterState state = world.latest();
         return state.handovers().pools().find(pool(state).id()).stream()
                 .filter(handover -> !handover.learning().isEmpty())
                 .flatMap(handover -> handover.deleted().values().stream())
@@ -114,7 +122,7 @@ final class AffinityChecks {
 
     /** A host that is deleted and added again can be another member, which has no clients. */
     private Optional<Integer> presentMember(int host) {
-        ClusterState state = world.checks.canon.latest();
+        ClusterState state = world.latest();
         return state.model().presentMembersOf(pool(state).id()).stream()
                 .filter(member -> member.key().equals(world.topology.key(host)))
                 .map(Member::id)
@@ -123,7 +131,7 @@ final class AffinityChecks {
 
     /** Returns the pool's affinity timeout; empty if it has none, or while it is empty. */
     private Optional<Long> timeoutNanos() {
-        ClusterState state = world.checks.canon.latest();
+        ClusterState state = world.latest();
         Pool pool = pool(state);
         return pool.affinityTimeout().filter(_ -> !state.empty(pool.id())).map(Duration::toNanos);
     }

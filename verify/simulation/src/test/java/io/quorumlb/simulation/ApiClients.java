@@ -11,76 +11,83 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.state.ReportedRevision;
 import io.quorumlb.proto.v1.DeleteMemberRequest;
 import io.quorumlb.proto.v1.OverrideGuardsRequest;
 import io.quorumlb.proto.v1.RemoveNodeRequest;
-import io.quorumlb.proto.v1.SetNodeMaintenanceRequest;
+import io.quorumlb.proto.v1.ResetClientConnectionsRequest;
 import io.quorumlb.proto.v1.WriteOptions;
-import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Calls write RPCs through the product's endpoint, and retries them with the same request ID after other writes. */
+/** Calls RPCs through the product's endpoint, and retries them with the same request ID after other writes. */
 final class ApiClients {
-    /** The clients write for this long before the faults begin, so that the faults meet many objects. */
-    private static final Duration BEFORE_FAULTS = Duration.ofSeconds(6);
 
-    private static final Duration CLEAN_UP_PERIOD = Duration.ofMillis(500);
     private static final int RETRY_PERCENT = 50;
 
     private final World world;
-    private final Operators operators;
+    private final long setUpRevision;
     private final SeededRandom dice;
-    private final Consumer<String> succeeded;
+    private final Map<ReportedRevision, Long> listed = new HashMap<>();
     private final SortedMap<String, ApiEndpoint> endpoints = new TreeMap<>();
     private long calls;
     private boolean running = true;
 
-    /** @param succeeded receives the name of each RPC that was committed or, if it writes no entry, carried out */
-    ApiClients(World world, Operators operators, Consumer<String> succeeded) {
+    /** The world counts the name of each RPC that was committed or, if it writes no entry, carried out. */
+    ApiClients(World world) {
         this.world = world;
-        this.operators = operators;
         this.dice = new SeededRandom(world.settings.seed()).fork("api clients");
-        this.succeeded = succeeded;
+        this.setUpRevision = world.latest().revision();
     }
 
-    /** Returns clients that draw from all write RPCs. */
-    static Clients random(Consumer<String> succeeded) {
-        return (world, operators) -> {
-            var clients = new ApiClients(world, operators, succeeded);
-            clients.write(new WriteRequests(world, clients.dice.fork("requests")));
-            world.run(BEFORE_FAULTS);
-            return clients::stop;
-        };
+    /** Calls random write RPCs, 20 per second. */
+    void burst(RunningStep step, int count) {
+        if (count > 0 && running) {
+            call(new WriteRequests(world, step.dice, setUpRevision).next());
+            step.after(step.dice.millis(5, 100), () -> burst(step, count - 1));
+        }
     }
 
-    private void write(WriteRequests requests) {
-        world.scheduler.after(dice.millis(5, 100), () -> {
-            if (running) {
-                call(requests.next());
-                write(requests);
+    /** Checks {@link Invariant#READS_NEVER_GO_BACK} at a node. */
+    void read(SimNode node) {
+        endpoint(node).listPools().ifPresent(response -> {
+            world.coverage.count(Measure.API_READS);
+            long revision = response.getRevision();
+            long highest = listed.merge(node.reported(), revision, Math::max);
+            List<String> names = response.getPoolsList().stream()
+                    .map(pool -> pool.getName())
+                    .sorted()
+                    .toList();
+            if (revision < highest
+                    || !names.equals(world.checks.canon.since(revision).getFirst().model().pools().values().stream()
+                            .map(Pool::name)
+                            .sorted()
+                            .toList())) {
+                throw new InvariantViolation(
+                        Invariant.READS_NEVER_GO_BACK,
+                        "%s lists %s at revision %d, and has listed revision %d"
+                                .formatted(node, names, revision, highest));
             }
         });
     }
 
-    private void stop() {
-        running = false;
-        cleanUp();
+    private ApiEndpoint endpoint(SimNode node) {
+        return endpoints.computeIfAbsent(node.id + "/" + node.life(), _ -> new ApiEndpoint(world, node));
     }
 
     /** Reverts what would keep any cluster from converging: maintenance, a node that never starts, unreachable members. */
-    private void cleanUp() {
-        ClusterState state = world.checks.canon.latest();
-        state.nodes()
-                .maintenance()
-                .keySet()
-                .forEach(node -> call(SetNodeMaintenanceRequest.newBuilder()
-                        .setNode(node.value())
-                        .build()));
+    void cleanUp() {
+        running = false;
+        ClusterState state = world.latest();
+        state.nodes().maintenance().keySet().stream()
+                .filter(_ -> !world.changesMembership)
+                .forEach(node -> world.leader()
+                        .ifPresent(leader -> world.operators.write(leader, Operators.endMaintenance(node), _ -> {})));
         if (state.nodes().members().containsKey(new NodeId(WriteRequests.SPARE_NODE))) {
             call(RemoveNodeRequest.newBuilder().setId(WriteRequests.SPARE_NODE).build());
         }
@@ -100,7 +107,10 @@ final class ApiClients {
                 }
             }
         }
-        world.scheduler.after(CLEAN_UP_PERIOD, this::cleanUp);
+    }
+
+    void call(RunningStep step, String rpc) {
+        call(new WriteRequests(world, step.dice, setUpRevision).of(rpc).build());
     }
 
     /** Sends the request to a random node under a new request ID. */
@@ -149,9 +159,11 @@ final class ApiClients {
         Optional<Outcome.Done> first = attempt.first();
         SimNode node = attempt.node();
         Descriptors.MethodDescriptor method = WriteRpcs.of(request);
-        ApiEndpoint.Result result = endpoints
-                .computeIfAbsent(node.id + "/" + node.life(), _ -> new ApiEndpoint(world, node))
-                .call(method, request, attempt.state(), attempt.rejections());
+        if (request instanceof ResetClientConnectionsRequest reset
+                && reset.getFilter().getPool().equals(SimTopology.POOL)) {
+            world.timeline.mark(Condition.OfCluster.RESET);
+        }
+        ApiEndpoint.Result result = endpoint(node).call(method, request, attempt.state(), attempt.rejections());
         world.note(
                 node,
                 () -> "API %s%s: %s"
@@ -163,11 +175,11 @@ final class ApiClients {
                                         : result.getClass().getSimpleName()));
         switch (result) {
             case ApiEndpoint.Proposed(Command.Requested write) ->
-                operators.submit(node, write, outcome -> finished(attempt, write, outcome));
+                world.operators.submit(node, write, outcome -> finished(attempt, write, outcome));
             case ApiEndpoint.Transferred(Optional<NodeId> to) -> {
                 var _ = node.log().transferLeadership(to).thenAccept(done -> {
                     if (done) {
-                        succeeded.accept(method.getName());
+                        world.count(method.getName());
                     }
                 });
             }
@@ -177,7 +189,7 @@ final class ApiClients {
                     requireSame(request, first.get(), response);
                 }
                 if (request.getDescriptorForType().findFieldByName("options") == null) {
-                    succeeded.accept(method.getName());
+                    world.count(method.getName());
                 }
             }
             case ApiEndpoint.Rejected(Status status) -> {
@@ -210,7 +222,7 @@ final class ApiClients {
             }
         } else if (result instanceof Outcome.Done done) {
             world.coverage.count(Measure.API_WRITES);
-            succeeded.accept(WriteRpcs.of(request).getName());
+            world.count(WriteRpcs.of(request).getName());
             if (dice.percent(RETRY_PERCENT)) {
                 // Below that level an entry is identified by its command, which a retry may no longer yield.
                 retry(request, Optional.of(done));

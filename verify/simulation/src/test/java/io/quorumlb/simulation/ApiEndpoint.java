@@ -20,7 +20,6 @@ import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.peer.PeerStatistics;
 import io.quorumlb.node.peer.SourceNatTable;
 import io.quorumlb.node.state.ChangeJournal;
-import io.quorumlb.node.state.ReportedRevision;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.node.tls.CertificateInstaller;
 import io.quorumlb.node.traffic.TrafficReporter;
@@ -28,8 +27,12 @@ import io.quorumlb.ovs.sourcenat.NatReplicator;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.sourcenat.peer.NatPeers;
 import io.quorumlb.ovs.sourcenat.query.ConnectionQuery;
+import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.Examination;
+import io.quorumlb.proto.v1.ListPoolsRequest;
+import io.quorumlb.proto.v1.ListPoolsResponse;
 import io.quorumlb.proto.v1.NodeTrace;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -37,6 +40,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 
 /**
  * The product's API endpoint for one life of a simulated controller.
@@ -65,6 +69,7 @@ final class ApiEndpoint {
     private final World world;
     private final SimNode node;
     private final StateWatch watch;
+    private final ChangeJournal journal = new ChangeJournal();
     private final ServerServiceDefinition service;
     private final Deque<Outcome.Rejected> replayed = new ArrayDeque<>();
     private Optional<Result> result = Optional.empty();
@@ -72,7 +77,11 @@ final class ApiEndpoint {
     ApiEndpoint(World world, SimNode node) {
         this.world = world;
         this.node = node;
-        this.watch = new StateWatch(node.state());
+        // No state can arrive during a call, so this clock ends every wait at once.
+        this.watch = new StateWatch(
+                node.state(),
+                LongStream.iterate(0, time -> time + Duration.ofMinutes(1).toNanos())
+                        .iterator()::nextLong);
         var noLinks = new PeerLinks(
                 node.state().settings(),
                 new TreeMap<>(),
@@ -83,8 +92,8 @@ final class ApiEndpoint {
                         watch,
                         new InterceptingLog(),
                         noLinks,
-                        new ChangeJournal(),
-                        ReportedRevision.inMemory(),
+                        journal,
+                        node.reported(),
                         TrafficReporter.NONE,
                         _ -> NodeTrace.getDefaultInstance(),
                         List::of,
@@ -125,6 +134,25 @@ final class ApiEndpoint {
         listener.onHalfClose();
     }
 
+    /** Lists the pools; empty if the node rejects the call, or would wait. */
+    Optional<ListPoolsResponse> listPools() {
+        NodeState state = node.state();
+        if (state.appliedIndex() > journal.index()) {
+            journal.advanced(state.appliedIndex(), state.cluster());
+        }
+        watch.publish(state);
+        result = Optional.empty();
+
+        call(
+                Objects.requireNonNull(service.getMethod(
+                        ControlServiceGrpc.getListPoolsMethod().getFullMethodName())),
+                ListPoolsRequest.getDefaultInstance());
+
+        return result.orElse(null) instanceof Responded(ListPoolsResponse response)
+                ? Optional.of(response)
+                : Optional.empty();
+    }
+
     private void finish(Result first) {
         result = result.or(() -> Optional.of(first));
     }
@@ -148,7 +176,9 @@ final class ApiEndpoint {
 
         @Override
         public CompletableFuture<ConnectionQuery.Result> query(ConnectionQuery query) {
-            return node.sourceNat().orElseThrow().query(query);
+            return node.sourceNat()
+                    .map(table -> table.query(query))
+                    .orElseGet(() -> CompletableFuture.completedFuture(ConnectionQuery.Result.NONE));
         }
     }
 

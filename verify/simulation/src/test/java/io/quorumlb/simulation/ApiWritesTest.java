@@ -14,9 +14,6 @@ import io.quorumlb.proto.v1.DeleteListenerRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,34 +24,27 @@ import org.junit.jupiter.api.Timeout;
 @Tag("simulation")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class ApiWritesTest {
-    private static final int WORLDS = 5;
-    private static final int WORLDS_EXTRA = 20;
-    private static final int WORLDS_LONG = 100;
-    private static final Workload API = new Workload(Profile.ANY, ClientKind.API);
+    private static final int WORLDS_MAX = 20;
 
     private static WorldSettings dedicatedNat() {
-        return API.from(1, 1, 3).findFirst().orElseThrow().settings().on(NetworkPlan.DEDICATED_NAT);
+        return WorldSettings.of(1, 3, Trait.DEDICATED, Trait.NAT);
     }
 
     @Test
     void everyWriteRpcSucceedsAndEveryInvariantHolds() {
-        // These worlds have no single-primary pool. SinglePrimaryTest promotes members.
+        // These worlds have no single-primary pool. The step "promote" promotes members.
         List<String> rpcs = WriteRpcs.ALL.stream()
                 .map(method -> method.getName())
                 .filter(name -> !name.equals("PromoteMember"))
                 .toList();
-        var summary = new RunSummary();
-        summary.execute(API.from(3, WORLDS, 3));
         // Some RPCs succeed only in rare states, and every change to the product shifts what a seed draws.
-        summary.executeUntilLogged(rpcs, API.from(100, WORLDS_EXTRA, 3));
-        summary.requirePassed();
-        assertEquals(List.of(), summary.missing(rpcs), "write RPCs that no simulated client completed");
-    }
-
-    @Test
-    @Tag("long")
-    void everyInvariantHoldsInManyMoreWorlds() {
-        RunSummary.require(API.from(100, WORLDS_LONG, 3));
+        for (int seed = 1; seed <= WORLDS_MAX && !rpcs.isEmpty(); seed++) {
+            rpcs = RunSummary.require(
+                            "seed %d nodes 3%s; 1 api-burst 100; 6 api-burst 100; 11 api-burst 100; 14 host-lost n2 for 2"
+                                    .formatted(seed, seed % 2 == 0 ? " dedicated nat" : ""))
+                    .missing(rpcs);
+        }
+        assertEquals(List.of(), rpcs, "write RPCs that no simulated client completed");
     }
 
     /** Random clients seldom leave fragments on for the VIP that the convergence check uses. */
@@ -72,49 +62,42 @@ class ApiWritesTest {
         }
         world.run(Duration.ofSeconds(2));
 
-        assertTrue(world.checks.canon.latest().model().listener("dns").isPresent());
+        assertTrue(world.latest().model().listener("dns").isPresent());
         assertEquals(Optional.empty(), FragmentChecks.mismatch(world, node));
     }
 
     @Test
     void listenerOfAnEmptyPoolCanBeCreatedAgain() {
-        SortedSet<String> succeeded = new TreeSet<>();
-        Clients script = (world, operators) -> {
-            var clients = new ApiClients(world, operators, succeeded::add);
-            var pool = new RequestObjects(world, new SeededRandom(1))
-                    .pool("empty").toBuilder()
-                            .clearFollow()
-                            .clearPort()
-                            .clearForwarding()
-                            .clearOnFailure()
-                            .clearBalance()
-                            .clearMemberMaxConnections()
-                            .clearTcpIdleTimeoutMillis()
-                            .clearUdpIdleTimeoutMillis()
-                            .clearAffinityTimeoutMillis();
-            Message create = CreateListenerRequest.newBuilder()
-                    .setListener(io.quorumlb.proto.v1.Listener.newBuilder()
-                            .setName("again")
-                            .setPool("empty")
-                            .setVip("10.99.0.20")
-                            .setProtocol(io.quorumlb.proto.v1.Protocol.PROTOCOL_TCP)
-                            .setPort(443))
-                    .build();
-            for (Message request : List.of(
-                    CreatePoolRequest.newBuilder().setPool(pool).build(),
-                    create,
-                    DeleteListenerRequest.newBuilder().setName("again").build(),
-                    create)) {
-                clients.call(request);
-                world.run(Duration.ofSeconds(1));
-            }
-            assertTrue(world.checks.canon.latest().model().listener("again").isPresent());
-            return () -> {};
-        };
-        assertEquals(
-                Optional.empty(),
-                Simulation.run(dedicatedNat(), PlantedBug.NOTHING, Transcript.none(), script)
-                        .violation());
-        assertEquals(Set.of("CreatePool", "CreateListener", "DeleteListener"), succeeded);
+        World world = Simulation.converged(dedicatedNat());
+        var pool = new RequestObjects(world, new SeededRandom(1))
+                .pool("empty").toBuilder()
+                        .clearFollow()
+                        .clearPort()
+                        .clearForwarding()
+                        .clearOnFailure()
+                        .clearBalance()
+                        .clearMemberMaxConnections()
+                        .clearTcpIdleTimeoutMillis()
+                        .clearUdpIdleTimeoutMillis()
+                        .clearAffinityTimeoutMillis();
+        Message create = CreateListenerRequest.newBuilder()
+                .setListener(io.quorumlb.proto.v1.Listener.newBuilder()
+                        .setName("again")
+                        .setPool("empty")
+                        .setVip("10.99.0.20")
+                        .setProtocol(io.quorumlb.proto.v1.Protocol.PROTOCOL_TCP)
+                        .setPort(443))
+                .build();
+        for (Message request : List.of(
+                CreatePoolRequest.newBuilder().setPool(pool).build(),
+                create,
+                DeleteListenerRequest.newBuilder().setName("again").build(),
+                create)) {
+            world.api().call(request);
+            world.run(Duration.ofSeconds(1));
+        }
+        assertTrue(world.latest().model().listener("again").isPresent());
+        var _ = new ConvergenceCheck(world).awaitStable();
+        assertEquals(2, world.logged().get("CreateListener"));
     }
 }

@@ -42,7 +42,7 @@ class BrokenNodeRemovalTest {
         injector.start(given.last());
         cluster.run(8);
 
-        var removal = new Removal(cluster.world, new Operators(cluster.world, new SeededRandom(1)), node);
+        var removal = new Removal(cluster.world, node);
         removal.begin();
         for (int second = 0; second < 10 && !removal.isDone(); second++) {
             cluster.run(1);

@@ -215,7 +215,7 @@ final class BugInjector {
     ProposeOutcome reported(ProposeOutcome outcome) {
         return planted == PlantedBug.UNKNOWN_IS_DONE && outcome instanceof ProposeOutcome.Unknown
                 ? new ProposeOutcome.Committed(
-                        new Outcome.Done(0, world.checks.canon.latest().revision() + 1))
+                        new Outcome.Done(0, world.latest().revision() + 1))
                 : outcome;
     }
 

@@ -1,6 +1,9 @@
 package io.quorumlb.simulation;
 
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
@@ -10,7 +13,10 @@ import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.simulated.ovs.Packet;
 import io.quorumlb.simulated.ovs.SimulatedConntrack;
 import io.quorumlb.simulated.ovs.Verdict;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +63,9 @@ final class ClientConnection {
         /** A running switch dropped it; the sender retransmits. */
         record Dropped() implements Fate {}
 
+        /** The server is down, or the forwarding node does not reach it. */
+        record NoResponse() implements Fate {}
+
         /** One end would reset the connection. */
         record Misdelivered(String how) implements Fate {}
     }
@@ -65,18 +74,20 @@ final class ClientConnection {
 
     final Tuple tuple;
     private final World world;
-    private final Exclusions exclusions;
+
     private final Deque<Sent> recent = new ArrayDeque<>();
     private Optional<Socket> socket = Optional.empty();
     private final int sequence;
     private final SortedSet<NodeId> synNodes = new TreeSet<>();
     private Optional<SimNode> translator = Optional.empty();
-    private boolean passedCutOffNode;
+    private final List<SimNode> path = new ArrayList<>();
+
+    private Optional<Integer> slot = Optional.empty();
     private boolean passedConnectionTable;
 
-    ClientConnection(World world, Exclusions exclusions, Tuple tuple) {
+    ClientConnection(World world, Tuple tuple) {
         this.world = world;
-        this.exclusions = exclusions;
+
         this.tuple = tuple;
         this.sequence = Long.hashCode(world.now());
     }
@@ -86,8 +97,101 @@ final class ClientConnection {
         return socket;
     }
 
-    boolean passedCutOffNode() {
-        return passedCutOffNode;
+    int host() {
+        return socket.orElseThrow().host;
+    }
+
+    boolean isTcp() {
+        return tuple.protocol == Protocol.TCP;
+    }
+
+    /** Returns the nodes to which the latest packet was sent. */
+    List<SimNode> path() {
+        return path;
+    }
+
+    /** Returns the slot of the first packet; empty if that followed an entry. */
+    Optional<Integer> slot() {
+        return slot;
+    }
+
+    Optional<Listener> listener(ClusterState state) {
+        return SimTopology.listeners(world.settings).stream()
+                .flatMap(name -> state.model().listener(name).stream())
+                .filter(it ->
+                        it.vip().equals(tuple.vip) && it.traffic().transport().equals(Optional.of(tuple.protocol)))
+                .findFirst();
+    }
+
+    /** Returns the pool that gets the new connections of its listener. */
+    Pool pool(ClusterState state) {
+        return listener(state)
+                .flatMap(listener -> state.model().pools().find(StatusChecks.servingPool(state, listener)))
+                .orElseGet(() -> world.pool(SimTopology.POOL));
+    }
+
+    /** Returns true if the table of a state gives the connection's slot to its member. */
+    boolean ownsSlot(ClusterState state) {
+        int pool = pool(state).id();
+        CommittedHistory.Committed table = world.checks
+                .canon
+                .generation(pool, state.generationNumber(pool))
+                .orElseThrow();
+        return slot.filter(it -> it < table.owners().size())
+                .flatMap(it -> table.generation().member(table.owners().get(it)))
+                .filter(owner -> owner.key().equals(world.topology.key(host())))
+                .isPresent();
+    }
+
+    boolean hasSourceAddressIn(ClusterState state) {
+        return state.model().segments().values().stream()
+                .anyMatch(segment -> segment.allSources().contains(socket.orElseThrow().peer));
+    }
+
+    /** Returns the shortest idle timeout of the pools that may have the connection. */
+    Duration idleTimeout() {
+        return SimTopology.pools(world.settings).stream()
+                .map(world::pool)
+                .map(isTcp() ? Pool::tcpIdleTimeout : Pool::udpIdleTimeout)
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    /** Makes the next packet the first one again. */
+    void restart() {
+        socket = Optional.empty();
+    }
+
+    /** Sends a packet from behind the router, through a node if any attracts it. Only a live server accepts it. */
+    Fate send(Optional<SimNode> via, int flags) {
+        path.clear();
+        via.ifPresent(path::add);
+        if (via.filter(node -> world.lan.reachesRouter(node.id)).isEmpty()) {
+            return new Fate.NoRoute();
+        }
+        Fate fate = request(via.orElseThrow(), flags);
+        if (!(fate instanceof Fate.Delivered)) {
+            return fate;
+        }
+        boolean accepted =
+                (isTcp() && flags != SYN) || world.hosts.accepts(translator().id, host(), world.settings.monitor());
+        return accepted && world.reaches(translator(), host()) ? fate : new Fate.NoResponse();
+    }
+
+    /** Sends a packet of the server all the way to the client. Only a gratuitous ARP changes the server's neighbour cache. */
+    Fate respond(int flags) {
+        path.clear();
+        Optional<IpAddress> nextHop = replyNextHop();
+        if (nextHop.isEmpty()) {
+            return new Fate.Delivered();
+        }
+        Optional<SimNode> via = new SimRoutes(world).neighbour(world.topology.segmentOf(host()), nextHop.get());
+        via.ifPresent(path::add);
+        if (via.isEmpty() || !world.reaches(via.get(), host())) {
+            return via.isEmpty() ? new Fate.NoRoute() : new Fate.NoResponse();
+        }
+        Fate fate = reply(via.get(), flags);
+        return fate instanceof Fate.Delivered && !world.lan.reachesRouter(translator().id) ? new Fate.NoRoute() : fate;
     }
 
     /** Returns true if the connection has used source NAT or the connection table. */
@@ -134,11 +238,6 @@ final class ClientConnection {
         return ~sequence;
     }
 
-    /** Returns the node that received the last packet. */
-    Optional<SimNode> lastNode() {
-        return Optional.ofNullable(recent.peekLast()).map(sent -> world.node(sent.node));
-    }
-
     /** Sends a packet of the client through a node. A SYN or the first datagram creates the member's socket. */
     Fate request(SimNode node, int flags) {
         Packet packet = fromClient(node, flags);
@@ -152,6 +251,10 @@ final class ClientConnection {
         if (flags == SYN || socket.isEmpty()) {
             socket = reached.stream().findFirst().or(() -> socket);
             synNodes.add(translator().id);
+            slot = verdicts.stream()
+                    .flatMap(verdict -> verdict.path().stream())
+                    .flatMap(key -> PacketCorpus.slotOf(key).stream())
+                    .findFirst();
         }
         Fate fate = reached.stream()
                 .filter(other -> !socket.equals(Optional.of(other)))
@@ -223,8 +326,9 @@ final class ClientConnection {
     }
 
     private List<Verdict> carry(SimNode node, Packet packet) {
+        path.clear();
         return world.lan.carry(node, packet, next -> {
-            passedCutOffNode |= exclusions.isCutOff(next);
+            path.add(next);
             translator = Optional.of(next);
         });
     }
@@ -303,7 +407,7 @@ final class ClientConnection {
     /** Describes the last packets. */
     String history() {
         return recent.stream()
-                .map(sent -> "%d ms %s %s".formatted(sent.at / 1_000_000, sent.node, format(sent)))
+                .map(sent -> "%d ms %s %s".formatted(world.millis(sent.at), sent.node, format(sent)))
                 .toList()
                 .toString();
     }

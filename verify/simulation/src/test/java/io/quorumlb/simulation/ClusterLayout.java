@@ -7,8 +7,8 @@ import static io.quorumlb.simulation.NodeRole.OWNER;
 import static io.quorumlb.simulation.NodeRole.WITNESS;
 
 import io.quorumlb.net.Forwarding;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 
 /** The network, the pool and the roles of three voters. The VIP's owner leads, unless the two are apart. */
@@ -50,12 +50,24 @@ enum ClusterLayout {
     }
 
     WorldSettings settings(long seed) {
-        return WorldSettings.withLastingFaults(
-                seed, new NetworkPlan(hasOwner(), hasOwner(), false, List.of(mode), 0, roles().contains(WITNESS), 0));
+        List<Trait> traits = new ArrayList<>(List.of(Trait.DEFAULT_GUARDS));
+        if (!hasOwner()) {
+            traits.addAll(List.of(Trait.DEDICATED, Trait.NAT));
+        }
+        if (mode == Forwarding.DIRECT) {
+            traits.add(Trait.DIRECT);
+        }
+        if (roles().contains(WITNESS)) {
+            traits.add(Trait.WITNESS);
+        }
+        if (new SeededRandom(seed).fork("on failure").percent(60)) {
+            traits.add(Trait.DRAIN_ON_FAILURE);
+        }
+        return WorldSettings.of(seed, 3, traits);
     }
 
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return Names.of(this);
     }
 }

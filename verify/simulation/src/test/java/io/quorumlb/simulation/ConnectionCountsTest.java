@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 @Tag("simulation")
 class ConnectionCountsTest {
     /** This seed has source NAT, BGP and a shared link. */
-    private final World world = Simulation.converged(WorldSettings.withConnections(13, 3));
+    private final World world = Simulation.converged(WorldSettings.of(13, 3, Trait.BGP));
 
     private final SimNode first = world.nodes().getFirst();
     private final SimNode second = world.nodes().get(1);
@@ -79,12 +79,11 @@ class ConnectionCountsTest {
                 .join();
         assertEquals(List.of(3L, 2L), List.of(selected.lasting(), selected.young()));
 
-        new Operators(world, new SeededRandom(1))
-                .write(
-                        first,
-                        new Command.ResetConnections(new ConnectionReset(
-                                ConnectionFilter.ALL, selected.stamp().orElseThrow())),
-                        _ -> {});
+        world.operators.write(
+                first,
+                new Command.ResetConnections(new ConnectionReset(
+                        ConnectionFilter.ALL, selected.stamp().orElseThrow())),
+                _ -> {});
         ClientConnection later = open(second, 1).getFirst();
         world.run(Duration.ofSeconds(40));
         third.start();
@@ -136,7 +135,6 @@ class ConnectionCountsTest {
                     clients++;
                     var connection = new ClientConnection(
                             world,
-                            new Exclusions(world),
                             new ClientConnection.Tuple(
                                     Protocol.TCP,
                                     new Ipv4Address(0x0a32_0000 + clients),

@@ -7,21 +7,22 @@ import static io.quorumlb.simulation.ClientConnection.SYN;
 
 import io.quorumlb.simulation.ClientConnection.Fate;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Plays one connection from its SYN to its end, and checks {@link Invariant#ESTABLISHED_CONNECTIONS_SURVIVE} for it. */
 final class ConnectionScript {
-    /** A connection counts as established once its copy has had this time to arrive. */
-    static final Duration COPY_TIME = Duration.ofSeconds(1);
 
     private static final Duration RETRANSMISSION = Duration.ofSeconds(1);
     private static final Duration MEMBER_DELAY = Duration.ofNanos(500_000);
     private static final int SYN_ATTEMPTS = 4;
 
-    /** The number of consecutive retransmissions that running switches may drop. */
-    private static final int DROPS_MAX = 30;
+    /** The deadline: this many consecutive attempts must not fail without an excuse. */
+    private static final int FAILURES_MAX = 3;
+
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
     private static final long NOT_YET = Long.MAX_VALUE / 2;
 
@@ -39,11 +40,10 @@ final class ConnectionScript {
     private final boolean firstUseOfPort;
     private Optional<SourceNatConnection> sourceNat = Optional.empty();
     private long establishedAt = NOT_YET;
-    private long deliveredAt;
-    private boolean exceededIdleTimeout;
+    private Optional<BreakExcuses> excuses = Optional.empty();
     private boolean handshakeMoved;
     private boolean outlivedItsSlot;
-    private int drops;
+    private int failures;
     private boolean finishing;
     private boolean over;
 
@@ -56,14 +56,14 @@ final class ConnectionScript {
             SeededRandom dice) {
         this.world = world;
         this.traffic = traffic;
-        this.connection = new ClientConnection(world, traffic.exclusions, tuple);
+        this.connection = new ClientConnection(world, tuple);
         this.habit = habit;
         this.dice = dice;
         this.wanders = dice.percent(40);
         this.flowHash = dice.below(Integer.MAX_VALUE);
         this.firstUseOfPort = !traffic.hasUsed(tuple);
         this.openedAt = world.now();
-        this.deliveredAt = openedAt;
+
         this.endsAt = openedAt + lifetime.toNanos();
     }
 
@@ -73,35 +73,65 @@ final class ConnectionScript {
     }
 
     private void sendFirst(int attempt) {
-        Runnable retransmit = () -> {
-            if (attempt < SYN_ATTEMPTS) {
-                after(RETRANSMISSION, () -> sendFirst(attempt + 1));
-            } else {
-                endUnestablished();
-            }
-        };
-        if (!(request(habit == Habit.DATAGRAMS ? ACK : SYN) instanceof Fate.Delivered)) {
-            retransmit.run();
+        excuses.ifPresent(BreakExcuses::close);
+        excuses = Optional.empty();
+        connection.restart();
+        Fate fate = request(habit == Habit.DATAGRAMS ? ACK : SYN);
+        if (!(fate instanceof Fate.Delivered)) {
+            retry(attempt, fate);
             return;
         }
+        Optional<Excuse> outage = new OutageExcuses(world, connection).find(fate, false);
         after(MEMBER_DELAY, () -> {
+            Fate response = reply(SYN | ACK);
             // The network loses some SYN-ACKs.
-            if (connection.reply(SYN | ACK) instanceof Fate.Delivered && dice.percent(92)) {
-                if (connection.hasSourceNat()) {
-                    sourceNat = Optional.of(new SourceNatConnection(
-                            world, traffic, this, connection, firstUseOfPort && connection.hasOneHandshake()));
-                }
-                after(dice.millis(1, 100), this::completeHandshake);
-            } else {
-                retransmit.run();
+            if (!(response instanceof Fate.Delivered) || dice.percent(8)) {
+                retry(attempt, response);
+                return;
             }
+            if (attempt == 1) {
+                outage.ifPresentOrElse(
+                        excuse -> world.coverage.countOutage(excuse, false),
+                        () -> world.coverage.count(Measure.DEADLINES));
+            }
+            if (connection.hasSourceNat()) {
+                sourceNat = Optional.of(new SourceNatConnection(world, this, connection, isUnambiguous()));
+            }
+            after(dice.millis(1, 100), this::completeHandshake);
         });
+    }
+
+    private void retry(int attempt, Fate fate) {
+        if (!(fate instanceof Fate.Delivered)) {
+            onFailure(fate).filter(_ -> attempt == 1).ifPresent(excuse -> world.coverage.countOutage(excuse, true));
+        }
+        after(RETRANSMISSION, attempt < SYN_ATTEMPTS ? () -> sendFirst(attempt + 1) : this::endUnestablished);
+    }
+
+    /** Checks the deadline after a packet without a response, and returns the excuse if there is one. */
+    private Optional<Excuse> onFailure(Fate fate) {
+        Optional<Excuse> excuse = new OutageExcuses(world, connection).find(fate, establishedAt != NOT_YET);
+        failures = excuse.isPresent() ? 0 : failures + 1;
+        if (failures >= FAILURES_MAX) {
+            // Even a flow that may break must leave a dead server.
+            if (establishedAt == NOT_YET || isCovered() || (fate instanceof Fate.NoResponse && !connection.isTcp())) {
+                throw violation(
+                        Invariant.BEST_NODE_SERVES,
+                        "fails %d times through %s: %s".formatted(failures, connection.path(), fate));
+            }
+            broken("it stalls");
+        }
+        return excuse;
+    }
+
+    private boolean isUnambiguous() {
+        return firstUseOfPort && connection.hasOneHandshake();
     }
 
     private void completeHandshake() {
         sourceNat.ifPresent(SourceNatConnection::onHandshake);
         Fate fate = request(ACK);
-        if (fate instanceof Fate.NoRoute) {
+        if (fate instanceof Fate.NoRoute || fate instanceof Fate.NoResponse) {
             endUnestablished();
             return;
         }
@@ -109,11 +139,15 @@ final class ConnectionScript {
             broken("its handshake does not complete");
             return;
         }
-        handshakeMoved = habit != Habit.DATAGRAMS
-                && !connection.hasSourceNat()
-                && connection.isTracked()
-                && !connection.isAtNodeOfSyn();
-        establishedAt = world.now() + COPY_TIME.toNanos();
+        // The node of an earlier datagram has a rival flow, which it copies when its fault ends.
+        handshakeMoved = habit == Habit.DATAGRAMS
+                ? connection.hasSourceNat()
+                        && !connection.hasOneHandshake()
+                        && !world.faults.isUndisturbedSince(openedAt)
+                : !connection.hasSourceNat() && connection.isTracked() && !connection.isAtNodeOfSyn();
+        failures = 0;
+        excuses.orElseThrow().onHandshake();
+        establishedAt = world.now() + ExpectedCopies.COPY_TIME.toNanos();
         // A reused port can still have an entry, whose member the client's affinity no longer names.
         if (firstUseOfPort) {
             traffic.affinity.onEstablished(connection);
@@ -124,14 +158,14 @@ final class ConnectionScript {
     /** Sends one packet in each direction, and plans the next step. */
     private void exchange(int flags) {
         boolean serverFirst = habit == Habit.SERVER_PUSH || (habit == Habit.HALF_CLOSED && flags == ACK);
-        Fate fate = serverFirst ? connection.reply(ACK) : request(flags);
+        Fate fate = serverFirst ? reply(ACK) : request(flags);
         if (fate instanceof Fate.Delivered) {
-            fate = serverFirst ? request(flags) : connection.reply(ACK);
+            fate = serverFirst ? request(flags) : reply(ACK);
         }
-        drops += fate instanceof Fate.Dropped && !traffic.exclusions.mayLackLease() ? 1 : 0;
+
         switch (fate) {
             case Fate.Delivered _ -> {
-                drops = 0;
+                failures = 0;
                 if (world.now() >= endsAt || (habit == Habit.SHORT && sourceNat.isPresent() && flowHash % 2 == 0)) {
                     close();
                 } else {
@@ -143,15 +177,18 @@ final class ConnectionScript {
             when world.now() < establishedAt && isCoveredWhileYoung() && isCovered() ->
                 broken("the switches drop a packet");
             case Fate.Dropped _
-            when world.now() >= establishedAt && traffic.exclusions.mustHoldLease() && isCovered() ->
+            when world.now() >= establishedAt && mustHoldLease() && isCovered() ->
                 broken("the switches drop a packet for the primary");
-            case Fate.Dropped _ when drops >= DROPS_MAX -> broken("the switches drop all retransmissions");
-            case Fate.Dropped _, Fate.NoRoute _ -> after(RETRANSMISSION, () -> exchange(flags));
+            case Fate.Dropped _, Fate.NoRoute _, Fate.NoResponse _ -> {
+                var _ = onFailure(fate);
+                after(RETRANSMISSION, () -> exchange(flags));
+            }
         }
     }
 
     private Duration pause() {
-        Duration longest = traffic.idleTimeout(connection.tuple).multipliedBy(9).dividedBy(10);
+        Duration longest = Collections.min(
+                List.of(SILENCE_MAX, connection.idleTimeout().multipliedBy(9).dividedBy(10)));
         return switch (habit) {
             case SHORT -> dice.millis(10, 1_500);
             case BUSY -> dice.millis(300, 2_500);
@@ -159,6 +196,10 @@ final class ConnectionScript {
             case SERVER_PUSH, HALF_CLOSED -> dice.millis(1_000, 8_000);
             case DATAGRAMS -> dice.millis(300, 4_000);
         };
+    }
+
+    private boolean mustHoldLease() {
+        return PrimaryChecks.admittedHost(world.latest()).isPresent() && world.faults.isUndisturbedSince(world.now());
     }
 
     private boolean isCoveredWhileYoung() {
@@ -170,26 +211,34 @@ final class ConnectionScript {
         var routes = new SimRoutes(world);
         if (wanders && (world.now() >= establishedAt || isCoveredWhileYoung())) {
             List<SimNode> nodes = routes.towards(connection.tuple.vip());
-            return nodes.isEmpty() ? new Fate.NoRoute() : request(dice.pick(nodes), flags);
+            return request(nodes.isEmpty() ? Optional.empty() : Optional.of(dice.pick(nodes)), flags);
         }
-        return routes.towards(connection.tuple.vip(), flowHash)
-                .map(node -> request(node, flags))
-                .orElseGet(Fate.NoRoute::new);
+        return request(routes.towards(connection.tuple.vip(), flowHash), flags);
     }
 
-    private Fate request(SimNode node, int flags) {
-        exceededIdleTimeout |= world.now() - deliveredAt
-                > traffic.idleTimeout(connection.tuple).toNanos();
-        boolean first = connection.socket().isEmpty();
-        Fate fate = connection.request(node, flags);
-        sourceNat.ifPresent(it -> it.onRequest(node));
+    private Fate request(Optional<SimNode> via, int flags) {
+        boolean first = excuses.isEmpty();
+        Fate fate = connection.send(via, flags);
+        via.ifPresent(node -> sourceNat.ifPresent(it -> it.onRequest(node)));
         if (fate instanceof Fate.Delivered) {
-            if (world.now() >= establishedAt && !outlivedItsSlot && dice.percent(habit == Habit.IDLE ? 100 : 25)) {
-                outlivedItsSlot = connection.hasOutlivedItsSlot(node);
+            if (first) {
+                excuses = Optional.of(new BreakExcuses(world, connection, isUnambiguous()));
             }
-            deliveredAt = world.now();
+            if (world.now() >= establishedAt && !outlivedItsSlot && dice.percent(habit == Habit.IDLE ? 100 : 25)) {
+                outlivedItsSlot = connection.hasOutlivedItsSlot(via.orElseThrow());
+            }
+        }
+        if (fate instanceof Fate.Delivered || fate instanceof Fate.NoResponse) {
             traffic.affinity.onRequest(connection, first);
         }
+        excuses.ifPresent(it -> it.onPacket(true, fate));
+        return fate;
+    }
+
+    /** Sends a packet of the member. */
+    Fate reply(int flags) {
+        Fate fate = connection.respond(flags);
+        excuses.orElseThrow().onPacket(false, fate);
         return fate;
     }
 
@@ -202,10 +251,9 @@ final class ConnectionScript {
             // The client vanishes.
             case 0 -> endIntact();
             case 1 -> closeWith(List.of(() -> request(RST | ACK)));
-            case 2 -> closeWith(List.of(() -> connection.reply(RST | ACK)));
-            case 3, 4, 5 ->
-                closeWith(List.of(() -> connection.reply(FIN | ACK), this::closeByClient, () -> connection.reply(ACK)));
-            default -> closeWith(List.of(this::closeByClient, () -> connection.reply(FIN | ACK), () -> request(ACK)));
+            case 2 -> closeWith(List.of(() -> reply(RST | ACK)));
+            case 3, 4, 5 -> closeWith(List.of(() -> reply(FIN | ACK), this::closeByClient, () -> reply(ACK)));
+            default -> closeWith(List.of(this::closeByClient, () -> reply(FIN | ACK), () -> request(ACK)));
         }
     }
 
@@ -220,7 +268,7 @@ final class ConnectionScript {
         } else {
             endIntact();
             sourceNat.ifPresent(SourceNatConnection::onClosed);
-            traffic.onPortFree(connection.tuple);
+            traffic.onPortFree(connection.tuple, dice);
         }
     }
 
@@ -238,7 +286,7 @@ final class ConnectionScript {
             return;
         }
         finishing = true;
-        drops = 0;
+        failures = 0;
         finishThrough(new SimRoutes(world).towards(connection.tuple.vip()));
     }
 
@@ -250,13 +298,11 @@ final class ConnectionScript {
             close();
             return;
         }
-        Fate fate = request(nodes.getFirst(), ACK);
-        fate = fate instanceof Fate.Delivered ? connection.reply(ACK) : fate;
+        Fate fate = request(Optional.of(nodes.getFirst()), ACK);
+        fate = fate instanceof Fate.Delivered ? reply(ACK) : fate;
         if (fate instanceof Fate.Delivered) {
             finishThrough(nodes.subList(1, nodes.size()));
-        } else if (fate instanceof Fate.Misdelivered
-                || ++drops >= DROPS_MAX
-                || exclusion().isPresent()) {
+        } else if (fate instanceof Fate.Misdelivered || ++failures >= FAILURES_MAX || excuse().isPresent()) {
             broken("in a converged cluster: " + fate);
         } else {
             world.scheduler.after(RETRANSMISSION, () -> finishThrough(nodes));
@@ -271,27 +317,18 @@ final class ConnectionScript {
         return over;
     }
 
-    /** Returns true if no exclusion applies so far. */
+    /** Returns true if no excuse applies now. */
     boolean isCovered() {
-        return exclusion().isEmpty();
+        return excuse().isEmpty();
     }
 
-    private Optional<Exclusions.Reason> exclusion() {
-        ClientConnection.Socket socket = connection.socket().orElseThrow();
-        return traffic.exclusions
-                .find(openedAt, socket.host(), socket.peer(), habit == Habit.DATAGRAMS, connection.isTracked())
-                .or(() -> Optional.of(Exclusions.Reason.IDLE_TIMEOUT).filter(_ -> exceededIdleTimeout))
-                .or(() -> Optional.of(Exclusions.Reason.NODE_CUT_OFF).filter(_ -> connection.passedCutOffNode()))
-                .or(() -> Optional.of(Exclusions.Reason.UNPROTECTED).filter(_ -> handshakeMoved))
-                .or(() -> Optional.of(Exclusions.Reason.POOL_REFILLED)
-                        .filter(_ -> habit == Habit.DATAGRAMS
-                                && !connection.hasSourceNat()
-                                && traffic.exclusions.wasRefilledSince(socket.host(), openedAt)))
-                .or(() -> sourceNat
-                        .filter(SourceNatConnection::hasLostItsListener)
-                        .map(_ -> Exclusions.Reason.CUT_BY_OPERATOR))
-                .or(() ->
-                        sourceNat.filter(SourceNatConnection::wasUnprotected).map(_ -> Exclusions.Reason.UNPROTECTED));
+    /** Returns true if no fault has put it at risk. */
+    boolean wasSafe() {
+        return excuses.orElseThrow().wasSafe();
+    }
+
+    private Optional<Excuse> excuse() {
+        return excuses.orElseThrow().find().or(() -> Optional.of(Excuse.NO_COPY).filter(_ -> handshakeMoved));
     }
 
     private void endIntact() {
@@ -300,9 +337,9 @@ final class ConnectionScript {
             endUnestablished();
             return;
         }
-        exclusion()
+        excuse().or(excuses.orElseThrow()::findAny)
                 .ifPresentOrElse(
-                        reason -> end(() -> world.coverage.countExcused(reason)), () -> end(this::countChecked));
+                        excuse -> end(() -> world.coverage.countExcused(excuse, false)), () -> end(this::countChecked));
     }
 
     private void countChecked() {
@@ -310,7 +347,7 @@ final class ConnectionScript {
         if (outlivedItsSlot) {
             world.coverage.count(Measure.OUTLIVED_SLOT);
         }
-        if (traffic.exclusions.hadFaultSince(establishedAt)) {
+        if (world.timeline.since(Condition.OfCluster.TROUBLED, establishedAt)) {
             world.coverage.count(Measure.THROUGH_FAULT);
         }
     }
@@ -324,35 +361,33 @@ final class ConnectionScript {
         if (over) {
             return;
         }
-        traffic.exclusions.refresh();
+
         if (world.now() < establishedAt && !(isCoveredWhileYoung() && isCovered())) {
             endUnestablished();
             return;
         }
-        Exclusions.Reason reason = exclusion()
-                .or(() -> Optional.of(Exclusions.Reason.NODE_CUT_OFF)
-                        .filter(_ -> connection
-                                .lastNode()
-                                .filter(traffic.exclusions::isCutOff)
-                                .isPresent()))
-                .orElseThrow(() -> new InvariantViolation(
-                        Invariant.ESTABLISHED_CONNECTIONS_SURVIVE,
-                        "%s connection %s to %s, opened at %d ms, breaks at %d ms: %s; last packets: %s"
-                                .formatted(
-                                        habit,
-                                        connection.tuple,
-                                        connection.socket().orElseThrow(),
-                                        openedAt / 1_000_000,
-                                        world.now() / 1_000_000,
-                                        how,
-                                        connection.history())));
-        world.coverage.countBroken(reason);
-        end(() -> world.coverage.countExcused(reason));
+        Excuse excuse =
+                excuse().orElseThrow(() -> violation(Invariant.ESTABLISHED_CONNECTIONS_SURVIVE, "breaks: " + how));
+        end(() -> world.coverage.countExcused(excuse, true));
+    }
+
+    private InvariantViolation violation(Invariant invariant, String what) {
+        return new InvariantViolation(
+                invariant,
+                "%s connection %s to %s, opened at %d ms, %s; last packets: %s"
+                        .formatted(
+                                establishedAt == NOT_YET ? "new" : habit,
+                                connection.tuple,
+                                connection.socket().map(String::valueOf).orElse("no member"),
+                                world.millis(openedAt),
+                                what,
+                                connection.history()));
     }
 
     private void end(Runnable count) {
         if (!over) {
             over = true;
+            excuses.ifPresent(BreakExcuses::close);
             sourceNat.filter(it -> !it.isReset()).ifPresent(SourceNatConnection::close);
             count.run();
         }

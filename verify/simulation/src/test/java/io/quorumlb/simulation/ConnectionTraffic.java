@@ -1,12 +1,10 @@
 package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.model.Listener;
-import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,57 +21,54 @@ final class ConnectionTraffic {
             Habit.SERVER_PUSH,
             Habit.HALF_CLOSED);
 
-    final Exclusions exclusions;
+    private static final int FIRST_CONNECTIONS = 20;
+    private static final Duration PERIOD = Duration.ofMillis(250);
+
     final AffinityChecks affinity;
     private final World world;
-    private final SeededRandom dice;
+    private final SeededRandom random;
     private final List<ConnectionScript> scripts = new ArrayList<>();
-    private Duration lifetimeMax = Duration.ZERO;
-    private boolean watching;
+    private int opened;
     private boolean opening;
 
     ConnectionTraffic(World world) {
         this.world = world;
-        this.dice = new SeededRandom(world.settings.seed()).fork("connections");
-        this.exclusions = new Exclusions(world);
-        this.affinity = new AffinityChecks(world, this);
+        this.random = new SeededRandom(world.settings.seed()).fork("connections");
+        this.affinity = new AffinityChecks(world);
     }
 
-    /** Opens about the given number of connections: a fifth at once, and the rest within the period. */
-    void start(int connections, Duration period) {
-        if (!watching) {
-            watching = true;
-            exclusions.watch();
-            world.sourceNat.watch(exclusions);
-        }
+    /** Opens connections until {@link #finish}. Their times and habits do not depend on the plan's steps. */
+    void start() {
+        world.sourceNat.watch();
         opening = true;
-        lifetimeMax = period;
-        for (int i = 0; i < connections; i++) {
-            Duration latest = i < connections / 5 ? Duration.ofMillis(200) : period;
-            world.scheduler.after(dice.between(Duration.ZERO, latest), this::openAny);
+        openNext();
+    }
+
+    private void openNext() {
+        if (opening) {
+            SeededRandom dice = random.fork("connection " + ++opened);
+            Listener listener = dice.pick(listeners());
+            // The ports are unique and reach every shard of the table.
+            open(
+                    new ClientConnection.Tuple(
+                            protocol(listener),
+                            new Ipv4Address(0x0a32_0001 + dice.below(CLIENTS) * 37),
+                            10_000 + opened * 7,
+                            listener.vip()),
+                    dice);
+            world.scheduler.after(opened < FIRST_CONNECTIONS ? Duration.ofMillis(10) : PERIOD, this::openNext);
         }
     }
 
-    private void openAny() {
-        Listener listener = dice.pick(listeners());
-        // The ports are unique and reach every shard of the table.
-        int port = 10_000 + scripts.size() * 7;
-        open(new ClientConnection.Tuple(
-                protocol(listener), new Ipv4Address(0x0a32_0001 + dice.below(CLIENTS) * 37), port, listener.vip()));
-    }
-
-    private void open(ClientConnection.Tuple tuple) {
-        if (!opening) {
-            return;
+    private void open(ClientConnection.Tuple tuple, SeededRandom dice) {
+        if (opening) {
+            Habit habit = tuple.protocol() == Protocol.UDP ? Habit.DATAGRAMS : dice.pick(TCP_HABITS);
+            open(tuple, habit, habit == Habit.SHORT ? dice.millis(0, 1_500) : dice.millis(2_000, 30_000), dice);
         }
-        Habit habit = tuple.protocol() == Protocol.UDP ? Habit.DATAGRAMS : dice.pick(TCP_HABITS);
-        Duration longest = lifetimeMax.multipliedBy(habit == Habit.IDLE ? 2 : 1);
-        Duration lifetime = habit == Habit.SHORT ? dice.millis(0, 1_500) : dice.between(Duration.ofSeconds(2), longest);
-        open(tuple, habit, lifetime);
     }
 
-    private void open(ClientConnection.Tuple tuple, Habit habit, Duration lifetime) {
-        var script = new ConnectionScript(world, this, tuple, habit, lifetime, dice.fork("script " + scripts.size()));
+    private void open(ClientConnection.Tuple tuple, Habit habit, Duration lifetime, SeededRandom dice) {
+        var script = new ConnectionScript(world, this, tuple, habit, lifetime, dice.fork("script " + tuple));
         scripts.add(script);
         script.open();
     }
@@ -88,21 +83,23 @@ final class ConnectionTraffic {
             if (protocol(listener) == Protocol.TCP) {
                 var tuple =
                         new ClientConnection.Tuple(Protocol.TCP, new Ipv4Address(0x0a33_0001), 9_000, listener.vip());
-                open(tuple, Habit.IDLE, Duration.ofHours(1));
+                open(tuple, Habit.IDLE, Duration.ofHours(1), random);
             }
         }
     }
 
     /** Sometimes reuses the port of a closed TCP connection, for the same VIP or another. */
-    void onPortFree(ClientConnection.Tuple closed) {
+    void onPortFree(ClientConnection.Tuple closed, SeededRandom dice) {
         if (dice.percent(35)) {
             Listener listener = dice.pick(listeners().stream()
                     .filter(it -> protocol(it) == Protocol.TCP)
                     .toList());
             world.scheduler.after(
                     dice.millis(5, dice.percent(50) ? 100 : 5_000),
-                    () -> open(new ClientConnection.Tuple(
-                            Protocol.TCP, closed.client(), closed.clientPort(), listener.vip())));
+                    () -> open(
+                            new ClientConnection.Tuple(
+                                    Protocol.TCP, closed.client(), closed.clientPort(), listener.vip()),
+                            dice));
         }
     }
 
@@ -113,7 +110,7 @@ final class ConnectionTraffic {
                 .filter(tuple -> tuple.protocol() == Protocol.TCP && tuple.vip().equals(world.topology.vip()))
                 .distinct()
                 .toList()
-                .forEach(tuple -> open(tuple, Habit.BUSY, Duration.ofMinutes(1)));
+                .forEach(tuple -> open(tuple, Habit.BUSY, Duration.ofMinutes(1), random));
     }
 
     /** Checks and closes the remaining connections. The cluster must have converged. */
@@ -121,20 +118,14 @@ final class ConnectionTraffic {
         opening = false;
         scripts.forEach(ConnectionScript::finish);
         while (!scripts.stream().allMatch(ConnectionScript::isOver)) {
-            world.run(Duration.ofSeconds(1));
+            world.run(Duration.ofMillis(100));
         }
     }
 
-    /** Returns the shortest idle timeout that any pool has for the protocol. */
-    Duration idleTimeout(ClientConnection.Tuple tuple) {
-        return world.checks.canon.latest().model().pools().values().stream()
-                .map(tuple.protocol() == Protocol.TCP ? Pool::tcpIdleTimeout : Pool::udpIdleTimeout)
-                .min(Comparator.naturalOrder())
-                .orElseThrow();
-    }
-
     private List<Listener> listeners() {
-        return List.copyOf(world.checks.canon.latest().model().listeners().values());
+        return SimTopology.listeners(world.settings).stream()
+                .flatMap(name -> world.latest().model().listener(name).stream())
+                .toList();
     }
 
     private static Protocol protocol(Listener listener) {

@@ -48,7 +48,7 @@ final class ConvergenceBound {
         HealthMonitor monitor = settings.monitor();
         int agree = Math.max(monitor.rise(), monitor.fall());
         // Split votes: each round fails with a chance of less than a half.
-        Duration election = settings.electionMax().multipliedBy(8);
+        Duration election = WorldSettings.ELECTION_MAX.multipliedBy(8);
         Duration detection = monitor.interval()
                 .multipliedBy(agree + 1L)
                 .plus(monitor.timeout())

@@ -7,8 +7,9 @@ import java.util.stream.Collectors;
 /** Counts what one or more runs have checked, and the connections that they have excused, by cause. */
 final class Coverage {
     private final Map<Measure, Long> checked = new EnumMap<>(Measure.class);
-    private final Map<Exclusions.Reason, Long> excused = new EnumMap<>(Exclusions.Reason.class);
-    private final Map<Exclusions.Reason, Long> broken = new EnumMap<>(Exclusions.Reason.class);
+    private final Map<Excuse, Long> excused = new EnumMap<>(Excuse.class);
+    private final Map<Excuse, Long> broken = new EnumMap<>(Excuse.class);
+    private long excusedConnections;
     private long notEstablished;
 
     void count(Measure measure) {
@@ -21,14 +22,16 @@ final class Coverage {
         }
     }
 
-    /** Counts a connection that was allowed to break. */
-    void countExcused(Exclusions.Reason reason) {
-        excused.merge(reason, 1L, Long::sum);
+    /** Counts an established connection that was allowed to break. */
+    void countExcused(Excuse excuse, boolean broke) {
+        excusedConnections++;
+        countOutage(excuse, broke);
     }
 
-    /** Counts an excused connection that did break. */
-    void countBroken(Exclusions.Reason reason) {
-        broken.merge(reason, 1L, Long::sum);
+    /** Counts a new connection whose first attempt was allowed to fail. */
+    void countOutage(Excuse excuse, boolean failed) {
+        excused.merge(excuse, 1L, Long::sum);
+        broken.merge(excuse, failed ? 1L : 0L, Long::sum);
     }
 
     /** Counts a connection that failed or closed before the guarantee began to cover it. */
@@ -45,6 +48,7 @@ final class Coverage {
         other.checked.forEach(this::count);
         other.excused.forEach((reason, count) -> excused.merge(reason, count, Long::sum));
         other.broken.forEach((reason, count) -> broken.merge(reason, count, Long::sum));
+        excusedConnections += other.excusedConnections;
         notEstablished += other.notEstablished;
     }
 
@@ -54,7 +58,7 @@ final class Coverage {
 
     /** Returns the number of excused connections. */
     long excused() {
-        return excused.values().stream().mapToLong(Long::longValue).sum();
+        return excusedConnections;
     }
 
     /** Returns indented lines with the counts. */
@@ -64,10 +68,13 @@ final class Coverage {
                 .map(count -> count.getValue() + " " + count.getKey())
                 .collect(Collectors.joining(", "));
         String causes = excused.entrySet().stream()
-                .map(count -> ", %d %s (%d broke)"
-                        .formatted(count.getValue(), count.getKey(), broken.getOrDefault(count.getKey(), 0L)))
+                .map(count -> {
+                    long broke = broken.getOrDefault(count.getKey(), 0L);
+                    return "%n  %s excused %d connections, of which %d broke (%d %%)"
+                            .formatted(count.getKey(), count.getValue(), broke, 100 * broke / count.getValue());
+                })
                 .collect(Collectors.joining());
-        return "  checked: %s%n  excused: %d connections%s; %d more were never established"
-                .formatted(checks.isEmpty() ? "nothing" : checks, excused(), causes, notEstablished);
+        return "  checked: %s%s%n  %d connections ended before their first second"
+                .formatted(checks.isEmpty() ? "nothing" : checks, causes, notEstablished);
     }
 }

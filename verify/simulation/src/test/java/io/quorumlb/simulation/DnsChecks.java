@@ -33,7 +33,7 @@ final class DnsChecks {
         this.world = world;
         this.hold = hold;
         this.drain = drain;
-        this.before = world.checks.canon.latest();
+        this.before = world.latest();
         this.index = world.checks.canon.lastIndex();
     }
 

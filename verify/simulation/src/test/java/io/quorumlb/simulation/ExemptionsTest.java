@@ -67,11 +67,10 @@ class ExemptionsTest {
 
     @Test
     void onlyTheListenersOwnEmptyPoolExemptsItsRoutes() {
-        var cluster = ScriptedCluster.where(settings -> settings.whenEmpty() instanceof EmptyPolicy.Withdraw
-                && !settings.network().ownedVip());
+        var cluster = new ScriptedCluster(WorldSettings.of(1, 3, Trait.BGP, Trait.WITHDRAW, Trait.MANY_MEMBERS));
         cluster.commit(new Command.CreatePool(cluster.world.topology.pool("spare")));
         cluster.commit(cluster.world.topology.createMember("spare", WorldSettings.HOSTS_MAX, 1));
-        cluster.faults.dead(WorldSettings.HOSTS_MAX).on().run();
+        cluster.world.begin("server-stopped be" + WorldSettings.HOSTS_MAX);
         cluster.run(ROUTES_BACK);
         assertFalse(cluster.latest().emptySince().isEmpty());
         assertViolates(Invariant.ONE_NODE_STAYS_IN_SERVICE, () -> withdrawAll(cluster.world));
@@ -171,7 +170,7 @@ class ExemptionsTest {
     void panicAdmitsMembersOnlyWithAThresholdAndRemovesNone() {
         var cluster = new ScriptedCluster();
         CommitGeneration all = repeat(cluster).withCause(GenerationCause.PANIC);
-        cluster.faults.dead(1).on().run();
+        cluster.world.begin("server-stopped be1");
         cluster.run(8);
         assertViolates(Invariant.VERDICT_BY_MAJORITY, () -> propose(cluster, all));
 

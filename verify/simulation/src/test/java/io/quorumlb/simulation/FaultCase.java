@@ -16,21 +16,13 @@ record FaultCase(ClusterLayout layout, List<LastingFault> faults) {
     /** Parses a name with any number of faults, or throws an {@link IllegalArgumentException} that lists the choices. */
     static FaultCase parse(String name) {
         List<String> parts = List.of(name.split("/", -1));
-        ClusterLayout layout = find("layout", parts.getFirst(), List.of(ClusterLayout.values()));
+        ClusterLayout layout = Names.find("the layout", parts.getFirst(), List.of(ClusterLayout.values()));
         return new FaultCase(
                 layout,
                 parts.stream()
                         .skip(1)
-                        .map(part -> find("fault", part, LastingFault.all(layout)))
+                        .map(part -> Names.find("the fault", part, LastingFault.all(layout)))
                         .toList());
-    }
-
-    private static <T> T find(String subject, String name, List<T> choices) {
-        return choices.stream()
-                .filter(choice -> String.valueOf(choice).equals(name))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "the %s must be one of %s, not '%s'".formatted(subject, choices, name)));
     }
 
     /** Returns the matching single faults and ordered pairs that have something to check, without symmetric duplicates. */

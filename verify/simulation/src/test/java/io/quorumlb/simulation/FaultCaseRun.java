@@ -2,7 +2,6 @@ package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.node.core.query.RedundancyCheck;
@@ -18,7 +17,6 @@ import java.util.stream.Stream;
 
 /** Runs one {@link FaultCase}, and checks the clients' results and the owners of the addresses after each fault. */
 final class FaultCaseRun {
-    private static final Duration FAILOVER_MAX = Duration.ofSeconds(10);
 
     /** Allows for a hung controller to restart, and for its gateways to return 10 s later. */
     private static final Duration LAST_MOVE = Duration.ofSeconds(40);
@@ -59,7 +57,7 @@ final class FaultCaseRun {
             return Optional.of(violation);
         } catch (RuntimeException | AssertionError e) {
             throw new IllegalStateException(
-                    "the simulation itself failed: %s --case %s".formatted(Run.PROGRAM, injected), e);
+                    "the simulation itself failed: %s --case %s".formatted(Simulate.PROGRAM, injected), e);
         }
     }
 
@@ -150,8 +148,8 @@ final class FaultCaseRun {
     private void observe(FaultCase begun, Optional<Invariant> promise) {
 
         boolean shared = begun.faults().stream().allMatch(fault -> fault.scope() == LastingFault.Scope.ALL);
-        Duration allowed =
-                FAILOVER_MAX.plus(begun.last().kind() == FaultKind.MEMBER_DEAD ? checkTime() : Duration.ZERO);
+        Duration allowed = OutageExcuses.FAILOVER_MAX.plus(
+                begun.last().kind() == FaultKind.MEMBER_DEAD ? world.settings.checkTime() : Duration.ZERO);
         Duration length = isLong() ? LONG_FAULT : allowed.plusSeconds(1);
         Duration quiet = begun.equals(injected) ? QUIET : Duration.ZERO;
         String owners = owners();
@@ -179,7 +177,7 @@ final class FaultCaseRun {
                         () -> "%s, %s becomes %s".formatted(when(begun), before, owners()));
             }
             if (injected.layout().isSinglePrimary()) {
-                PrimaryScenario.requireAtMostOnePrimary(world);
+                PrimaryChecks.requireAtMostOnePrimary(world);
             }
         }
     }
@@ -187,11 +185,6 @@ final class FaultCaseRun {
     /** Returns true for one case in ten. */
     private boolean isLong() {
         return injected.seed() % 10 == 0;
-    }
-
-    private Duration checkTime() {
-        HealthMonitor monitor = world.settings.monitor();
-        return monitor.interval().multipliedBy(monitor.fall()).plus(monitor.timeout());
     }
 
     private String owners() {

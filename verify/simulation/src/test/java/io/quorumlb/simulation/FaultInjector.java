@@ -16,10 +16,8 @@ import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.proto.v1.MoveVipRequest;
 import io.quorumlb.proto.v1.SetNodeMaintenanceRequest;
-import io.quorumlb.simulated.log.ReplicaFault;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -30,15 +28,13 @@ import java.util.function.BooleanSupplier;
 final class FaultInjector {
     private static final String OTHER_POOL = "other";
     private static final List<Integer> OTHER_HOSTS = List.of(7, 8);
-    private static final Duration RESTART = Duration.ofSeconds(1);
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final int ATTEMPTS = 12;
     private static final Duration POLL = Duration.ofMillis(100);
 
     private final ScriptedCluster cluster;
     private final World world;
-    private final Operators operators;
-    private final ApiClients api;
+
     private final SortedMap<NodeId, NodeRole> roles = new TreeMap<>();
     private long lastChangeAt;
 
@@ -46,8 +42,7 @@ final class FaultInjector {
         this.cluster = cluster;
         world = cluster.world;
         var dice = new SeededRandom(world.settings.seed()).fork("lasting faults");
-        this.operators = new Operators(world, dice.fork("operators"));
-        api = new ApiClients(world, operators, world::count);
+
         for (NodeRole role : layout.roles()) {
             roles.put(
                     switch (role) {
@@ -70,13 +65,9 @@ final class FaultInjector {
 
     SimNode node(NodeRole role) {
         return world.nodes().stream()
-                .filter(node -> role(node.id) == role)
+                .filter(node -> roles.get(node.id) == role)
                 .findFirst()
                 .orElseThrow();
-    }
-
-    private NodeRole role(NodeId node) {
-        return Objects.requireNonNull(roles.get(node));
     }
 
     private NodeId owner() {
@@ -114,44 +105,35 @@ final class FaultInjector {
                 .formatted(fault, nodes.stream().map(node -> node.id).toList()));
         lastChangeAt = world.now();
         world.checks.reachabilityChanges();
-        var cut = new SimNetwork.Impairment((from, to) -> fault.covers(role(from), role(to)), 100, Duration.ZERO, 0);
+
         switch (fault.kind()) {
             case POOL_WITHOUT_MAC, PORT_WITHOUT_MAC -> holdUpAbsentMember();
             case POOL_PROBED_HOURLY -> probeHourly();
             case POOL_REACHED_BY ->
                 silence((from, host) -> OTHER_HOSTS.contains(host) && !from.equals(nodes.getFirst().id));
-            case PEER_CUT -> {
-                var _ = world.peerPorts.cut(cut.hits());
-            }
-            case RAFT_CUT -> world.logLinks.add(cut);
-            case PARTITION -> List.of(world.gossip, world.logLinks).forEach(links -> links.add(cut));
-            case DISK_FULL -> nodes.forEach(node -> world.log.inject(node, ReplicaFault.FULL_DISK));
-            case DISK_STALLED -> nodes.forEach(node -> world.log.inject(node, ReplicaFault.STALLED_DISK));
-            case RAFT_HUNG -> nodes.forEach(node -> world.log.inject(node, ReplicaFault.HUNG_SERVER));
-            case APPLIER_HUNG -> nodes.forEach(node -> world.log.inject(node, ReplicaFault.HUNG_APPLIER));
-            case SWITCH_REJECTS -> nodes.forEach(node -> node.ovs.rejectChanges());
-            case SWITCH_UNREACHABLE -> nodes.forEach(node -> node.ovs.cut());
-            case SWITCH_HUNG -> nodes.forEach(node -> node.ovs.hang());
-            case SWITCH_DEAD -> nodes.forEach(node -> node.ovs.stop());
-            case SWITCH_RESTART -> nodes.forEach(node -> restart(node.ovs::stop, node.ovs::start));
-            case BGP_LOST -> nodes.forEach(node -> node.bird.loseSession());
-            case ROUTER_LOST -> nodes.forEach(node -> world.lan.loseRouter(node.id));
-            case VLAN_LOST -> nodes.forEach(node -> world.lan.detach(node.id, world.topology.uplink()));
-            case MEMBER_VLAN_LOST -> nodes.forEach(node -> world.lan.detach(node.id, world.topology.segmentOf(1)));
-            case BLIND -> silence((from, _) -> fault.roles().contains(role(from)));
-            case CONTROLLER_FROZEN -> nodes.forEach(SimNode::freeze);
-            case CONTROLLER_DEAD -> nodes.forEach(SimNode::stop);
-            case CONTROLLER_RESTART -> nodes.forEach(node -> restart(node::stop, node::start));
-            case HOST_LOST -> nodes.forEach(this::switchOff);
-            case MEMBER_DEAD -> {
-                int dead = PrimaryScenario.admittedHost(cluster.latest()).orElse(1);
-                silence((_, host) -> host == dead);
-            }
+            case PEER_CUT, RAFT_CUT, PARTITION -> world.begin(fault.kind() + " " + links(fault.scope(), nodes));
+            case SWITCH_RESTART -> world.begin("switch-dead %s for 1".formatted(nodes.getFirst()));
+            case CONTROLLER_RESTART -> world.begin("controller-dead %s for 1".formatted(nodes.getFirst()));
+            case MEMBER_DEAD ->
+                world.begin("server-silent be"
+                        + PrimaryChecks.admittedHost(cluster.latest()).orElse(1));
             case STOP -> nodes.forEach(this::shutDown);
             case MAINTENANCE -> nodes.forEach(this::beginMaintenance);
             case REMOVAL -> nodes.forEach(this::remove);
             case VIP_MOVE -> moveVip();
+            default -> nodes.forEach(node -> world.begin(fault.kind() + " " + node));
         }
+    }
+
+    private static String links(LastingFault.Scope scope, List<SimNode> nodes) {
+        return switch (scope) {
+            case NONE, ALL -> "all and all";
+            case NODE -> nodes.getFirst() + " and all";
+            case FROM -> nodes.getFirst() + " to all";
+            case TO -> nodes.getFirst() + " from all";
+            case LINK -> nodes.getFirst() + " and " + nodes.getLast();
+            case ONE_WAY -> nodes.getFirst() + " to " + nodes.getLast();
+        };
     }
 
     private void silence(BiPredicate<NodeId, Integer> path) {
@@ -201,17 +183,6 @@ final class FaultInjector {
         }
     }
 
-    private void restart(Runnable stop, Runnable start) {
-        stop.run();
-        world.scheduler.after(RESTART, start);
-    }
-
-    private void switchOff(SimNode node) {
-        lastChangeAt = world.now();
-        node.stop();
-        node.ovs.stop();
-    }
-
     private void shutDown(SimNode node) {
         var shutdown = new Shutdown(world, node, true);
         shutdown.begin();
@@ -228,11 +199,13 @@ final class FaultInjector {
                 ATTEMPTS);
     }
 
-    /** The simulated log keeps its three voters. With one switched off, it needs the other two, as a log of two does. */
     private void remove(SimNode node) {
-        var removal = new Removal(world, operators, node);
+        var removal = new Removal(world, node);
         removal.begin();
-        when(removal::isDone, () -> switchOff(node));
+        when(removal::isDone, () -> {
+            lastChangeAt = world.now();
+            node.powerOff();
+        });
     }
 
     private void moveVip() {
@@ -248,7 +221,7 @@ final class FaultInjector {
     /** Sends a request to random nodes until it has taken effect. */
     private void request(Message request, BooleanSupplier done, int attempts) {
         if (attempts > 0 && !done.getAsBoolean()) {
-            api.call(request);
+            world.api().call(request);
             world.scheduler.after(RETRY, () -> request(request, done, attempts - 1));
         }
     }

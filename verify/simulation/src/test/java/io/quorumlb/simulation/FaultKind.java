@@ -1,7 +1,5 @@
 package io.quorumlb.simulation;
 
-import java.util.Locale;
-
 /** The faults and planned operations of a {@link FaultCase}. {@link FaultInjector} starts them. */
 enum FaultKind {
     /** Another pool, on a second VIP, has a member that is held up although no host has its address. */
@@ -94,6 +92,6 @@ enum FaultKind {
 
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return Names.of(this);
     }
 }

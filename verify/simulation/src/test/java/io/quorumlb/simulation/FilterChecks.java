@@ -25,7 +25,7 @@ final class FilterChecks {
 
     /** Describes a wrong decision. Only single-port listeners are checked, because no other listener can take their packets. */
     static Optional<String> mismatch(World world, SimNode node) {
-        Model model = world.checks.canon.latest().model();
+        Model model = world.latest().model();
         for (Listener listener : model.listeners().values()) {
             if (listener.filtersSources()
                     && listener.vip() instanceof Ipv4Address vip

@@ -14,9 +14,9 @@ final class FilterRequests {
     private final World world;
     private final SeededRandom dice;
 
-    FilterRequests(World world) {
+    FilterRequests(World world, SeededRandom dice) {
         this.world = world;
-        this.dice = new SeededRandom(world.settings.seed()).fork("source filters");
+        this.dice = dice;
     }
 
     String name() {
@@ -44,10 +44,7 @@ final class FilterRequests {
 
     private String existingOrNone() {
         String name = name();
-        return dice.percent(50)
-                        && world.checks.canon.latest().model().prefixList(name).isPresent()
-                ? name
-                : "";
+        return dice.percent(50) && world.latest().model().prefixList(name).isPresent() ? name : "";
     }
 
     private List<String> prefixes(int percent) {

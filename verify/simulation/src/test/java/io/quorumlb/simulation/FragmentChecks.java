@@ -14,8 +14,7 @@ final class FragmentChecks {
 
     static Optional<String> mismatch(World world, SimNode node) {
         var vip = world.topology.vip();
-        boolean enabled =
-                world.checks.canon.latest().model().listenersOn(vip).stream().anyMatch(Listener::fragments);
+        boolean enabled = world.latest().model().listenersOn(vip).stream().anyMatch(Listener::fragments);
         Verdict verdict = node.ovs.trace(world.topology
                 .syn(node.id, Ipv4Address.parse("192.0.2.1"), 4000, vip, world.topology.vipPort())
                 .with(Field.IP_FRAG, 1));

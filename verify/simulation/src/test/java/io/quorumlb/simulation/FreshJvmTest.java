@@ -78,10 +78,13 @@ class FreshJvmTest {
         for (String seed : seeds) {
             MessageDigest digest = sha256();
             long[] lines = new long[1];
-            Simulation.run(WorldSettings.drawn(Long.parseLong(seed), NODES), PlantedBug.NOTHING, Transcript.to(line -> {
-                lines[0]++;
-                digest.update((line + "\n").getBytes(StandardCharsets.UTF_8));
-            }));
+            Simulation.run(
+                    PlanGenerator.draw(Long.parseLong(seed), Profile.ANY, NODES),
+                    PlantedBug.NOTHING,
+                    Transcript.to(line -> {
+                        lines[0]++;
+                        digest.update((line + "\n").getBytes(StandardCharsets.UTF_8));
+                    }));
             assertTrue(lines[0] > 1000, () -> "only %d lines".formatted(lines[0]));
             all.append(seed)
                     .append(' ')

@@ -47,8 +47,8 @@ class InjectedDefectTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private final World world =
-            new World(WorldSettings.drawn(1, 3).on(NetworkPlan.DEDICATED_NAT), PlantedBug.NOTHING, Transcript.none());
-    private final Operators operators = new Operators(world, new SeededRandom(1));
+            new World(WorldSettings.of(1, 3, Trait.DEDICATED, Trait.NAT), PlantedBug.NOTHING, Transcript.none());
+    private final Operators operators = world.operators;
 
     @ParameterizedTest
     @EnumSource(names = {"POOL", "LISTENER"})
@@ -94,7 +94,7 @@ class InjectedDefectTest {
     }
 
     private Set<Integer> listenerIds() {
-        return world.checks.canon.latest().model().listeners().keySet();
+        return world.latest().model().listeners().keySet();
     }
 
     private static ClusterState withDuplicateMember(ClusterState state) {
@@ -126,7 +126,7 @@ class InjectedDefectTest {
     private void setUp() {
         world.nodes().forEach(SimNode::start);
         world.topology.configuration().forEach(this::write);
-        Pool web = world.checks.canon.latest().model().pools().firstEntry().getValue();
+        Pool web = world.latest().model().pools().firstEntry().getValue();
         write(new Command.CreatePool(web.withId(0).withName("other").withMinEligible(1)));
         var key = new MemberKey(world.topology.key(1).address(), 9090);
         write(new Command.CreateMember(
@@ -143,11 +143,11 @@ class InjectedDefectTest {
     }
 
     private void changeWeb(int weight) {
-        long generation = world.checks.canon.latest().generationNumber(1);
+        long generation = world.latest().generationNumber(1);
         write(Command.setMemberWeight(SimTopology.POOL, SimTopology.hostName(1), weight));
         until("every switch forwards by a new generation of web", () -> {
             operators.overrideHeldChanges();
-            return world.checks.canon.latest().generationNumber(1) > generation
+            return world.latest().generationNumber(1) > generation
                     && world.nodes().stream()
                             .allMatch(node -> world.checks
                                     .switches

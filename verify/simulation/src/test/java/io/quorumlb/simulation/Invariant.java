@@ -41,21 +41,20 @@ enum Invariant {
      */
     VERDICT_BY_MAJORITY,
     /**
-     * A serving member's reported weight changes only as far as a majority recently read it. In the profile
-     * {@code weights}, hosts change their weights and one voter reads random ones.
+     * A serving member's reported weight changes only as far as a majority recently read it. With the trait
+     * {@code reported-weights}, hosts change their weights and one voter reads random ones.
      */
     WEIGHT_BY_MAJORITY,
     /**
-     * One voter alone changes nothing. Runs with one blind observer or with stale observations have no generation at
-     * all.
+     * One voter alone changes nothing. One blind observer, stale observations, or a blind majority beside a healthy
+     * voter cause no generation at all.
      */
     BLIND_OBSERVER_CHANGES_NOTHING,
     /**
      * A blind observer is out of service within the sum of the detection time, the grace period and the leader's grant.
      */
     BLIND_OBSERVER_LEAVES,
-    /** Runs with a blind majority and one healthy voter have no generation at all. */
-    BLIND_MAJORITY_IS_HELD,
+
     /**
      * Before a leader activates another algorithm or slot count, every node in service has built exactly that table.
      */
@@ -64,6 +63,8 @@ enum Invariant {
     ACKNOWLEDGED_WRITE_SURVIVES,
     /** Every retry of a write returns the revision that the write created. */
     WRITE_APPLIED_ONCE,
+    /** A node lists the pools of a committed revision, and never of an older one than before, even after a restart. */
+    READS_NEVER_GO_BACK,
     /**
      * Writes that share Raft log entries are applied in arrival order, also when their leader is killed, frozen or
      * replaced.
@@ -78,8 +79,8 @@ enum Invariant {
     FIRST_BUNDLE_CHANGES_ALL_FORWARDING,
     /**
      * Every packet of an established connection reaches the same socket of the same member, every reply comes from the
-     * VIP, and no controller resets it, unless an exclusion applies. See
-     * {@code docs/internals/protocol/simulated-connections.md#exclusions}.
+     * VIP, and no controller resets it, unless an excuse applies. See
+     * {@code docs/internals/protocol/simulated-connections.md#excuses}.
      */
     ESTABLISHED_CONNECTIONS_SURVIVE,
     /**
@@ -95,7 +96,7 @@ enum Invariant {
      */
     ENDED_CONNECTIONS_ARE_RESET,
     /**
-     * In the profile {@code primary}, no two switches forward to different members, and no old connection reaches a
+     * In a single-primary pool, no two switches forward to different members, and no old connection reaches a
      * former primary once its successor is admitted.
      */
     NEVER_TWO_PRIMARIES,
@@ -108,8 +109,7 @@ enum Invariant {
 
     /**
      * A drained or deleted member, or a failed one with {@code on_failure: drain}, loses its connections only if a
-     * majority recently got no packet from its host. A pool with only UDP listeners is exempt. The lost-minority
-     * scenario checks that a silent host does lose them.
+     * majority recently got no packet from its host. A pool with only UDP listeners is exempt.
      */
     RELEASED_ONLY_WHEN_UNREACHABLE,
     /**
@@ -135,20 +135,20 @@ enum Invariant {
     /** A VIP stays with its new owner when the old one has recovered. */
     NO_VIP_FAILBACK,
     /**
-     * On every fourth seed, after healing, another host takes addresses. The API rejects a new VIP or source address
+     * With the trait {@code then-address-conflict}, another host takes addresses. The API rejects a new VIP or source address
      * while that host has it, and only then. A conflict on a VIP or gateway address in use is reported within 30 s,
      * also across a controller restart, and no longer 16 s after its end.
      */
     ADDRESS_CONFLICTS_ARE_FOUND,
     /**
-     * With {@code --profile connections --clients dns}, SRV records change, rotate and fail. A discovered member was in
+     * With the trait {@code dns-members}, SRV records change, rotate and fail. A discovered member was in
      * a response, is drained only after the hold time and while another member serves, and is deleted only after the
      * drain time. After healing, the members equal the records.
      */
     MEMBERS_FOLLOW_DNS,
     /**
      * A receiver gets every event in order, unless a later message reports it as lost. Member events match the
-     * generations ({@code --clients webhooks}).
+     * generations of every pool.
      */
     WEBHOOKS_IN_ORDER_WITHOUT_SILENT_LOSS,
     /** Foreign flows survive every change. */
@@ -159,11 +159,11 @@ enum Invariant {
     ADJUSTMENTS_ARE_PACED,
     /**
      * A member is full only while at least half of the forwarding voters recently counted over 90 % of its limit. With
-     * {@code --clients load}, operators change both settings, and one voter's counts are random.
+     * {@code least-connections}, operators change both settings, and one voter's counts are random.
      */
     FULL_BY_QUORUM,
     /**
-     * After healing, least connections evens out a slow member and rests within 90 s. An idle pool returns to its plain
+     * Least connections evens out a slow member and rests within 90 s. An idle pool returns to its plain
      * weights.
      */
     LOAD_BECOMES_EVEN,
@@ -180,11 +180,12 @@ enum Invariant {
      * gives the others 15 s to return to service.
      */
     ONE_NODE_STAYS_IN_SERVICE,
-    /** While a minority is lost, the other nodes remove a dead member within the bound. */
+    /** Another node takes over the VIP of an owner that is cut off, within 3 s and an election. */
     MAJORITY_MAKES_PROGRESS,
     /**
      * While a majority of the voters can communicate and some node can serve a listener, its new and copied connections
-     * work from 10 s after the start of a lasting fault. A member's failure adds the time of its check.
+     * work from 10 s after the start of a lasting fault. A member's failure adds the time of its check. Outside those
+     * times, no client's packet fails three times in a row.
      */
     BEST_NODE_SERVES,
     /** From 40 s after the start of a lasting fault, no address moves and no node enters or leaves service.
@@ -223,7 +224,7 @@ enum Invariant {
      */
     ROUTE_LEASE_NEEDS_VERIFICATION,
     /**
-     * With {@code --profile witness}, the last node is a witness. It requests nothing of a switch or the network, and
+     * With the trait {@code witness}, the last node is a witness. It requests nothing of a switch or the network, and
      * owns no VIP or gateway.
      */
     WITNESS_FORWARDS_NOTHING,

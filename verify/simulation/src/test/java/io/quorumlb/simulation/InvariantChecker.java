@@ -60,9 +60,10 @@ final class InvariantChecker {
         this.retention = new RetentionChecks(world, verdicts.oldest());
     }
 
-    /** From now on nothing gives reason for a generation. */
-    void forbidGenerations() {
+    /** Requires that no table changes until the returned action runs. */
+    Runnable forbidGenerations() {
         generationsForbidden = true;
+        return () -> generationsForbidden = false;
     }
 
     /** Nodes that could serve may leave, but not all. */
@@ -113,6 +114,7 @@ final class InvariantChecker {
                 world.webhooks.committed(state);
                 vips.committed(index, state);
                 committed(node, index, generation(state) != generation, sameTables);
+                world.committed();
             }
         }
     }
@@ -172,9 +174,7 @@ final class InvariantChecker {
         }
         if (generation && generationsForbidden && !sameTables) {
             throw new InvariantViolation(
-                    world.settings.kind() == WorldSettings.Kind.BLIND_MAJORITY
-                            ? Invariant.BLIND_MAJORITY_IS_HELD
-                            : Invariant.BLIND_OBSERVER_CHANGES_NOTHING,
+                    Invariant.BLIND_OBSERVER_CHANGES_NOTHING,
                     "a generation is committed although only blind observers see failures: "
                             + canon.latest().history().values().stream()
                                     .map(history -> history.getLast().reason())

@@ -60,7 +60,7 @@ class LastingFaultsTest {
 
         cluster.world.hosts.add((_, _, monitor) -> Optional.of(MemberHosts.timeout(monitor)));
 
-        assertTrue(clients.round().getFirst().contains("does not reach be"));
+        assertTrue(clients.round().getFirst().contains("NoResponse"));
     }
 
     @ParameterizedTest

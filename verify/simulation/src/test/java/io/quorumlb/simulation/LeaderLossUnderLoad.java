@@ -66,7 +66,7 @@ final class LeaderLossUnderLoad {
     /** Runs the scenario, and calls the action when other writers must stop. */
     void run(Runnable stopOtherWrites) {
         int start = world.log.chosen().size();
-        boolean groups = world.checks.canon.latest().supports(Feature.GROUPED_ENTRIES);
+        boolean groups = world.latest().supports(Feature.GROUPED_ENTRIES);
         writeBurst();
         for (int loss = 0; loss < LOSSES; loss++) {
             world.run(dice.millis(400, 900));

@@ -1,30 +1,22 @@
 package io.quorumlb.simulation;
 
-import io.quorumlb.consensus.field.MemberFields;
-import io.quorumlb.consensus.field.PoolFields;
-import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
-import io.quorumlb.consensus.model.BalanceMethod;
-import io.quorumlb.consensus.model.Member;
-import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.LoadWeights;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.TableMember;
-import io.quorumlb.net.Forwarding;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.ovs.connection.OpenConnections;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
-/**
- * Turns least connections and connection limits on and off. A world with connections has their real counts. Any other gets
- * the counts of a load model, which one voter misreads, and ends with {@link Invariant#LOAD_BECOMES_EVEN}.
- */
+/** Feeds the counts of a load model to a world without connections, and checks {@link Invariant#LOAD_BECOMES_EVEN}. */
 final class LoadScenario {
     private static final Duration PERIOD = Duration.ofMillis(500);
     private static final int ARRIVALS_PER_PERIOD = 50;
@@ -39,9 +31,7 @@ final class LoadScenario {
     private final World world;
     private final SeededRandom dice;
     private final SortedMap<Integer, Integer> open = new TreeMap<>();
-    private Optional<Operators> operators = Optional.empty();
-    private Optional<NodeId> faulty = Optional.empty();
-    private boolean writing;
+
     private boolean loaded;
     private int slowMember;
 
@@ -50,77 +40,16 @@ final class LoadScenario {
         this.dice = new SeededRandom(world.settings.seed()).fork("load");
     }
 
-    static Clients clients() {
-        return (world, operators) -> world.loadScenario.start(operators);
-    }
-
-    private boolean isModelled() {
-        return world.settings.kind() != WorldSettings.Kind.CONNECTIONS;
-    }
-
-    private Runnable start(Operators writers) {
-        operators = Optional.of(writers);
-        writing = true;
-        write(settings(BalanceMethod.LEAST_CONNECTIONS, limit()));
-        changeSettingsLater();
-        if (isModelled()) {
-            faulty = Optional.of(dice.pick(world.voters()).id);
-            loaded = true;
-            advanceModel();
-        }
-        return () -> {
-            writing = false;
-            loaded = false;
-            faulty = Optional.empty();
-        };
-    }
-
-    private int limit() {
-        return dice.pick(isModelled() ? List.of(0, 60, 120, 200) : List.of(0, 3, 8));
-    }
-
-    private static Command settings(BalanceMethod method, int limit) {
-        return new Command.UpdatePool(
-                SimTopology.POOL, PoolFields.BALANCE.to(method).and(PoolFields.MEMBER_MAX_CONNECTIONS.to(limit)));
-    }
-
-    private static Command limitOf(Member member, int limit) {
-        return new Command.UpdateMember(SimTopology.POOL, member.name(), MemberFields.MAX_CONNECTIONS.to(limit));
-    }
-
-    private void changeSettingsLater() {
-        world.scheduler.after(dice.millis(1_000, 8_000), () -> {
-            if (writing) {
-                write(
-                        dice.percent(50) || members().isEmpty()
-                                ? settings(dice.pick(List.of(BalanceMethod.values())), limit())
-                                : limitOf(dice.pick(members()), limit()));
-                changeSettingsLater();
-            }
-        });
-    }
-
-    private void write(Command command) {
-        SimNode node = dice.pick(world.voters());
-        if (node.running()) {
-            operators.orElseThrow().write(node, command, _ -> {});
-        }
-    }
-
     private Pool pool() {
-        return world.checks.canon.latest().model().pool(SimTopology.POOL).orElseThrow();
-    }
-
-    private List<Member> members() {
-        return world.checks.canon.latest().model().presentMembersOf(pool().id());
+        return world.latest().model().pool(SimTopology.POOL).orElseThrow();
     }
 
     private PoolGeneration current() {
-        return world.checks.canon.latest().generation(pool().id()).orElseThrow();
+        return world.latest().generation(pool().id()).orElseThrow();
     }
 
     private void advanceModel() {
-        ClusterState state = world.checks.canon.latest();
+        ClusterState state = world.latest();
         open.keySet().retainAll(loaded ? state.membersWithConnections(pool().id()) : List.of());
         open.replaceAll((member, count) -> {
             int lifetime = LIFETIME_PERIODS * (member == slowMember ? SLOWNESS : 1);
@@ -136,26 +65,22 @@ final class LoadScenario {
                 open.merge(table.owner(dice.below(table.slots())), 1, Integer::sum);
             }
         }
-        world.forwarders().stream().filter(SimNode::running).forEach(this::deliverCounts);
+        world.forwarders().stream()
+                .filter(SimNode::running)
+                .forEach(node -> deliverCounts(node, open.keySet(), member -> open.getOrDefault(member, 0)));
         world.scheduler.after(PERIOD, this::advanceModel);
     }
 
-    private void deliverCounts(SimNode node) {
+    static void deliverCounts(SimNode node, Collection<Integer> members, Function<Integer, Integer> count) {
         SortedMap<OpenConnections.Key, OpenConnections.Count> counts = new TreeMap<>();
-        open.forEach((member, count) -> counts.put(
-                new OpenConnections.Key(member, 1),
-                new OpenConnections.Count(faulty.equals(Optional.of(node.id)) ? dice.below(1_000) : count, 0, 0)));
+        members.forEach(member ->
+                counts.put(new OpenConnections.Key(member, 1), new OpenConnections.Count(count.apply(member), 0, 0)));
         node.deliver(node.life(), new NodeEvent.ConnectionsCounted(Optional.of(new OpenConnections(counts))));
     }
 
-    /** In a healed cluster, makes one member slow, and requires the load to become even and the adjustments to stop. */
-    void finish() {
-        if (operators.isEmpty() || !isModelled() || pool().forwarding() != Forwarding.SOURCE_NAT) {
-            return;
-        }
-        require(REST, () -> current().load().equals(LoadWeights.NONE), "an idle pool keeps its adjustment");
-        members().forEach(member -> write(limitOf(member, 0)));
-        write(settings(BalanceMethod.LEAST_CONNECTIONS, 0));
+    /** Makes one member slow, and requires the load to become even and the adjustments to stop. */
+    void run() {
+        advanceModel();
         slowMember = current().eligible().stream()
                 .mapToInt(TableMember::id)
                 .findFirst()

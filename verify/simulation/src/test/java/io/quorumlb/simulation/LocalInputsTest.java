@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("simulation")
 class LocalInputsTest {
     private static final List<NodeState> NODES = Stream.of(
-                    WorldSettings.withNodeMembers(1, 3), WorldSettings.measured(3, 3))
+                    WorldSettings.of(1, 3, Trait.DIRECT, Trait.NODE_MEMBERS), WorldSettings.measured(3, 3))
             .map(settings -> Simulation.converged(settings).nodes().getFirst().state())
             .toList();
 

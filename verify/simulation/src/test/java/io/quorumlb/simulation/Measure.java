@@ -4,6 +4,8 @@ package io.quorumlb.simulation;
 enum Measure {
     /** Established connections that the guarantee covered to their end. */
     CONNECTIONS("connections"),
+    /** New connections for which no outage was permitted. */
+    DEADLINES("new connections with a deadline"),
     THROUGH_FAULT("connections that outlived a node fault"),
     OUTLIVED_SLOT("connections that outlived their slot"),
     /** Connections that had to reach their client's earlier member. */
@@ -30,6 +32,8 @@ enum Measure {
     LOSSY_CRASHES("crashes that lost unsynced writes"),
     REPORTED_WEIGHTS("changes of reported weights"),
     OVERFLOW_PACKETS("overflow packets"),
+    REMOVALS("removals of nodes"),
+    API_READS("API reads"),
     API_WRITES("API writes"),
     API_RETRIES("retries of API writes"),
     LOAD_ADJUSTMENTS("load adjustments"),

@@ -11,6 +11,9 @@ import java.util.Optional;
 
 /** The hosts of the members, as each node's probes find them. Faults may start and end in any order. */
 final class MemberHosts {
+    /** The detail of a server whose health check alone is slow. */
+    static final String SLOW = "slow";
+
     private static final String TIMEOUT = "no answer in time";
     /**
      * What a probe will find.
@@ -78,6 +81,13 @@ final class MemberHosts {
         return impairments.stream()
                 .flatMap(impairment -> impairment.spoils(from, host, monitor).stream())
                 .allMatch(Answer::hostResponded);
+    }
+
+    /** Returns true if the server accepts the connections and datagrams that a node forwards. */
+    boolean accepts(NodeId from, int host, HealthMonitor monitor) {
+        return impairments.stream()
+                .flatMap(impairment -> impairment.spoils(from, host, monitor).stream())
+                .allMatch(answer -> answer.detail.equals(SLOW));
     }
 
     static Answer refused() {

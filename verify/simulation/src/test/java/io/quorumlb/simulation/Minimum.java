@@ -18,7 +18,7 @@ sealed interface Minimum {
         }
     }
 
-    /** The share of the established connections that no exclusion applied to. */
+    /** The share of the established connections that no excuse applied to. */
     record ConnectionShare(int percent) implements Minimum {
         @Override
         public Optional<String> shortfall(Coverage coverage, int runs) {

@@ -2,6 +2,8 @@ package io.quorumlb.simulation;
 
 import io.quorumlb.net.Forwarding;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The kind of network in a run, and the forwarding modes of its pool.
@@ -22,18 +24,6 @@ record NetworkPlan(
         int connectionRate,
         boolean witness,
         int nodeHosts) {
-    /** Dedicated links, BGP and NAT: the only plan that every feature level supports. */
-    static final NetworkPlan DEDICATED_NAT = new NetworkPlan(false, false, false, List.of(Forwarding.NAT), 0);
-
-    private static final List<List<Forwarding>> DEDICATED_MODES = List.of(
-            List.of(Forwarding.NAT, Forwarding.SOURCE_NAT, Forwarding.DIRECT),
-            List.of(Forwarding.SOURCE_NAT, Forwarding.DIRECT, Forwarding.NAT),
-            List.of(Forwarding.DIRECT, Forwarding.NAT, Forwarding.SOURCE_NAT));
-
-    private static final List<List<Forwarding>> FLAT_MODES = List.of(
-            List.of(Forwarding.SOURCE_NAT),
-            List.of(Forwarding.SOURCE_NAT, Forwarding.DIRECT),
-            List.of(Forwarding.DIRECT, Forwarding.SOURCE_NAT));
 
     NetworkPlan {
         modes = List.copyOf(modes);
@@ -47,33 +37,30 @@ record NetworkPlan(
         return new NetworkPlan(flat, ownedVip, routedHosts, modes, connectionRate, true, nodeHosts);
     }
 
-    static NetworkPlan drawn(SeededRandom dice) {
-        return dice.percent(45) ? DEDICATED_NAT : drawnWithModes(dice);
-    }
-
-    /** Returns any plan except {@link #DEDICATED_NAT}. */
-    static NetworkPlan drawnWithModes(SeededRandom dice) {
-        boolean flat = dice.percent(70);
-        List<Forwarding> modes = dice.pick(flat ? FLAT_MODES : DEDICATED_MODES);
-        return new NetworkPlan(flat, flat && dice.percent(80), modes.size() == 1, modes, dice.percent(30) ? 5_000 : 0);
-    }
-
-    /** Returns a plan in which the pool is or becomes a tunnel pool. */
-    static NetworkPlan drawnWithTunnels(SeededRandom dice) {
-        return switch (dice.below(4)) {
-            case 0 -> new NetworkPlan(false, false, false, List.of(Forwarding.NAT, Forwarding.TUNNEL), 0);
-            case 1 -> new NetworkPlan(false, false, false, List.of(Forwarding.TUNNEL, Forwarding.NAT), 0);
-            case 2 -> new NetworkPlan(true, dice.percent(80), false, List.of(Forwarding.DIRECT, Forwarding.TUNNEL), 0);
-            default ->
-                new NetworkPlan(true, dice.percent(80), true, List.of(Forwarding.TUNNEL, Forwarding.SOURCE_NAT), 0);
-        };
-    }
-
-    boolean startsWith(Forwarding mode) {
-        return modes.getFirst() == mode;
-    }
-
     boolean hasTunnels() {
         return modes.contains(Forwarding.TUNNEL);
+    }
+
+    static NetworkPlan of(Set<Trait> traits) {
+        boolean flat = !traits.contains(Trait.DEDICATED);
+        boolean routed = traits.contains(Trait.ROUTED_MEMBERS);
+        Forwarding first = Stream.of(Trait.NAT, Trait.DIRECT, Trait.TUNNEL)
+                .filter(traits::contains)
+                .map(mode -> Forwarding.valueOf(mode.name()))
+                .findFirst()
+                .orElse(Forwarding.SOURCE_NAT);
+        Stream<Forwarding> others = Stream.of(Forwarding.values())
+                .filter(mode -> traits.contains(Trait.MODE_CHANGES)
+                        || (mode == Forwarding.TUNNEL && traits.contains(Trait.OVERFLOW)))
+                .filter(mode ->
+                        mode != first && !(flat && mode == Forwarding.NAT) && !(routed && mode == Forwarding.DIRECT));
+        return new NetworkPlan(
+                flat,
+                flat && !traits.contains(Trait.BGP),
+                routed,
+                Stream.concat(Stream.of(first), others).toList(),
+                traits.contains(Trait.RATE_LIMITS) ? 5_000 : 0,
+                traits.contains(Trait.WITNESS),
+                traits.contains(Trait.NODE_MEMBERS) ? 2 : 0);
     }
 }

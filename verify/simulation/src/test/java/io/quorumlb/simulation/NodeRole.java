@@ -1,7 +1,5 @@
 package io.quorumlb.simulation;
 
-import java.util.Locale;
-
 /** The role that a node has before the first fault of a {@link FaultCase}. */
 enum NodeRole {
     /** Owns the VIP. */
@@ -15,6 +13,6 @@ enum NodeRole {
 
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT);
+        return Names.of(this);
     }
 }

@@ -37,7 +37,6 @@ class OperatorRacesTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
     private final World world = cluster.world;
     private final SimTopology topology = world.topology;
-    private final Exclusions exclusions = new Exclusions(world);
     private final List<ClientConnection> connections = new ArrayList<>();
 
     /** The hosts that fail their check, but still serve clients. */
@@ -192,7 +191,7 @@ class OperatorRacesTest {
         for (int i = 0; i < 80; i++) {
             var tuple = new ClientConnection.Tuple(
                     Protocol.TCP, new Ipv4Address(0x0a32_0001 + i * 37), 10_000 + connections.size(), vip);
-            var connection = new ClientConnection(world, exclusions, tuple);
+            var connection = new ClientConnection(world, tuple);
             assertEquals(new Fate.Delivered(), connection.request(cluster.leader(), SYN));
             assertEquals(new Fate.Delivered(), connection.request(cluster.leader(), ACK));
             connections.add(connection);

@@ -5,21 +5,19 @@ import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.consensus.machine.command.Outcome;
-import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
-import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.RequestId;
-import io.quorumlb.consensus.pool.Health;
-import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.node.core.report.ReportBuilder;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
@@ -47,73 +45,70 @@ final class Operators {
     private record Acknowledged(Command command, Outcome.Done done) {}
 
     private final World world;
-    private final SeededRandom dice;
-    private final ForwardingChanges forwarding;
+
     private final List<Acknowledged> acknowledged = new ArrayList<>();
-    private boolean busy = true;
+
     private long overridesAgainAt;
     private long writes;
 
-    Operators(World world, SeededRandom dice) {
+    /** The start times of the writes that have no result yet. */
+    private final List<Long> pending = new ArrayList<>();
+
+    Operators(World world) {
         this.world = world;
-        this.dice = dice;
-        this.forwarding = new ForwardingChanges(world, new SeededRandom(world.settings.seed()).fork("forwarding"));
     }
 
-    /** Writes something every few seconds until {@link #rest()}. */
-    void work() {
-        world.scheduler.after(dice.millis(300, 4000), () -> {
-            if (busy) {
-                SimNode node = dice.pick(world.nodes());
-                if (node.acting()) {
-                    write(node, forwarding.next().orElseGet(this::drawn), _ -> {});
-                }
-                work();
+    static Command endMaintenance(NodeId node) {
+        return new Command.SetMaintenance(node, Command.Service.IN, "", "admin", new TreeSet<>(), 0);
+    }
+
+    /** Runs the world until each command has been applied, one after another. */
+    void commitAll(List<Command> commands) {
+        Queue<Command> left = new ArrayDeque<>(commands);
+        List<Outcome> rejections = new ArrayList<>();
+        commitNext(left, rejections);
+        world.await(
+                Invariant.CONVERGES_WITHIN_BOUND,
+                ConvergenceBound.of(world.settings),
+                () -> Optional.ofNullable(left.peek())
+                        .map(command -> "%s is not accepted: %s"
+                                .formatted(
+                                        command, rejections.stream().distinct().toList())));
+    }
+
+    private void commitNext(Queue<Command> left, List<Outcome> rejections) {
+        if (left.isEmpty()) {
+            return;
+        }
+        write(world.leader().orElse(world.nodes().getFirst()), left.element(), outcome -> {
+            boolean done = outcome.filter(it -> !(it instanceof Outcome.Rejected rejected)
+                            || rejected.cause() == Outcome.Cause.ALREADY_EXISTS)
+                    .isPresent();
+            if (done) {
+                left.remove();
+            } else {
+                outcome.ifPresent(rejections::add);
+                overrideHeldChanges();
             }
+            world.scheduler.after(done ? Duration.ZERO : RETRY, () -> commitNext(left, rejections));
         });
     }
 
-    void rest() {
-        busy = false;
-    }
-
-    private Command drawn() {
-        List<Member> members = world.checks
-                .canon
-                .latest()
-                .model()
-                .presentMembersOf(world.checks.canon.latest().history().firstKey());
-        int host = (int) dice.between(1, WorldSettings.HOSTS_MAX);
-        if (members.isEmpty() || dice.percent(15)) {
-            return world.topology.createMember(host, (int) dice.between(1, 3));
-        }
-        Member member = dice.pick(members);
-        return switch (dice.below(12)) {
-            case 10 ->
-                new Command.PreparePoolUpgrade(
-                        SimTopology.POOL,
-                        dice.pick(List.of(HashAlgoVersion.values())),
-                        world.settings.slots() << dice.below(2));
-            case 0, 1 -> Command.setMemberAdmin(SimTopology.POOL, member.name(), AdminState.DRAINED);
-            case 2, 3, 4 -> Command.setMemberAdmin(SimTopology.POOL, member.name(), AdminState.ENABLED);
-            case 5 -> Command.setMemberWeight(SimTopology.POOL, member.name(), (int) dice.between(0, 4));
-            case 6 -> Command.setMemberCeiling(SimTopology.POOL, member.name(), dice.below(member.weight() + 1));
-            case 7 -> new Command.HoldMember(SimTopology.POOL, member.name(), Health.DOWN, duration(), "a deploy");
-            case 8 ->
-                dice.percent(70)
-                        ? new Command.HoldMember(
-                                SimTopology.POOL, member.name(), Health.UP, duration(), "I know better")
-                        : new Command.ReleaseMember(SimTopology.POOL, member.name());
-            case 9 ->
-                dice.percent(50)
-                        ? new Command.DrainMember(SimTopology.POOL, member.name(), OptionalLong.of(duration()))
-                        : new Command.RampMember(SimTopology.POOL, member.name(), duration(), (int) dice.between(1, 4));
-            default -> new Command.DeleteMember(SimTopology.POOL, member.name());
-        };
-    }
-
-    private long duration() {
-        return dice.between(1_000, TIMED_MAX.toMillis());
+    /** Runs the world until no write is retried any more, and a leader has settled the earlier entries. */
+    void awaitRetries() {
+        world.await(
+                Invariant.CONVERGES_WITHIN_BOUND,
+                ConvergenceBound.of(world.settings),
+                () -> Optional.of("no leader has caught up")
+                        .filter(_ -> world.leader()
+                                .filter(leader -> leader.state().log().caughtUp())
+                                .isEmpty()));
+        world.runUntil(Math.max(
+                world.now() + RETRY.toNanos(),
+                pending.stream()
+                        .mapToLong(start -> start + RETRY_MAX.toNanos())
+                        .max()
+                        .orElse(0)));
     }
 
     /** If a leader holds a change of the configuration back, an operator wants it all the same; once a second. */
@@ -164,9 +159,12 @@ final class Operators {
                         OptionalLong.empty(),
                         Optional.empty()),
                 requested);
-        world.note(node, () -> "operator writes " + command);
-        attempt(node, command, world.now(), outcome -> {
-            world.note(node, () -> "operator receives " + outcome + " of " + command);
+        world.note(node, () -> "operator writes " + requested);
+        Long start = world.now();
+        pending.add(start);
+        attempt(node, command, start, outcome -> {
+            pending.remove(start);
+            world.note(node, () -> "operator receives " + outcome + " of " + requested);
             switch (outcome) {
                 case ProposeOutcome.Committed(Outcome.Done done) -> {
                     acknowledge(new Acknowledged(command, done));

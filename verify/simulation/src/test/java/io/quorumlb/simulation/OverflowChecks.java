@@ -46,7 +46,7 @@ final class OverflowChecks {
     /** Checks {@link Invariant#OVERFLOW_ENDS_HERE} at a node, unless its switch is about to change. */
     static void check(World world, SimNode node) {
         NodeState state = node.state();
-        if (!world.topology.acceptsOverflow()
+        if (!world.faults.isUndisturbedSince(world.now())
                 || state.datapath().verified().isEmpty()
                 || !state.datapath().verified().equals(state.datapath().compared())) {
             return;

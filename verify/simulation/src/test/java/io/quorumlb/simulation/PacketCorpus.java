@@ -130,4 +130,12 @@ final class PacketCorpus {
                 ? Destination.of(world, packets.get(client), sent.first())
                 : Optional.empty();
     }
+
+    /** Returns the slot of a flow of a slot table; empty for any other flow. */
+    static Optional<Integer> slotOf(FlowKey key) {
+        return Optional.of(key)
+                .filter(_ -> key.table() == SLOTS_TABLE)
+                .map(_ -> exact(key, Field.REG1))
+                .filter(slot -> slot >= 0);
+    }
 }

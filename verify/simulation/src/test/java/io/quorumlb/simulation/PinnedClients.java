@@ -36,20 +36,19 @@ final class PinnedClients {
     }
 
     private final World world;
-    private final Exclusions exclusions;
+
     private final List<Session> sessions = new ArrayList<>();
     private int nextPort = 1024;
     private long rounds;
 
-    PinnedClients(World world, Exclusions exclusions) {
+    PinnedClients(World world) {
         this.world = world;
-        this.exclusions = exclusions;
     }
 
     /** Sends from now on. */
     void start() {
         world.scheduler.after(PERIOD, () -> {
-            OptionalInt primary = PrimaryScenario.admittedHost(world.checks.canon.latest());
+            OptionalInt primary = PrimaryChecks.admittedHost(world.latest());
             if (primary.isPresent()) {
                 sessions.removeIf(session -> !send(session, primary.getAsInt()));
                 if (rounds++ % 5 == 0) {
@@ -65,7 +64,7 @@ final class PinnedClients {
             return;
         }
         var connection = new ClientConnection(
-                world, exclusions, new ClientConnection.Tuple(Protocol.TCP, CLIENT, nextPort++, world.topology.vip()));
+                world, new ClientConnection.Tuple(Protocol.TCP, CLIENT, nextPort++, world.topology.vip()));
         if (connection.request(node, SYN) instanceof Fate.Delivered
                 && connection.reply(SYN | ACK) instanceof Fate.Delivered
                 && connection.request(node, ACK) instanceof Fate.Delivered) {
@@ -81,7 +80,8 @@ final class PinnedClients {
                     && (rounds % 5 != 0 || session.connection.request(session.node, ACK) instanceof Fate.Delivered);
         }
         if (session.connection.request(session.node, ACK) instanceof Fate.Delivered
-                && !exclusions.wasAltered(session.connection.translator())) {
+                && !world.timeline.within(
+                        Condition.OfNode.ALTERED.of(session.connection.translator()), FaultRecorder.CATCH_UP)) {
             throw new InvariantViolation(
                     Invariant.NEVER_TWO_PRIMARIES,
                     "%s reaches the former primary %s after the admission of %s; last packets: %s"

@@ -106,14 +106,13 @@ class PlannedStopTest {
     void stopWaitsForUncopiedConnections() {
         var site = new Site(true, Forwarding.SOURCE_NAT, false);
         SimNode owner = site.receiver(0);
-        Fault lostCopies = site.cluster.faults.slowReplication(owner, 100);
-        lostCopies.on().run();
+        RunningStep lostCopies = site.cluster.world.begin("copies-lost " + owner);
         site.serveFor(1);
 
         Shutdown reboot = site.shutDown(owner, true);
         site.serveFor(7);
         assertFalse(reboot.hasExited());
-        lostCopies.off().run();
+        lostCopies.end();
 
         site.serveUntil(reboot::hasExited, 10);
         site.exchangeOnAll();
@@ -152,7 +151,7 @@ class PlannedStopTest {
     void nodeWithAnEmptyPoolStopsAndReturns() {
         var site = new Site(true, Forwarding.SOURCE_NAT, false);
         for (int host = 1; host <= site.world.settings.members(); host++) {
-            site.cluster.faults.dead(host).on().run();
+            site.cluster.world.begin("server-stopped be" + host);
         }
         site.cluster.run(10);
 
@@ -289,7 +288,7 @@ class PlannedStopTest {
         }
 
         Removal remove(SimNode node) {
-            var removal = new Removal(world, new Operators(world, new SeededRandom(1)), node);
+            var removal = new Removal(world, node);
             removal.begin();
             return removal;
         }
@@ -325,7 +324,6 @@ class PlannedStopTest {
                 int next = connections.size();
                 connections.add(new ClientConnection(
                         world,
-                        new Exclusions(world),
                         new ClientConnection.Tuple(
                                 Protocol.TCP,
                                 new Ipv4Address(0x0a32_0001 + next % 40),

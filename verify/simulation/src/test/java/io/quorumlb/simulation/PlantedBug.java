@@ -80,6 +80,10 @@ enum PlantedBug {
     IGNORES_BGP_SESSIONS,
     /** Exported routes are not seen. */
     MISSES_EXPORTS,
+    /** A member that DNS no longer lists is drained before the hold time. */
+    DRAINS_BEFORE_DNS_HOLD,
+    /** A refused webhook request counts as delivered. */
+    LOSES_WEBHOOK_EVENTS,
     /** A bundle is applied only in part. */
     HALF_A_BUNDLE,
     /** A node of an older version is treated as current. */

@@ -3,10 +3,8 @@ package io.quorumlb.simulation;
 import io.quorumlb.simulation.Minimum.ConnectionShare;
 import io.quorumlb.simulation.Minimum.PerRun;
 import java.util.List;
-import java.util.Locale;
-import java.util.stream.Stream;
 
-/** The families of worlds that seeds are drawn from, each with the least that its runs must check. */
+/** The presets of {@link PlanGenerator}. Each fixes some traits or kinds of steps, and leaves the rest to the seed. */
 enum Profile {
     ANY,
     CONNECTIONS,
@@ -17,76 +15,85 @@ enum Profile {
     CHECKS,
     WITNESS,
     LARGE,
-    NODE_MEMBERS;
+    NODE_MEMBERS,
+    MEMBERSHIP,
+    UPGRADE,
+    API,
+    LOAD,
+    DNS,
+    WEBHOOKS;
 
-    WorldSettings settings(long seed, int nodes) {
+    /** The smallest size at which non-voters probe a sample. */
+    private static final int LARGE_NODES = 11;
+
+    RunPlan draw(long seed) {
+        int size = new SeededRandom(seed).fork("nodes").below(200);
+        int usual = size < 20 ? 5 : 3;
+        return PlanGenerator.draw(seed, this, this == LARGE || (this == ANY && size == 0) ? LARGE_NODES : usual);
+    }
+
+    List<Trait> traits() {
         return switch (this) {
-            case ANY -> WorldSettings.drawn(seed, nodes);
-            case CONNECTIONS -> WorldSettings.withConnections(seed, nodes);
-            case PRIMARY -> WorldSettings.withSinglePrimary(seed, nodes);
-            case TUNNELS -> WorldSettings.withTunnels(seed, nodes);
-            case POWER_LOSS -> WorldSettings.withPowerLosses(seed, nodes);
-            case WEIGHTS -> WorldSettings.withReportedWeights(seed, nodes);
-            case CHECKS -> WorldSettings.withOtherChecks(seed, nodes);
-            case WITNESS -> WorldSettings.withWitness(seed, nodes);
-            case LARGE -> WorldSettings.withNonVoters(seed, nodes);
-            case NODE_MEMBERS -> WorldSettings.withNodeMembers(seed, nodes);
+            case ANY, LARGE, MEMBERSHIP -> List.of();
+            case CONNECTIONS -> List.of(Trait.UDP, Trait.SPARE_POOL, Trait.SHORT_TIMEOUTS, Trait.THEN_IDLE);
+            case PRIMARY -> List.of(Trait.SINGLE_PRIMARY);
+            case TUNNELS -> List.of(Trait.TUNNEL, Trait.SPARE_POOL, Trait.OVERFLOW);
+            case POWER_LOSS -> List.of(Trait.SLOW_DISKS);
+            case WEIGHTS -> List.of(Trait.REPORTED_WEIGHTS);
+            case CHECKS -> List.of(Trait.NO_PROBES);
+            case WITNESS -> List.of(Trait.WITNESS);
+            case NODE_MEMBERS -> List.of(Trait.DIRECT, Trait.NODE_MEMBERS);
+            case UPGRADE -> List.of(Trait.OLD_NODES);
+            case API -> List.of(Trait.API_READS);
+            case LOAD -> List.of(Trait.LEAST_CONNECTIONS);
+            case DNS -> List.of(Trait.DNS_MEMBERS);
+            case WEBHOOKS -> List.of(Trait.WEBHOOKS);
         };
     }
 
-    /** Returns the size of the smallest cluster of this profile. */
-    int nodesMin() {
-        return this == LARGE ? WorldSettings.VOTERS_MAX + 1 : 3;
+    List<String> steps() {
+        return switch (this) {
+            case CONNECTIONS -> List.of("drain", "weight", "switch-pool");
+            case PRIMARY -> List.of("promote");
+            case POWER_LOSS -> List.of("power-loss-during-write", "weight");
+            case WEIGHTS -> List.of("reports-weight", "misreads-weights");
+            case CHECKS -> List.of("server-silent");
+            case MEMBERSHIP -> List.of("remove-node", "replace-node");
+            case UPGRADE -> List.of("upgrade");
+            case API -> List.of("api-burst", "service");
+            case LOAD -> List.of("balance", "limit");
+            case DNS -> List.of("dns-record", "dns-server");
+            case ANY, TUNNELS, WITNESS, LARGE, NODE_MEMBERS, WEBHOOKS -> List.of();
+        };
     }
 
-    /** Returns the minimums of runs without additional clients. */
+    /** Returns the least that its runs must check. */
     List<Minimum> minimums() {
-        return switch (this) {
-            case ANY, CHECKS, WITNESS, LARGE -> general();
-            case CONNECTIONS, NODE_MEMBERS ->
-                List.of(
-                        new ConnectionShare(67),
-                        new PerRun(Measure.CONNECTIONS, 120),
-                        new PerRun(Measure.THROUGH_FAULT, 50),
-                        new PerRun(Measure.OUTLIVED_SLOT, 20),
-                        new PerRun(Measure.GENERATIONS, 5),
-                        new PerRun(Measure.REBUILDS, 20),
-                        new PerRun(Measure.INPUT_CHANGES, 1),
-                        new PerRun(Measure.WRITES, 15),
-                        new PerRun(Measure.FAILOVERS, 0.5));
-            case PRIMARY ->
-                List.of(
-                        new ConnectionShare(60),
-                        new PerRun(Measure.CONNECTIONS, 50),
-                        new PerRun(Measure.THROUGH_FAULT, 20),
-                        new PerRun(Measure.FORMER_PRIMARY, 3),
-                        new PerRun(Measure.PRIMARY_CHANGES, 1.5),
-                        new PerRun(Measure.VERDICTS, 2),
-                        new PerRun(Measure.FAILOVERS, 0.5));
-            case TUNNELS -> general(new PerRun(Measure.OVERFLOW_PACKETS, 20));
-            case POWER_LOSS -> general(new PerRun(Measure.LOSSY_CRASHES, 0.25));
-            case WEIGHTS -> general(new PerRun(Measure.REPORTED_WEIGHTS, 1));
+        Minimum own = switch (this) {
+            case ANY, WITNESS, LARGE, NODE_MEMBERS, UPGRADE -> new PerRun(Measure.FAILOVERS, 0.3);
+            case CONNECTIONS -> new PerRun(Measure.OUTLIVED_SLOT, 5);
+            case PRIMARY -> new PerRun(Measure.FORMER_PRIMARY, 1);
+            case TUNNELS -> new PerRun(Measure.OVERFLOW_PACKETS, 20);
+            case POWER_LOSS -> new PerRun(Measure.LOSSY_CRASHES, 0.25);
+            case WEIGHTS -> new PerRun(Measure.REPORTED_WEIGHTS, 0.5);
+            case CHECKS -> new PerRun(Measure.VERDICTS, 0.2);
+            case MEMBERSHIP -> new PerRun(Measure.REMOVALS, 0.3);
+            case API -> new PerRun(Measure.API_WRITES, 5);
+            case LOAD -> new PerRun(Measure.LOAD_ADJUSTMENTS, 1);
+            case DNS -> new PerRun(Measure.DNS_CHANGES, 1);
+            case WEBHOOKS -> new PerRun(Measure.WEBHOOK_EVENTS, 3);
         };
-    }
-
-    /** These minimums allow for the three seeds in ten that draw a fixed scenario, which has no connections. */
-    private static List<Minimum> general(Minimum... more) {
-        return Stream.concat(
-                        Stream.<Minimum>of(
-                                new ConnectionShare(50),
-                                new PerRun(Measure.CONNECTIONS, 15),
-                                new PerRun(Measure.THROUGH_FAULT, 0.4),
-                                new PerRun(Measure.VERDICTS, 0.3),
-                                new PerRun(Measure.GENERATIONS, 1),
-                                new PerRun(Measure.WRITES, 3),
-                                new PerRun(Measure.FAILOVERS, 0.3)),
-                        Stream.of(more))
-                .toList();
+        return List.of(
+                new ConnectionShare(50),
+                new PerRun(Measure.CONNECTIONS, 30),
+                new PerRun(Measure.DEADLINES, 20),
+                new PerRun(Measure.GENERATIONS, 1),
+                own);
     }
 
     /** Returns the value of {@code --profile}. */
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return Names.of(this);
     }
 }

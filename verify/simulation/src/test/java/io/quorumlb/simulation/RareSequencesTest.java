@@ -27,12 +27,22 @@ class RareSequencesTest {
     @Test
     void failedMemberKeepsItsConnectionsWhileOnlyOneVoterFindsItsHostSilent() {
         cluster.commit(new Command.UpdatePool(SimTopology.POOL, PoolFields.ON_FAILURE.to(OnFailure.DRAIN)));
-        cluster.faults.unreachableFrom(1, cluster.leader().id).on().run();
+        world.begin("blind-to leader be1");
         world.hosts.add((_, host, _) -> host == 1 ? Optional.of(MemberHosts.refused()) : Optional.empty());
         cluster.run(12);
 
         assertFalse(cluster.generation().serves(cluster.member(1).id()));
         assertTrue(cluster.generation().keepsConnections(cluster.member(1).id()));
+    }
+
+    @Test
+    void failedMemberLosesItsConnectionsWhenAMajorityFindsItsHostSilent() {
+        cluster.commit(new Command.UpdatePool(SimTopology.POOL, PoolFields.ON_FAILURE.to(OnFailure.DRAIN)));
+        world.begin("host-lost leader");
+        world.begin("server-silent be1");
+        cluster.run(15);
+
+        assertFalse(cluster.generation().keepsConnections(cluster.member(1).id()));
     }
 
     @Test
@@ -45,7 +55,7 @@ class RareSequencesTest {
             }
         };
         long before = cluster.generation().number();
-        cluster.faults.dead(1).on().run();
+        cluster.world.begin("server-stopped be1");
         cluster.run(5);
 
         assertFalse(repeated.isEmpty());
@@ -81,7 +91,7 @@ class RareSequencesTest {
         cluster.commit(new Command.PromoteMember(
                 SimTopology.POOL, successor.name(), cluster.generation().number()));
         for (int sample = 0; sample < 300; sample++) {
-            PrimaryScenario.requireAtMostOnePrimary(world);
+            PrimaryChecks.requireAtMostOnePrimary(world);
             world.run(Duration.ofMillis(20));
         }
 

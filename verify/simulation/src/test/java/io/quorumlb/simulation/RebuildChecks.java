@@ -44,7 +44,7 @@ final class RebuildChecks {
         require(state, "a step");
         world.coverage.count(Measure.REBUILDS);
         if (world.coverage.checked(Measure.REBUILDS) >= FIRST_FORK + FORK_PERIOD * world.coverage.checked(Measure.FORKS)
-                && world.settings.kind() != WorldSettings.Kind.LASTING_FAULTS
+                && world.settings.has(Trait.LOCAL_INPUTS)
                 && state.log().caughtUp()
                 && state.fingerprint().accepted()) {
             world.coverage.count(Measure.FORKS);

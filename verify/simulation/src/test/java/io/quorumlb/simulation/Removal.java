@@ -1,59 +1,129 @@
 package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.Enrollment;
+import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.node.core.departure.Departure;
 import io.quorumlb.node.core.departure.DepartureGuards;
 import java.time.Duration;
+import java.util.Optional;
 
-/** Removes a node with the API's guards and phases, as a client that retries. The controller then exits, and the switch stays. */
+/**
+ * Removes or replaces a node with the API's guards and phases, as a client that retries. The simulated log keeps its
+ * voters: with one of three or five switched off, it needs as many as the smaller group does.
+ */
 final class Removal {
     private static final Duration POLL = Duration.ofMillis(50);
 
     private final World world;
-    private final Operators operators;
     private final SimNode node;
+    private final ClusterNode before;
+    private final boolean replaces;
+    private final boolean powersOff;
+    private Optional<Departure> departure = Optional.empty();
+    private boolean reverting;
     private boolean done;
 
-    Removal(World world, Operators operators, SimNode node) {
+    /** The controller exits after the removal, and the switch stays. */
+    Removal(World world, SimNode node) {
+        this(world, node, false, false);
+    }
+
+    Removal(World world, SimNode node, boolean replaces, boolean powersOff) {
         this.world = world;
-        this.operators = operators;
         this.node = node;
+        this.replaces = replaces;
+        this.powersOff = powersOff;
+        before = committed().orElseThrow();
     }
 
     void begin() {
-        world.scheduler.after(POLL, this::advance);
+        world.changesMembership = true;
+        world.onCommit(this::exitIfRemoved);
+        poll();
+    }
+
+    /** Gives up, or adds the node again if its removal has been requested. */
+    void revert() {
+        reverting = true;
     }
 
     boolean isDone() {
         return done;
     }
 
-    private void advance() {
-        var members = world.checks.canon.latest().nodes().members();
-        if (!members.isEmpty() && !members.containsKey(node.id)) {
-            world.checks.reachabilityChanges();
-            node.stop();
-            done = true;
-            return;
-        }
-        world.nodes().stream()
-                .filter(other -> !other.equals(node)
-                        && other.acting()
-                        && !other.state().log().isLeaderless())
-                .findFirst()
-                .ifPresentOrElse(this::advanceAt, this::begin);
+    private Optional<ClusterNode> committed() {
+        return Optional.ofNullable(world.latest().nodes().members().get(node.id));
     }
 
-    private void advanceAt(SimNode queried) {
+    private void poll() {
+        world.scheduler.after(
+                POLL,
+                () -> world.nodes().stream()
+                        .filter(other -> !other.equals(node)
+                                && other.acting()
+                                && !other.state().log().isLeaderless())
+                        .findFirst()
+                        .ifPresentOrElse(done ? this::rejoin : this::depart, this::poll));
+    }
+
+    private void depart(SimNode queried) {
         var guards = new DepartureGuards(queried.state(), node.id, queried.now());
-        if (guards.objection(DepartureGuards.Kind.REMOVAL).isPresent()) {
-            begin();
-        } else if (Departure.of(queried.state(), node.id, queried.now()).isOver()) {
-            operators.write(queried, new Command.RemoveNode(node.id), _ -> advance());
+        Departure progress = Departure.of(queried.state(), node.id, queried.now());
+        if (reverting && departure.isEmpty()) {
+            world.operators.write(queried, Operators.endMaintenance(node.id), _ -> world.changesMembership = false);
+        } else if (guards.objection(DepartureGuards.Kind.REMOVAL).isPresent()) {
+            poll();
+        } else if (progress.isOver()) {
+            departure = Optional.of(progress);
+            write(
+                    queried,
+                    replaces ? new Command.SetNode(Optional.of(before), awaited()) : new Command.RemoveNode(node.id));
         } else if (queried.state().cluster().nodes().maintenance(node.id).isEmpty()) {
-            operators.write(queried, guards.startRemoval("admin"), _ -> begin());
+            write(queried, guards.startRemoval("admin"));
         } else {
-            begin();
+            poll();
         }
+    }
+
+    private void exitIfRemoved() {
+        if (!done && departure.isPresent() && !committed().equals(Optional.of(before))) {
+            done = true;
+            world.faults.onDeparture(node, departure.get());
+            world.coverage.count(Measure.REMOVALS);
+            world.scheduler.after(Duration.ZERO, powersOff ? node::powerOff : node::stop);
+        }
+    }
+
+    private void rejoin(SimNode queried) {
+        if (!reverting || node.running()) {
+            poll();
+        } else if (committed().isEmpty()) {
+            write(queried, new Command.SetNode(Optional.empty(), awaited()));
+        } else {
+            node.reinstall(committed().orElseThrow().enrollment());
+            if (powersOff) {
+                node.ovs.start();
+            }
+            node.start();
+            awaitJoin();
+        }
+    }
+
+    private void awaitJoin() {
+        world.changesMembership = committed().orElseThrow().isJoining();
+        if (world.changesMembership) {
+            world.scheduler.after(POLL, this::awaitJoin);
+        }
+    }
+
+    private ClusterNode awaited() {
+        VotingRole role = before.role() == VotingRole.VOTER ? VotingRole.JOINING : before.role();
+        return new ClusterNode(node.id, before.address(), role, "", Enrollment.of(world.now()), before.witness());
+    }
+
+    private void write(SimNode queried, Command command) {
+        world.operators.write(queried, command, _ -> poll());
     }
 }

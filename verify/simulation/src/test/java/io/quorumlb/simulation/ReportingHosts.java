@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 
 /** The weights that the hosts report, one observer that misreads them, and {@link Invariant#WEIGHT_BY_MAJORITY}. */
 final class ReportingHosts {
-    private static final int UNREPORTED = Integer.MAX_VALUE;
+    static final int UNREPORTED = Integer.MAX_VALUE;
+    private static final int USUAL = 2;
     private static final List<Integer> WEIGHTS = List.of(0, 0, 0, 1, 2, 3, 5, UNREPORTED);
 
     /** The leader keeps the weights of a change while it prepares the switches. */
@@ -38,25 +39,19 @@ final class ReportingHosts {
     ReportingHosts(World world, SeededRandom dice) {
         this.world = world;
         this.dice = dice;
-        Arrays.fill(weights, 2);
+        Arrays.fill(weights, USUAL);
     }
 
-    /** Changes weights for the period. Afterwards no host reports 0, and all observers are correct. */
-    void plan(Duration period) {
-        if (!world.settings.monitor().readsWeight()) {
-            return;
-        }
-        faulty = Optional.of(dice.pick(world.voters()).id);
-        for (long left = period.toSeconds(); left > 0; left--) {
-            world.scheduler.after(dice.between(Duration.ZERO, period.minusSeconds(1)), () -> {
-                weights[1 + dice.below(WorldSettings.HOSTS_MAX)] = dice.pick(WEIGHTS);
-                world.note(() -> "the hosts report " + Arrays.toString(weights));
-            });
-        }
-        world.scheduler.after(period.minusMillis(1), () -> {
-            faulty = Optional.empty();
-            Arrays.setAll(weights, host -> Math.max(1, weights[host]));
-        });
+    /** Makes a host report a weight until the returned action runs. */
+    Runnable report(int host, int weight) {
+        weights[host] = weight;
+        return () -> weights[host] = USUAL;
+    }
+
+    /** Makes one observer read random weights until the returned action runs. */
+    Runnable misread(NodeId observer) {
+        faulty = Optional.of(observer);
+        return () -> faulty = Optional.empty();
     }
 
     /** Returns the weight that a probe reads. */

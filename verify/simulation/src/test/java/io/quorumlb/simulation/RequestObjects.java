@@ -47,7 +47,7 @@ final class RequestObjects {
     RequestObjects(World world, SeededRandom dice) {
         this.world = world;
         this.dice = dice;
-        this.filters = new FilterRequests(world);
+        this.filters = new FilterRequests(world, dice);
     }
 
     /** Returns any value of a protobuf enum except the unspecified one. */
@@ -85,7 +85,7 @@ final class RequestObjects {
         var pool = Pool.newBuilder()
                 .setName(name)
                 .setAlgorithm(any(HashAlgorithm.values()))
-                .setSlots(world.settings.slots())
+                .setSlots(WorldSettings.SLOTS)
                 .setMonitor(monitor())
                 .setGuards(guards())
                 .setMinEligible(1 + dice.below(2))

@@ -40,7 +40,7 @@ class RevisionWaitsTest {
                 .withName("second")
                 .withTraffic(Traffic.port(Protocol.UDP, 81));
         List<ProposeOutcome> outcomes = new ArrayList<>();
-        long before = world.checks.canon.latest().revision();
+        long before = world.latest().revision();
         for (int round = 0; round < ROUNDS; round++) {
             for (Command command : List.of(
                     new Command.CreateListener(SimTopology.POOL, listener), new Command.DeleteListener("second"))) {
@@ -48,7 +48,7 @@ class RevisionWaitsTest {
                 world.run(Duration.ofMillis(2_300));
             }
         }
-        assertEquals(before + 2 * ROUNDS, world.checks.canon.latest().revision(), outcomes::toString);
+        assertEquals(before + 2 * ROUNDS, world.latest().revision(), outcomes::toString);
     }
 
     @Test

@@ -80,7 +80,7 @@ final class RouteChecks {
 
     /** Requires an announced node, unless one could not serve or each has a cause to withdraw. */
     void requireOneAnnounced() {
-        ClusterState latest = world.checks.canon.latest();
+        ClusterState latest = world.latest();
         if (world.settings.whenEmpty() instanceof EmptyPolicy.Withdraw && isServiceEmpty(latest)) {
             emptyAt = world.now();
         }

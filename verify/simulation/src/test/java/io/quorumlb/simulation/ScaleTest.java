@@ -10,12 +10,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Clusters with non-voters, and crashes that lose unsynced writes. */
+/** Clusters with non-voters. */
 @Tag("slow")
 @Tag("simulation")
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
@@ -23,25 +22,13 @@ class ScaleTest {
     /** The smallest size at which spokes probe a sample: every second interval. */
     private static final int SAMPLING_NODES = 11;
 
-    private static final Workload POWER_LOSS = new Workload(Profile.POWER_LOSS);
-    private static final Workload LARGE = new Workload(Profile.LARGE);
     private static final NodeId SPOKE = new NodeId("n9");
-
-    @Test
-    void powerLossesLoseOnlyUnacknowledgedWrites() {
-        RunSummary.require(POWER_LOSS.from(1, 4, 3));
-    }
-
-    @Test
-    void invariantsHoldWithSpokes() {
-        RunSummary.require(LARGE.from(1, 2, SAMPLING_NODES));
-    }
 
     @Tag("long")
     @Test
-    void invariantsHoldInMoreAndLargerClusters() {
-        RunSummary.require(POWER_LOSS.from(5, 60, 3));
-        RunSummary.require(Stream.concat(LARGE.from(3, 10, SAMPLING_NODES), LARGE.seeds(100, 1)));
+    void invariantsHoldInTheLargestCluster() {
+        RunSummary.require(
+                "seed 1 nodes 100 bgp slow-disks; 1 host-lost n1 for 5; 2 drain web be1; 3 switch-dead n50 for 2");
     }
 
     @Test
@@ -56,16 +43,15 @@ class ScaleTest {
         assertTrue(Math.abs(5 * 8 + 6 * (2 + 3) - idle.probes()) <= 5, idle::toString);
         assertEquals(0, idle.peerProbes(), "no healthy node appears silent");
 
-        var faults = new FaultGenerator(world, new SeededRandom(1));
-        BooleanSupplier inService = () -> world.checks.canon.latest().inService(SPOKE);
+        BooleanSupplier inService = () -> world.latest().inService(SPOKE);
         Duration leaves = ConvergenceBound.blindLeaves(world.settings);
         // The spoke loses one of its two links.
-        List<Fault> link = IntStream.of(1, 3, 5, 7)
-                .mapToObj(host -> faults.unreachableFrom(host, SPOKE))
+        List<RunningStep> link = IntStream.of(1, 3, 5, 7)
+                .mapToObj(host -> world.begin("blind-to n9 be" + host))
                 .toList();
-        link.forEach(fault -> fault.on().run());
+
         within(world, leaves, () -> !inService.getAsBoolean());
-        link.forEach(fault -> fault.off().run());
+        link.forEach(fault -> fault.end());
         within(world, leaves, inService);
 
         // It loses one member, which it probes at the longer interval.
@@ -76,7 +62,7 @@ class ScaleTest {
                         spoke.state().probes().find(member).orElseThrow().slow())
                 .findFirst()
                 .orElseThrow();
-        faults.unreachableFrom(slow, SPOKE).on().run();
+        world.begin("blind-to n9 be" + slow);
         within(world, leaves.plusSeconds(1), () -> !inService.getAsBoolean());
 
         // Two non-voters fill up the hubs, and they remain.

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.quorumlb.consensus.field.PoolFields;
-import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
@@ -16,13 +15,10 @@ import io.quorumlb.net.Forwarding;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
-import java.util.stream.LongStream;
 
 /** A converged cluster of three nodes that a test takes through a fixed sequence, under all invariants. */
 final class ScriptedCluster {
     final World world;
-    final FaultGenerator faults;
 
     /** Starts a cluster with BGP and a {@code nat} pool of eight members. */
     ScriptedCluster() {
@@ -35,7 +31,6 @@ final class ScriptedCluster {
 
     ScriptedCluster(World converged) {
         world = converged;
-        faults = new FaultGenerator(world, new SeededRandom(1));
     }
 
     /** Starts the same cluster with a source NAT pool. */
@@ -44,21 +39,12 @@ final class ScriptedCluster {
                 .on(new NetworkPlan(true, false, false, List.of(Forwarding.SOURCE_NAT), 0)));
     }
 
-    /** Starts the first drawn world that matches. */
-    static ScriptedCluster where(Predicate<WorldSettings> matches) {
-        return new ScriptedCluster(LongStream.range(1, 1_000)
-                .mapToObj(seed -> WorldSettings.drawn(seed, 3))
-                .filter(settings -> !settings.upgrading() && matches.test(settings))
-                .findFirst()
-                .orElseThrow());
-    }
-
     void run(int seconds) {
         world.run(Duration.ofSeconds(seconds));
     }
 
     ClusterState latest() {
-        return world.checks.canon.latest();
+        return world.latest();
     }
 
     PoolGeneration generation() {
@@ -73,10 +59,7 @@ final class ScriptedCluster {
     }
 
     SimNode leader() {
-        return world.nodes().stream()
-                .filter(node -> node.acting() && node.state().leadership() instanceof Leadership.Leading)
-                .findFirst()
-                .orElseThrow();
+        return world.leader().orElseThrow();
     }
 
     List<SimNode> followers() {

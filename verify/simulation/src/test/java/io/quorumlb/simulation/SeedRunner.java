@@ -1,48 +1,19 @@
 package io.quorumlb.simulation;
 
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
-import java.util.function.Predicate;
-import java.util.stream.LongStream;
 
 /** Runs many seeds on all CPUs, one thread per run. */
 final class SeedRunner {
     private SeedRunner() {}
-
-    /** Returns the results in the order of the seeds. No seed starts after a result that is enough. */
-    static List<Simulation.Result> run(
-            long from,
-            int count,
-            LongFunction<WorldSettings> worlds,
-            PlantedBug planted,
-            Consumer<Simulation.Result> ended,
-            Predicate<Simulation.Result> enough) {
-        Queue<Simulation.Result> results = new ConcurrentLinkedQueue<>();
-        Iterator<Long> seeds = LongStream.range(from, from + count)
-                .takeWhile(_ -> results.stream().noneMatch(enough))
-                .iterator();
-        forEach(seeds, seed -> {
-            var result = Simulation.run(worlds.apply(seed), planted, Transcript.none());
-            results.add(result);
-            ended.accept(result);
-        });
-        return results.stream()
-                .sorted(Comparator.comparingLong(result -> result.settings().seed()))
-                .toList();
-    }
 
     /** Passes the items to the action, on all CPUs. No item starts after an exception. */
     static <T> void forEach(Iterator<T> items, Consumer<T> action) {

@@ -20,10 +20,6 @@ final class Shutdown {
         this.reboots = reboots;
     }
 
-    Fault asFault() {
-        return new Fault((reboots ? "reboots " : "stops the controller of ") + node.id, this::begin, this::startAgain);
-    }
-
     void begin() {
         life = node.life();
         node.deliver(life, new NodeEvent.StopRequested());

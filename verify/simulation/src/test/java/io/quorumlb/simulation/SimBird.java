@@ -5,7 +5,6 @@ import io.quorumlb.node.core.forwarding.state.RouteExports;
 import io.quorumlb.node.core.report.state.BgpSession;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
-import java.time.Duration;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -22,34 +21,16 @@ final class SimBird {
         this.node = node;
     }
 
-    /**
-     * Plans up to two session losses, each of one node or of all. They have their own random stream, so the seed's other
-     * faults stay the same, and many outlast {@link StatusChecks#STALENESS_MAX}.
-     */
-    static void planSessionLosses(World world, SeededRandom dice) {
-        for (int i = dice.below(3); i > 0; i--) {
-            List<SimNode> nodes = dice.percent(30) ? world.forwarders() : List.of(dice.pick(world.forwarders()));
-            Duration start = dice.between(Duration.ZERO, world.settings.faults());
-            Duration end = start.plus(dice.millis(500, 20_000));
-            for (SimNode node : nodes) {
-                world.scheduler.after(start, () -> node.bird.changeSession(1, "FAULT"));
-                world.scheduler.after(end, () -> node.bird.changeSession(-1, "HEALS"));
-            }
-        }
+    void loseSession() {
+        sessionFaults++;
     }
 
-    /** Ends the session permanently. */
-    void loseSession() {
-        changeSession(1, "FAULT");
+    void restoreSession() {
+        sessionFaults--;
     }
 
     boolean isEstablished() {
         return sessionFaults == 0 && world.lan.reachesRouter(node.id);
-    }
-
-    private void changeSession(int faults, String verb) {
-        sessionFaults += faults;
-        world.note(() -> "%s BGP session of %s is down".formatted(verb, node.id));
     }
 
     /** Applies an effect that changes the routes; ignores any other. */

@@ -89,7 +89,7 @@ final class SimConnection {
     }
 
     private boolean isOwnSource(IpAddress source) {
-        Optional<Segment> segment = world.checks.canon.latest().model().segmentOf(source);
+        Optional<Segment> segment = world.latest().model().segmentOf(source);
         return segment.filter(it -> it.sourcesOf(node.id).contains(source)).isPresent();
     }
 

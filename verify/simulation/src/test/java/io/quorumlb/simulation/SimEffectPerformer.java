@@ -87,7 +87,6 @@ final class SimEffectPerformer {
                         .withWitnesses(nodes.stream()
                                 .filter(topology::isWitness)
                                 .collect(Collectors.toCollection(TreeSet::new))))
-                .withDisk("folder of " + self)
                 .withRandomTag(new SeededRandom(world.settings.seed())
                         .fork("tag of " + self)
                         .between(1, Long.MAX_VALUE))
@@ -205,8 +204,9 @@ final class SimEffectPerformer {
         boolean carried = target.vips().isEmpty()
                 ? node.isWitness() || node.ovs.carriesOwnTraffic(world.topology.segmentOf(host))
                 : vips.reachesMember();
-        MemberHosts.Answer found =
-                carried ? world.hosts.probe(node.id, host, target.monitor()) : MemberHosts.timeout(target.monitor());
+        MemberHosts.Answer found = carried && (!world.topology.isRouted(host) || world.lan.reachesRouter(node.id))
+                ? world.hosts.probe(node.id, host, target.monitor())
+                : MemberHosts.timeout(target.monitor());
         later(
                 found.after(),
                 new NodeEvent.ProbeFinished(

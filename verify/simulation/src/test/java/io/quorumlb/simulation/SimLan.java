@@ -16,11 +16,9 @@ import io.quorumlb.simulated.ovs.SimulatedConntrack;
 import io.quorumlb.simulated.ovs.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -53,16 +51,17 @@ final class SimLan {
     /** Also receives the probes and resets that the controllers send. */
     BiConsumer<SimNode, Verdict.Departure> controllerPackets = (_, _) -> {};
 
-    private final Set<Link> detached = new HashSet<>();
-    private final Set<NodeId> withoutRouter = new HashSet<>();
+    private final List<Link> detached = new ArrayList<>();
+    private final List<NodeId> withoutRouter = new ArrayList<>();
 
     SimLan(World world) {
         this.world = world;
     }
 
-    /** Stops all frames between a node and a network. Its carrier, its Raft log and its gossip remain. */
-    void detach(NodeId node, String network) {
+    /** Stops all frames between a node and a network, and returns the repair. Its carrier, its Raft log and its gossip remain. */
+    Runnable detach(NodeId node, String network) {
         detached.add(new Link(node, network));
+        return () -> detached.remove(new Link(node, network));
     }
 
     boolean isAttached(NodeId node, String network) {
@@ -74,9 +73,10 @@ final class SimLan {
                 || SimTopology.networkAt(port).stream().allMatch(network -> isAttached(node, network));
     }
 
-    /** Stops all frames between a node and the router. */
-    void loseRouter(NodeId node) {
+    /** Stops all frames between a node and the router, and returns the repair. */
+    Runnable loseRouter(NodeId node) {
         withoutRouter.add(node);
+        return () -> withoutRouter.remove(node);
     }
 
     boolean reachesRouter(NodeId node) {
@@ -117,7 +117,7 @@ final class SimLan {
     }
 
     private Stream<MacAddress> removedSwitches(NeighbourRequest request) {
-        var members = world.checks.canon.latest().nodes().members();
+        var members = world.latest().nodes().members();
         return world.forwarders().stream()
                 .filter(node -> !members.isEmpty()
                         && !members.containsKey(node.id)
@@ -207,7 +207,7 @@ final class SimLan {
      * it is passed on or relayed. Copies of the connection leave for the peers. Returns the verdicts of the switches at
      * which it ends.
      *
-     * @param onPass receives each node that the packet enters, except those that ignore a relayed one
+     * @param onPass receives each node to which the packet is sent, except those that ignore a relayed one
      */
     List<Verdict> carry(SimNode first, Packet packet, Consumer<SimNode> onPass) {
         onPass.accept(first);
@@ -237,6 +237,8 @@ final class SimLan {
                     onPass.accept(peer.get());
                     passOn(peer.get(), next, flags, hops - 1, onPass, ends);
                 }
+            } else if (!relayed) {
+                onPass.accept(peer.get());
             }
         }
     }
@@ -249,7 +251,7 @@ final class SimLan {
         } else {
             world.note(from, () -> "sends %s %s".formatted(packet.tuple(), packet.tcpHeader()));
             world.scheduler.after(DELAY, () -> {
-                world.sourceNat.onPacket(frame);
+                world.sourceNat.onPacket(from, frame);
                 controllerPackets.accept(from, frame);
             });
         }

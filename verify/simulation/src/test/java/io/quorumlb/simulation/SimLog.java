@@ -10,10 +10,14 @@ import io.quorumlb.simulated.log.LogSettings;
 import io.quorumlb.simulated.log.ReplicaFault;
 import io.quorumlb.simulated.log.SimulatedLog;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The simulated Raft log of a run. Each controller process has its own replica. */
 final class SimLog {
@@ -28,6 +32,7 @@ final class SimLog {
     private final World world;
     private final SimulatedLog model;
     private final SortedMap<NodeId, ReplicatedLog> open = new TreeMap<>();
+    private final Set<Map.Entry<NodeId, ReplicaFault>> faults = new HashSet<>();
     private int crashesWithLoss;
 
     SimLog(World world, SeededRandom dice) {
@@ -60,6 +65,8 @@ final class SimLog {
 
     void start(SimNode node) {
         int life = node.life();
+        Stream.of(ReplicaFault.HUNG_SERVER, ReplicaFault.HUNG_APPLIER)
+                .forEach(hang -> faults.remove(Map.entry(node.id, hang)));
         open.put(node.id, model.open(node.id, event -> {
             world.checks.log(node, event);
             node.deliver(life, SimEffectPerformer.event(event));
@@ -80,11 +87,23 @@ final class SimLog {
     void inject(SimNode node, ReplicaFault fault) {
         changed();
         model.inject(node.id, fault);
+        faults.add(Map.entry(node.id, fault));
     }
 
     void heal(SimNode node, ReplicaFault fault) {
         model.heal(node.id, fault);
+        faults.remove(Map.entry(node.id, fault));
         changed();
+    }
+
+    /** Returns true if a fault keeps the node from storing or applying entries. */
+    boolean isStuck(SimNode node) {
+        return faults.stream()
+                .anyMatch(fault -> fault.getKey().equals(node.id) && fault.getValue() != ReplicaFault.FULL_DISK);
+    }
+
+    boolean votes(SimNode node) {
+        return model.voting(node.id);
     }
 
     void stop(SimNode node) {

@@ -83,4 +83,10 @@ final class SimNetwork {
         return impairments.stream()
                 .anyMatch(impairment -> impairment.lossPercent == 100 && impairment.hits.test(from, to));
     }
+
+    /** Returns true if messages between two nodes may be lost or late, in either direction. */
+    boolean isImpaired(NodeId one, NodeId other) {
+        return !one.equals(other)
+                && impairments.stream().anyMatch(it -> it.hits.test(one, other) || it.hits.test(other, one));
+    }
 }

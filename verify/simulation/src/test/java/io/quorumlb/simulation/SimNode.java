@@ -2,6 +2,7 @@ package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.Enrollment;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.NodeCore;
@@ -9,6 +10,7 @@ import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.Step;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.node.state.ReportedRevision;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -45,6 +47,8 @@ final class SimNode {
     private Optional<UnaryOperator<ClusterState>> injected = Optional.empty();
     private int featureLevel;
     private int life;
+    private Enrollment enrollment = Enrollment.NONE;
+    private ReportedRevision reported = ReportedRevision.inMemory();
     private int stopped = 1;
     private int frozen;
     private long frozenSince;
@@ -72,7 +76,10 @@ final class SimNode {
 
     private NodeState initial(long incarnation) {
         int advertised = world.mischief.advertised(featureLevel);
-        return NodeState.initial(SimEffectPerformer.settings(world, id, incarnation, advertised), now());
+        return NodeState.initial(
+                SimEffectPerformer.settings(world, id, incarnation, advertised)
+                        .withDisk(enrollment.stamp("directory of " + id)),
+                now());
     }
 
     /** Returns what the version that the node runs knows of the log. */
@@ -82,6 +89,9 @@ final class SimNode {
 
     /** Stops the controller and starts this version in its place. */
     void upgrade(Duration takes) {
+        if (featureLevel == FeatureLevel.known()) {
+            return;
+        }
         stop();
         featureLevel = FeatureLevel.known();
         world.note(this, () -> "upgraded");
@@ -146,6 +156,7 @@ final class SimNode {
                 world.log.freeze(this);
             }
             wake();
+            world.faults.record();
             if (isWitness()) {
                 return;
             }
@@ -164,7 +175,36 @@ final class SimNode {
             sourceNat = Optional.empty();
             inbox.clear();
             gossipWaiting = 0;
+            world.faults.record();
         }
+    }
+
+    void powerOff() {
+        stop();
+        ovs.stop();
+    }
+
+    void powerOn() {
+        ovs.start();
+        start();
+    }
+
+    /** Gives a stopped node an empty Raft log. */
+    void wipe() {
+        world.log.wipe(this);
+        reported = ReportedRevision.inMemory();
+    }
+
+    /** Gives it a new data directory too, and the current version. */
+    void reinstall(Enrollment admitted) {
+        wipe();
+        enrollment = admitted;
+        featureLevel = FeatureLevel.known();
+    }
+
+    /** Returns the revision that the node stores beside its Raft log. */
+    ReportedRevision reported() {
+        return reported;
     }
 
     void freeze() {
@@ -301,6 +341,7 @@ final class SimNode {
             world.mischief.outgoing(this, effect).ifPresent(edge::perform);
         });
         world.checks.after(this, taken);
+        world.faults.onNodeStep(this);
         sourceNat.ifPresent(SimSourceNat::onNodeStep);
         planTick();
     }
@@ -334,11 +375,6 @@ final class SimNode {
         routesConfirmedAt = world.scheduler.nowNanos();
     }
 
-    /** Returns true if its controller has started or thawed within a time. */
-    boolean resumedWithin(Duration time) {
-        return world.scheduler.nowNanos() - disturbedAt < time.toNanos();
-    }
-
     /** Returns true if nothing but its own choice has kept it from traffic for a while. */
     boolean couldServe() {
         return acting()
@@ -349,5 +385,10 @@ final class SimNode {
     /** Returns true if its routes are announced: the supervisor keeps them for a while after the controller's last word. */
     boolean announced() {
         return routes && world.scheduler.nowNanos() - routesConfirmedAt <= ROUTES_KEPT.toNanos();
+    }
+
+    @Override
+    public String toString() {
+        return id.value();
     }
 }

@@ -33,6 +33,7 @@ final class SimPeerPorts {
                 links.and((from, to) -> world.now() < fallbackAt || isRaftCut(from, to)), 100, Duration.ZERO, 0);
         cuts.add(links);
         world.gossip.add(loss);
+        world.scheduler.at(fallbackAt, world.faults::record);
         return () -> {
             cuts.remove(links);
             world.gossip.remove(loss);

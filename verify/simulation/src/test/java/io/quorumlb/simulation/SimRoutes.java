@@ -41,7 +41,6 @@ final class SimRoutes {
     Optional<SimNode> neighbour(String network, IpAddress address) {
         return world.lan
                 .clientsSendTo(address)
-                .filter(node -> node.ovs.forwards())
                 .or(() -> world.forwarders().stream()
                         .filter(node -> world.lan.answers(node, network, address))
                         .findFirst());

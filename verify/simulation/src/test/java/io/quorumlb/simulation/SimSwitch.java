@@ -1,6 +1,5 @@
 package io.quorumlb.simulation;
 
-import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.BalancedPackets;
 import io.quorumlb.net.ClientRateTag;
 import io.quorumlb.net.IpAddress;
@@ -41,8 +40,10 @@ import io.quorumlb.simulated.ovs.SimulatedSwitch;
 import io.quorumlb.simulated.ovs.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -56,9 +57,6 @@ import java.util.stream.Stream;
 final class SimSwitch {
     /** Longest time of one call. */
     static final Duration CALL_MAX = Duration.ofMillis(3_200);
-
-    /** The worst case: an audit starts just before the echo timeout of 2 s, and takes 5 s to time out. */
-    private static final Duration HANG_DETECTION = Duration.ofSeconds(7);
 
     private static final Duration NOTICE = Duration.ofMillis(1);
 
@@ -97,13 +95,12 @@ final class SimSwitch {
     private SortedMap<Integer, List<Integer>> ownersRead = new TreeMap<>();
     private long faultAt;
     private long damagedAt = Long.MIN_VALUE;
-    private long failedAt;
-    private long startedAt;
+
     private long resumedAt;
     private boolean altered;
     private boolean losesReports;
-    private boolean rejectsChanges;
-    private boolean timedOut;
+    private final List<SimulatedSwitch.Failure> failures = new ArrayList<>();
+    private final Set<Optional<Integer>> alteredSlots = new HashSet<>();
     private final List<Packet> waitingCopies = new ArrayList<>();
 
     SimSwitch(World world, SimNode node, SeededRandom dice) {
@@ -117,7 +114,7 @@ final class SimSwitch {
                 world.topology.ports(node.id).values(),
                 world::now,
                 frame -> world.lan.send(node, frame));
-        if (PlannedChanges.slotFunctions(world.settings).contains(SlotFunction.PACKET_MARK)) {
+        if (world.settings.has(Trait.PACKET_MARK)) {
             model.setFingerprint(Fingerprint.predicted().withPredictedMarks());
         }
     }
@@ -133,7 +130,10 @@ final class SimSwitch {
             try {
                 SwitchSnapshot snapshot = model.readBack();
                 touched = false;
-                altered = false;
+                if (altered) {
+                    altered = false;
+                    world.faults.record();
+                }
                 SortedMap<Integer, List<Integer>> held = owners();
                 return () -> {
                     ownersRead = held;
@@ -183,7 +183,7 @@ final class SimSwitch {
                 }
                 return NodeEvent.SwitchChanged::new;
             } catch (DatapathException e) {
-                failedAt = world.now();
+
                 return () -> new NodeEvent.ChangeUnconfirmed(e.getMessage());
             }
         });
@@ -194,8 +194,8 @@ final class SimSwitch {
         FlowSet known =
                 node.state().datapath().snapshot().map(SwitchSnapshot::own).orElse(FlowSet.EMPTY);
         List<FlowDelta> bundles = delta.changesMeters() ? List.of(delta) : BUNDLES.of(delta, known);
-        if (rejectsChanges) {
-            model.failNext(1, SimulatedSwitch.Failure.REFUSED);
+        if (!failures.isEmpty()) {
+            model.failNext(1, failures.getFirst());
         }
         model.install(bundles.getFirst());
         for (FlowDelta bundle : bundles.subList(1, bundles.size())) {
@@ -304,7 +304,7 @@ final class SimSwitch {
     private void call(Consumer<NodeEvent> answer, Supplier<Supplier<NodeEvent>> work) {
         int life = node.life();
         world.scheduler.after(delay(), () -> {
-            if (freezes > 0 && !timedOut) {
+            if (freezes > 0 && cuts == 0) {
                 // The request waits in the socket until the switch runs again.
                 call(answer, work);
                 return;
@@ -439,16 +439,6 @@ final class SimSwitch {
         return forwards() && world.now() - resumedAt >= time.toNanos();
     }
 
-    /** Returns true if the switch is stopped or has started within the time. */
-    boolean wasStoppedWithin(Duration time) {
-        return stops > 0 || world.now() - startedAt <= time.toNanos();
-    }
-
-    /** Returns true if the switch had a fault or failed a change within the time. */
-    boolean wasTroubledWithin(Duration time) {
-        return soundFor().compareTo(time) <= 0 || world.now() - failedAt <= time.toNanos();
-    }
-
     /** Returns true if another program has changed our flows since the controller last read them all. */
     boolean isAltered() {
         return altered;
@@ -508,8 +498,7 @@ final class SimSwitch {
             return false;
         }
         if (segment.equals(world.topology.uplink())) {
-            // In the other worlds only the kernel resolves the router.
-            return world.settings.kind() == WorldSettings.Kind.LASTING_FAULTS;
+            return !model.flows().isEmpty();
         }
         if (ownTrafficVersion != model.version()) {
             ownTrafficVersion = model.version();
@@ -543,9 +532,15 @@ final class SimSwitch {
 
     /** Returns how long nothing has been wrong with it. */
     Duration soundFor() {
-        return cuts > 0 || stops > 0 || freezes > 0 || rejectsChanges || slowness.isPositive()
-                ? Duration.ZERO
-                : Duration.ofNanos(world.now() - faultAt);
+        return isSound() ? Duration.ofNanos(world.now() - faultAt) : Duration.ZERO;
+    }
+
+    boolean isSound() {
+        return cuts == 0 && forwards() && failures.isEmpty() && slowness.isZero();
+    }
+
+    boolean isStopped() {
+        return stops > 0;
     }
 
     void cut() {
@@ -576,31 +571,24 @@ final class SimSwitch {
         touched = true;
         foreign.clear();
         model.stop();
+        world.faults.record();
     }
 
     void start() {
         fail();
         stops--;
-        startedAt = world.now();
+
         damagedAt = world.now();
         resumedAt = world.now();
         touched = true;
         if (stops == 0) {
             model.start();
         }
+        world.faults.record();
     }
 
     void freeze() {
         freezes++;
-    }
-
-    /** Freezes the switch permanently. The controller's connection times out, and no new one succeeds. */
-    void hang() {
-        freeze();
-        world.scheduler.after(HANG_DETECTION, () -> {
-            timedOut = true;
-            cut();
-        });
     }
 
     void thaw() {
@@ -627,14 +615,13 @@ final class SimSwitch {
         return losesReports;
     }
 
-    /** Rejects every change of the flows from now on. */
-    void rejectChanges() {
-        rejectsChanges = true;
-    }
-
-    void failNext(int times) {
-        fail();
-        model.failNext(times, dice.pick(List.of(SimulatedSwitch.Failure.values())));
+    /** Makes every change fail until the returned action runs. */
+    Runnable failChanges(SimulatedSwitch.Failure how) {
+        failures.add(how);
+        return () -> {
+            failures.remove(how);
+            fail();
+        };
     }
 
     void addForeign() {
@@ -662,7 +649,7 @@ final class SimSwitch {
     }
 
     /** Somebody deletes or bends some of our flows, under our cookie. */
-    void alter(int count) {
+    void alter(int count, SeededRandom random) {
         fail();
         altered = true;
         damagedAt = world.now();
@@ -671,14 +658,20 @@ final class SimSwitch {
                 .filter(flow -> (flow.cookie() & Cookie.OWNER_MASK) == Cookie.OWNER)
                 .toList();
         for (int i = 0; i < count && !own.isEmpty(); i++) {
-            Flow flow = dice.pick(own);
-            if (dice.percent(50)) {
+            Flow flow = random.pick(own);
+            alteredSlots.add(PacketCorpus.slotOf(flow.key()));
+            if (random.percent(50)) {
                 model.remove(flow.key());
             } else {
                 model.alter(flow.key(), this::bent);
             }
         }
         report(new NodeEvent.FlowsModified());
+    }
+
+    /** Returns true if another program has changed the flow of a slot, or one that all slots share. */
+    boolean hasAltered(Optional<Integer> slot) {
+        return alteredSlots.contains(slot) || alteredSlots.contains(Optional.<Integer>empty());
     }
 
     private Flow bent(Flow flow) {

@@ -95,7 +95,7 @@ final class SimTableTransfer {
     }
 
     private void later(Work work) {
-        world.scheduler.after(dice.millis(1, 20), () -> {
+        world.scheduler.after(dice.millis(1, world.settings.has(Trait.SLOW_TRANSFERS) ? 100 : 20), () -> {
             if (node.life() != life || !node.running()) {
                 return;
             }

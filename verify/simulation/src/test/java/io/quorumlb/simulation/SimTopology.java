@@ -1,16 +1,20 @@
 package io.quorumlb.simulation;
 
+import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Affinity;
+import io.quorumlb.consensus.model.BalanceMethod;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.ListenerBuilder;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectMeta;
+import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.ClientRateTag;
@@ -27,6 +31,7 @@ import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.simulated.ovs.Packet;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +46,11 @@ import java.util.stream.IntStream;
 final class SimTopology {
     static final String POOL = "web";
     static final String LISTENER = "web-http";
+    static final String UDP_LISTENER = "web-udp";
+    static final String SECOND_LISTENER = "web-second";
+    static final String SPARE_POOL = "spare";
+    static final List<Integer> SPARE_HOSTS = List.of(7, 8);
+    static final Duration SHORT_TIMEOUT = Duration.ofSeconds(10);
     static final MacAddress ROUTER_MAC = MacAddress.parse("02:00:00:00:aa:01");
     static final int MEMBER_PORT = 8080;
 
@@ -74,6 +84,23 @@ final class SimTopology {
             nodes.add(new NodeId("n" + i));
         }
         return nodes;
+    }
+
+    /** Returns the pools that get traffic. */
+    static List<String> pools(WorldSettings world) {
+        return world.has(Trait.SPARE_POOL) ? List.of(POOL, SPARE_POOL) : List.of(POOL);
+    }
+
+    /** Returns the listeners that get traffic. */
+    static List<String> listeners(WorldSettings world) {
+        List<String> names = new ArrayList<>(List.of(LISTENER));
+        if (world.has(Trait.UDP)) {
+            names.add(UDP_LISTENER);
+        }
+        if (world.has(Trait.SECOND_VIP)) {
+            names.add(SECOND_LISTENER);
+        }
+        return names;
     }
 
     static int number(NodeId node) {
@@ -245,28 +272,57 @@ final class SimTopology {
                 listener(LISTENER, vip)
                         .withWhenEmpty(settings.whenEmpty())
                         .withConnectionRate(plan.connectionRate())
-                        .withClientConnectionRate(initialClientRate())));
+                        .withClientConnectionRate(settings.has(Trait.RATE_LIMITS) ? 50 : 0)));
+        if (settings.has(Trait.UDP)) {
+            commands.add(new Command.CreateListener(
+                    POOL, listener(UDP_LISTENER, vip).withTraffic(Traffic.port(Protocol.UDP, vipPort()))));
+        }
+        if (settings.has(Trait.SECOND_VIP)) {
+            commands.add(new Command.CreateListener(POOL, listener(SECOND_LISTENER, vip(1))));
+        }
+        if (settings.has(Trait.SPARE_POOL)) {
+            commands.add(new Command.CreatePool(
+                    acceptsOverflow() ? pool(SPARE_POOL).withForwarding(Forwarding.TUNNEL) : pool(SPARE_POOL)));
+            SPARE_HOSTS.forEach(host -> commands.add(createMember(SPARE_POOL, host, 1)));
+        }
+        if (settings.has(Trait.SHORT_TIMEOUTS)) {
+            commands.addAll(shortenTimeouts());
+        }
+        if (settings.has(Trait.AFFINITY)) {
+            commands.add(
+                    new Command.UpdatePool(POOL, PoolFields.AFFINITY_TIMEOUT.to(Optional.of(Duration.ofSeconds(20)))));
+        }
+        if (settings.has(Trait.LEAST_CONNECTIONS)) {
+            commands.add(new Command.UpdatePool(POOL, PoolFields.BALANCE.to(BalanceMethod.LEAST_CONNECTIONS)));
+        }
         return commands;
     }
 
-    /** The previous release has no limit per client. */
-    private int initialClientRate() {
-        return !settings.upgrading()
-                        && new SeededRandom(settings.seed()).fork("client rate").percent(30)
-                ? 50
-                : 0;
+    List<Command> shortenTimeouts() {
+        return pools(settings).stream()
+                .<Command>map(pool -> new Command.UpdatePool(
+                        pool,
+                        PoolFields.TCP_IDLE_TIMEOUT
+                                .to(SHORT_TIMEOUT)
+                                .and(PoolFields.UDP_IDLE_TIMEOUT.to(SHORT_TIMEOUT))))
+                .toList();
     }
 
     /** Returns true if another cluster may send traffic for the first VIP. */
     boolean acceptsOverflow() {
-        return plan.hasTunnels() && settings.kind() == WorldSettings.Kind.CONNECTIONS;
+        return settings.has(Trait.OVERFLOW);
     }
 
     Pool pool(String name) {
-        return Pool.withDefaults(0, name, settings.algorithm(), settings.slots(), settings.monitor())
+        return Pool.withDefaults(
+                        0,
+                        name,
+                        settings.has(Trait.TABLE_V1) ? HashAlgoVersion.V1 : HashAlgoVersion.V2,
+                        WorldSettings.SLOTS,
+                        settings.monitor())
                 .withGuards(settings.guards())
-                .withMinEligible(settings.minEligible())
-                .withOnFailure(settings.onFailure())
+                .withMinEligible(settings.has(Trait.MIN_ELIGIBLE) ? 2 : 1)
+                .withOnFailure(settings.has(Trait.DRAIN_ON_FAILURE) ? OnFailure.DRAIN : OnFailure.RESET)
                 .withForwarding(plan.modes().getFirst());
     }
 

@@ -9,16 +9,19 @@ import java.util.Optional;
 
 /** The simulation's command line: one run with its transcript, a soak, lasting faults, or a measurement. */
 final class Simulate {
+    static final String PROGRAM = "verify/simulation/simulate";
+
     private static final String USAGE = """
-            usage: simulate SEED [WORLD] [--transcript full|brief]
+            usage: simulate SEED [WORLD] [--transcript full|brief|none]
+                   simulate --steps PLAN [--transcript full|brief|none] [--planted BUG]
                    simulate (--seeds COUNT | --minutes M) [--from SEED] [--reports N] [WORLD]
-                   simulate --case LAYOUT/FAULT[/FAULT...] [--transcript full|brief] [--planted BUG]
+                   simulate --case LAYOUT/FAULT[/FAULT...] [--transcript full|brief|none] [--planted BUG]
                    simulate --cases REGEX [--sample COUNT]
                    simulate --load NODES,... [--voters N]
-            WORLD: [--profile PROFILE] [--clients CLIENTS] [--nodes N] [--planted BUG]
+            WORLD: [--profile PROFILE] [--nodes N] [--planted BUG]
             PROFILE is one of %s
-            CLIENTS is one of %s
-            --seeds and --minutes rotate through all profiles and clients that the options leave open.""".formatted(List.of(Profile.values()), List.of(ClientKind.values()));
+            PLAN: seed N nodes N [TRAIT...]; SECONDS STEP [for SECONDS]; ...
+            A failure is shrunk with --transcript none. --help lists the traits and steps.""".formatted(List.of(Profile.values()));
 
     private Simulate() {}
 
@@ -29,7 +32,8 @@ final class Simulate {
     /** Returns the exit code: 0 if all checks pass, 1 after a violation or a shortfall, and 64 for wrong arguments. */
     static int run(List<String> arguments, PrintStream out, PrintStream err) {
         if (arguments.equals(List.of("--help"))) {
-            out.println(USAGE);
+            out.printf("%s%nTRAIT is one of %s%nSTEP is one of%n", USAGE, List.of(Trait.values()));
+            StepKind.all().forEach(kind -> out.println("  " + kind.usage()));
             return 0;
         }
         Request request;
@@ -40,18 +44,18 @@ final class Simulate {
             return 64;
         }
         boolean passed = switch (request) {
-            case Request.Replay(Run run, boolean brief) -> replay(run, transcript(brief, out), out);
-            case Request.Many(SoakPlan plan, long from, Soak.Limit limit, long transcripts) ->
-                new Soak(plan, from, limit, out).execute(transcripts);
-            case Request.Case(FaultCase injected, PlantedBug planted, boolean brief) -> {
-                Optional<InvariantViolation> violation = FaultCaseRun.run(injected, planted, transcript(brief, out));
+            case Request.Replay replay -> replay(replay, out);
+            case Request.Many(SoakPlan plan, long from, Soak.Limit limit, long reports) ->
+                new Soak(plan, from, limit, out).execute(reports);
+            case Request.Case(FaultCase injected, PlantedBug planted, String detail) -> {
+                Optional<InvariantViolation> violation = FaultCaseRun.run(injected, planted, transcript(detail, out));
                 out.printf(
                         "%s %s%n",
                         injected, violation.map(InvariantViolation::getMessage).orElse("PASSED"));
                 yield violation.isEmpty();
             }
             case Request.Cases(List<FaultCase> selected) -> {
-                out.printf("running %d cases; replay one with %s --case NAME%n", selected.size(), Run.PROGRAM);
+                out.printf("running %d cases; replay one with %s --case NAME%n", selected.size(), Simulate.PROGRAM);
                 int failures = FaultCaseRun.runAll(selected, out::println).size();
                 out.printf("%d of %d cases failed%n", failures, selected.size());
                 yield failures == 0;
@@ -64,14 +68,20 @@ final class Simulate {
         return passed ? 0 : 1;
     }
 
-    private static Transcript transcript(boolean brief, PrintStream out) {
-        return brief ? Transcript.brief(out::println) : Transcript.to(out::println);
+    private static Transcript transcript(String detail, PrintStream out) {
+        return switch (detail) {
+            case "full" -> Transcript.to(out::println);
+            case "brief" -> Transcript.brief(out::println);
+            default -> Transcript.none();
+        };
     }
 
-    private static boolean replay(Run run, Transcript transcript, PrintStream out) {
-        Simulation.Result result = run.execute(transcript);
+    private static boolean replay(Request.Replay replay, PrintStream out) {
+        Simulation.Result result =
+                Simulation.run(replay.plan(), replay.planted(), transcript(replay.transcript(), out));
         out.println(result.coverage());
-        out.println(FailureReport.line(result));
+        out.println((result.violation().isPresent() && replay.transcript().equals("none") ? result.shrink() : result)
+                .report());
         return result.violation().isEmpty();
     }
 
@@ -79,7 +89,7 @@ final class Simulate {
         World world = Simulation.converged(WorldSettings.measured(nodes, voters));
         world.run(Duration.ofSeconds(2));
         out.printf("%d nodes, %d voters, idle: %s%n", nodes, voters, world.load.measure());
-        new FaultGenerator(world, new SeededRandom(1)).dead(1).on().run();
+        world.begin("server-stopped be1");
         out.printf("%d nodes, %d voters, a member fails: %s%n", nodes, voters, world.load.measure());
     }
 }

@@ -17,14 +17,14 @@ final class SimulateArguments {
 
     /** The work that a command line requests. */
     sealed interface Request {
-        /** One run with its transcript. */
-        record Replay(Run run, boolean brief) implements Request {}
+        /** One run. Without a transcript, a failure is shrunk. */
+        record Replay(RunPlan plan, PlantedBug planted, String transcript) implements Request {}
 
-        /** A soak, with the number of failures whose transcripts it prints. */
-        record Many(SoakPlan plan, long from, Soak.Limit limit, long transcripts) implements Request {}
+        /** A soak, with the number of failures that it shrinks. */
+        record Many(SoakPlan plan, long from, Soak.Limit limit, long reports) implements Request {}
 
         /** One case of lasting faults with its transcript. */
-        record Case(FaultCase injected, PlantedBug planted, boolean brief) implements Request {}
+        record Case(FaultCase injected, PlantedBug planted, String transcript) implements Request {}
 
         /** Many cases of lasting faults. */
         record Cases(List<FaultCase> selected) implements Request {}
@@ -51,13 +51,14 @@ final class SimulateArguments {
     }
 
     private Request request() {
-        List<String> modes = Stream.of(SEED, "--seeds", "--minutes", "--case", "--cases", "--load")
+        List<String> modes = Stream.of(SEED, "--steps", "--seeds", "--minutes", "--case", "--cases", "--load")
                 .filter(options::containsKey)
                 .toList();
-        require(modes.size() == 1, "give exactly one of SEED, --seeds, --minutes, --case, --cases and --load");
+        require(modes.size() == 1, "give exactly one of SEED, --steps, --seeds, --minutes, --case, --cases and --load");
         Request request = switch (modes.getFirst()) {
             case SEED -> replay();
-            case "--case" -> new Request.Case(FaultCase.parse(take("--case").orElseThrow()), planted(), isBrief());
+            case "--steps" -> new Request.Replay(RunPlan.parse(take("--steps").orElseThrow()), planted(), transcript());
+            case "--case" -> new Request.Case(FaultCase.parse(take("--case").orElseThrow()), planted(), transcript());
             case "--cases" -> cases();
             case "--load" -> load();
             default -> soak();
@@ -71,27 +72,11 @@ final class SimulateArguments {
     private Request replay() {
         long seed = number(SEED, 0, SEED_MAX).orElseThrow();
         SoakPlan given = plan();
-        ClientKind clients = given.clients().orElse(ClientKind.NONE);
-        Profile profile = given.profile().orElse(clients.profiles().getFirst());
-        var workload = new Workload(profile, clients);
-        int nodes = given.nodes().orElse(profile == Profile.LARGE ? SoakPlan.NODES_MAX : 3);
-        var run = new Run(workload, seed, nodes, given.planted());
-        run.obstacle().ifPresent(obstacle -> {
-            throw new IllegalArgumentException("seed %d does not work with %s: %s; the next one that does is %d"
-                    .formatted(
-                            seed,
-                            workload,
-                            obstacle,
-                            workload.from(seed, 1, nodes)
-                                    .findFirst()
-                                    .orElseThrow()
-                                    .seed()));
-        });
-        return new Request.Replay(run, isBrief());
+        return new Request.Replay(given.draw(seed), given.planted(), transcript());
     }
 
-    private boolean isBrief() {
-        return choice("--transcript", List.of("full", "brief")).equals(Optional.of("brief"));
+    private String transcript() {
+        return choice("--transcript", List.of("full", "brief", "none")).orElse("brief");
     }
 
     private PlantedBug planted() {
@@ -119,23 +104,21 @@ final class SimulateArguments {
     }
 
     private SoakPlan plan() {
-        var plan = new SoakPlan(
-                choice("--profile", List.of(Profile.values())),
-                choice("--clients", List.of(ClientKind.values())),
-                number("--nodes", 3, SoakPlan.NODES_MAX).stream()
+        return new SoakPlan(
+                choice("--profile", List.of(Profile.values())).orElse(Profile.ANY),
+                number("--nodes", 3, WorldSettings.NODES_MAX).stream()
                         .mapToInt(Long::intValue)
                         .findFirst(),
                 planted());
-        require(!plan.workloads().isEmpty(), "no profile has these clients and nodes");
-        return plan;
     }
 
     private Request load() {
         List<Integer> sizes = Stream.of(take("--load").orElseThrow().split(",", -1))
-                .map(size -> (int) number("--load", size, 1, SoakPlan.NODES_MAX))
+                .map(size -> (int) number("--load", size, 1, WorldSettings.NODES_MAX))
                 .toList();
-        int voters =
-                number("--voters", 1, SoakPlan.NODES_MAX).map(Long::intValue).orElse(WorldSettings.VOTERS_MAX);
+        int voters = number("--voters", 1, WorldSettings.NODES_MAX)
+                .map(Long::intValue)
+                .orElse(WorldSettings.VOTERS_MAX);
         return new Request.Load(sizes, voters);
     }
 
@@ -144,12 +127,7 @@ final class SimulateArguments {
     }
 
     private <T> Optional<T> choice(String name, List<T> values) {
-        return take(name)
-                .map(text -> values.stream()
-                        .filter(value -> String.valueOf(value).equals(text))
-                        .findFirst()
-                        .orElseThrow(() -> new IllegalArgumentException(
-                                "%s must be one of %s, not '%s'".formatted(name, values, text))));
+        return take(name).map(text -> Names.find(name, text, values));
     }
 
     private Optional<Long> number(String name, long min, long max) {

@@ -1,87 +1,85 @@
 package io.quorumlb.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs many seeds of the general profile, and checks every invariant after every event. */
+/** Runs drawn plans, and checks every invariant after every event. */
 @Tag("simulation")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class SimulationTest {
-    private static final Workload ANY = new Workload(Profile.ANY);
-    private static final int CHUNK = 100;
-    private static final int THREE_NODES_FIRST = 16;
-    private static final int FIVE_NODES_FIRST = 2;
-    private static final List<Long> QUICK_SEEDS = List.of(2L, 7L);
-
-    /** What does not happen is not tested. */
-    private static final List<String> EXPECTED_EVENTS = List.of(
-            "blind-observer",
-            "disruption-held",
-            "flows-repaired",
-            "foreign-flows",
-            "held-down-flapping",
-            "incarnation-raised",
-            "mass-failure-held",
-            "member-suspect",
-            "node-paused",
-            "panic",
-            "pool-empty",
-            "pool-filled",
-            "service-left",
-            "service-returned",
-            "switch-failed");
-
     @Test
     void invariantsHoldForAFewSeeds() {
-        RunSummary.require(QUICK_SEEDS.stream().map(seed -> ANY.run(seed, 3)));
+        RunSummary.require(Profile.ANY, 1, 3);
     }
 
     @Test
     @Tag("slow")
-    void invariantsHoldAndEveryKindOfEventIsLogged() {
-        var summary = new RunSummary();
-        // In seed 517 one of two members is down when the other fails too: panic moves slots of a member that stays.
-        summary.execute(Stream.of(
-                        ANY.from(1, THREE_NODES_FIRST, 3).filter(run -> !QUICK_SEEDS.contains(run.seed())),
-                        ANY.seeds(3, 517),
-                        ANY.from(1, FIVE_NODES_FIRST, 5))
-                .flatMap(runs -> runs));
-        // Some events are rare, and every change to the product shifts what a seed draws.
-        summary.executeUntilLogged(EXPECTED_EVENTS, ANY.from(1 + THREE_NODES_FIRST, CHUNK - THREE_NODES_FIRST, 3));
-        summary.requirePassed();
-        assertEquals(List.of(), summary.missing(EXPECTED_EVENTS), "events that no run logged");
+    void invariantsHoldAndRareChecksApply() {
+        RunSummary summary = RunSummary.require(Profile.ANY, 4, 16);
+        for (Measure rare : List.of(
+                Measure.THROUGH_FAULT,
+                Measure.OUTLIVED_SLOT,
+                Measure.MOVED_WHILE_YOUNG,
+                Measure.NOT_COPIED,
+                Measure.RESET_BY_PROBE,
+                Measure.INPUT_CHANGES,
+                Measure.API_READS)) {
+            assertTrue(summary.checked(rare) > 0, () -> "these seeds have no " + rare);
+        }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = "ANY", mode = EnumSource.Mode.EXCLUDE)
+    @Tag("slow")
+    void invariantsHoldInEveryProfile(Profile profile) {
+        RunSummary.require(profile.draw(new SeededRandom(1).fork(profile.name()).below(1_000))
+                .toString());
+    }
+
+    @ParameterizedTest
+    @EnumSource
     @Tag("long")
-    @TestFactory
-    Stream<DynamicTest> invariantsHoldInManyMoreWorlds() {
-        return Stream.concat(
-                Stream.of(
-                        chunk(3, 1 + THREE_NODES_FIRST, CHUNK - THREE_NODES_FIRST),
-                        chunk(5, 1 + FIVE_NODES_FIRST, CHUNK - FIVE_NODES_FIRST)),
-                Stream.of(3, 5)
-                        .flatMap(nodes -> LongStream.range(1, nodes == 3 ? 8 : 4)
-                                .mapToObj(chunk -> chunk(nodes, 1 + chunk * CHUNK, CHUNK))));
+    void everyProfileReachesItsMinimums(Profile profile) {
+        RunSummary.require(profile, 20, profile == Profile.ANY ? 300 : 10);
     }
 
-    private static DynamicTest chunk(int nodes, long from, int count) {
-        return DynamicTest.dynamicTest(
-                "%d nodes, seeds %d to %d".formatted(nodes, from, from + count - 1),
-                () -> RunSummary.require(ANY.from(from, count, nodes)));
-    }
-
-    /** The VIP has moved to a node that then restarts, and whose switch loses five changes in a row. */
     @Test
-    void serviceIsDownWhileItsRestartedOwnerCannotInstallTheVip() {
-        RunSummary.require(new Workload(Profile.POWER_LOSS, ClientKind.NONE).seeds(3, 2_000_887));
+    @Tag("slow")
+    void stepsReachTheGuardsAndRepairs() {
+        RunSummary summary = RunSummary.require(
+                "seed 1 nodes 3 panic webhooks; 1 server-stopped be1 for 6; 1 server-stopped be2 for 6; 1 flows-altered n2 10; 2 foreign-flows n3 for 1; 9 drain-all web for 2",
+                "seed 1 nodes 3 guards; 1 clock-step n2 -2 for 1; 3 controller-frozen n3 for 2; 8 weight web be2 5; 9 drain web be2",
+                "seed 2 nodes 3 guards check-timing; 1 server-flaps be1 1000 for 12",
+                "seed 1 nodes 3 fail-open; 1 crash-between-bundles n2 for 2; 2 when-empty web-http drop; 4 switch-dead n3 for 1; 6 blind n1 for 9; 12 blind n2 for 3",
+                "seed 1 nodes 3 affinity; 4 drain web be1 for 15");
+        assertEquals(
+                List.of(),
+                summary.missing(List.of(
+                        "blind-observer",
+                        NodeSteps.CRASH_BETWEEN_BUNDLES,
+                        "disruption-held",
+                        "flows-repaired",
+                        "foreign-flows",
+                        "held-down-flapping",
+                        "incarnation-raised",
+                        "mass-failure-held",
+                        "member-suspect",
+                        "node-paused",
+                        "panic",
+                        "pool-empty",
+                        "pool-filled",
+                        "service-left",
+                        "service-returned",
+                        "switch-failed",
+                        "webhook-loss")));
+        assertTrue(summary.checked(Measure.AFFINITY_LEASE) > 0);
     }
 }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Executes the runs of a {@link SoakPlan}, and prints the progress, the result and the command that continues it. */
 final class Soak {
@@ -25,7 +26,7 @@ final class Soak {
     private final SoakPlan plan;
     private final Limit limit;
     private final PrintStream out;
-    private final RunSummary summary = new RunSummary();
+    private final RunSummary summary;
     private final String commit = commit();
     private final long startedAt = System.nanoTime();
     private long reportedAt = startedAt;
@@ -41,45 +42,52 @@ final class Soak {
 
     Soak(SoakPlan plan, long from, Limit limit, PrintStream out) {
         this.plan = plan;
+        this.summary = new RunSummary(plan.profile().minimums());
         this.nextSeed = from;
         this.limit = limit;
         this.out = out;
     }
 
     /** Returns true if all runs have kept the invariants and reached their minimums. */
-    boolean execute(long transcripts) {
+    boolean execute(long reports) {
         out.printf("soak of commit %s: %s%n", commit, command(limit));
         var hook = new Thread(this::reportInterruption);
         Runtime.getRuntime().addShutdownHook(hook);
         try {
             SeedRunner.forEach(
-                    plan.from(nextSeed)
+                    Stream.iterate(nextSeed, seed -> seed + 1)
                             .limit(limit instanceof Limit.Runs(long count) ? count : Long.MAX_VALUE)
                             .takeWhile(_ -> !(remaining() instanceof Limit.Time(Duration left)) || left.isPositive())
                             .map(this::started)
                             .iterator(),
-                    run -> ended(run, run.execute(Transcript.none())));
-            return report(transcripts);
+                    run -> ended(Simulation.run(run, plan.planted(), Transcript.none())));
+            return report(reports);
         } finally {
             reportInterruption();
             Runtime.getRuntime().removeShutdownHook(hook);
         }
     }
 
-    synchronized Run started(Run run) {
-        pending.put(run.seed(), false);
-        return run;
+    synchronized RunPlan started(long seed) {
+        pending.put(seed, false);
+        return plan.draw(seed);
     }
 
-    synchronized void ended(Run run, Simulation.Result result) {
-        summary.add(run, result);
-        pending.put(run.seed(), true);
+    synchronized void ended(Simulation.Result result) {
+        summary.add(result);
+        pending.put(result.plan().world().seed(), true);
         while (!pending.isEmpty() && pending.firstEntry().getValue()) {
             nextSeed = pending.pollFirstEntry().getKey() + 1;
             completed++;
         }
         if (result.violation().isPresent()) {
-            out.println(FailureReport.withReplay(run, result));
+            out.printf(
+                    "FAILED %s%n  after %s; to shrink it: %s %d%s --transcript none%n",
+                    result.verdict(),
+                    counts(),
+                    Simulate.PROGRAM,
+                    result.plan().world().seed(),
+                    plan.options());
         }
         if (System.nanoTime() - reportedAt > REPORT_INTERVAL.toNanos()) {
             reportedAt = System.nanoTime();
@@ -104,7 +112,7 @@ final class Soak {
             case Limit.Runs(long count) -> "--seeds " + count;
             case Limit.Time(Duration length) -> "--minutes " + Math.max(1, Math.ceilDiv(length.toSeconds(), 60));
         };
-        return "%s %s --from %d%s".formatted(Run.PROGRAM, option, nextSeed, plan.options());
+        return "%s %s --from %d%s".formatted(Simulate.PROGRAM, option, nextSeed, plan.options());
     }
 
     private String counts() {
@@ -112,15 +120,15 @@ final class Soak {
                 .formatted(summary.runs(), summary.failed(), (System.nanoTime() - startedAt) / 1_000_000_000);
     }
 
-    private boolean report(long transcripts) {
-        List<String> problems = summary.problems(transcripts);
-        boolean passed = problems.isEmpty() && summary.runs() > 0;
+    private boolean report(long reports) {
+        summary.shrunkFailures(reports).forEach(out::println);
+        List<String> problems = summary.shortfalls();
+        boolean passed = problems.isEmpty() && summary.failed() == 0 && summary.runs() > 0;
         synchronized (this) {
             reported = true;
-            out.println(summary.coverageText());
+            out.println(summary);
             problems.forEach(out::println);
-            out.printf(
-                    "longest convergence: %d ms%n", summary.longestConvergence().toMillis());
+
             out.printf("to continue with the next seeds: %s%n", command(limit));
             out.printf(
                     "soak of commit %s %s: %s, %d minimums missed%n",
@@ -135,7 +143,7 @@ final class Soak {
     private synchronized void reportInterruption() {
         if (!reported) {
             reported = true;
-            out.println(summary.coverageText());
+            out.println(summary);
             out.printf("soak of commit %s INTERRUPTED: %s; to resume: %s%n", commit, counts(), resumeCommand());
         }
     }

@@ -1,6 +1,7 @@
 package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.node.core.report.state.TableStatus;
 import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.ovs.hash.Tuple;
@@ -38,35 +39,42 @@ final class SourceNatChecks {
     }
 
     /** Checks the connections and the nodes' status from now on. */
-    void watch(Exclusions exclusions) {
+    void watch() {
         world.scheduler.after(PERIOD, () -> {
             connections.removeIf(SourceNatConnection::isOver);
-            exclusions.refresh();
+
             connections.forEach(SourceNatConnection::check);
             world.forwarders().stream()
                     .filter(node -> node.running()
                             && node.state().datapath().table().report().status() == TableStatus.FILLING)
                     .forEach(node -> fillingAt.put(node.id.value(), world.now()));
             world.forwarders().stream()
-                    .filter(node -> !exclusions.isUndisturbedSince(world.now())
+                    .filter(node -> !world.faults.isUndisturbedSince(world.now())
                             || node.sourceNat()
                                     .filter(SimSourceNat::isActive)
                                     .flatMap(it -> it.replicator.status().unknown())
                                     .isEmpty())
                     .forEach(node -> knownAt.put(node.id, world.now()));
-            if (exclusions.isUndisturbedSince(world.now()) && !exclusions.hasChangedMode()) {
+            if (world.faults.isUndisturbedSince(world.now()) && !hasChangedMode()) {
                 world.forwarders()
                         .forEach(node -> node.sourceNat().ifPresent(it -> check(node, it.replicator.status())));
             }
-            watch(exclusions);
+            watch();
         });
     }
 
+    private boolean hasChangedMode() {
+        return world.timeline.commitsSince(world.now() - FaultRecorder.CATCH_UP.toNanos()).values().stream()
+                        .map(state -> state.model().poolsWithListeners().stream()
+                                .map(Pool::forwarding)
+                                .toList())
+                        .distinct()
+                        .count()
+                > 1;
+    }
+
     private void check(SimNode node, NatStatus status) {
-        if (world.forwarders().stream().anyMatch(other -> other.resumedWithin(FIRST_LISTING))) {
-            // A restart can fall between two samples of the faults.
-            return;
-        }
+
         if (status.peers().keySet().stream()
                 .anyMatch(peer -> world.find(new NodeId(peer)).isEmpty())) {
             // API clients add a node that never starts.
@@ -116,7 +124,7 @@ final class SourceNatChecks {
     }
 
     /** Passes a packet that a controller has sent to the end that it reaches, if any. */
-    void onPacket(Verdict.Departure departure) {
-        List.copyOf(connections).forEach(connection -> connection.onPacket(departure));
+    void onPacket(SimNode from, Verdict.Departure departure) {
+        List.copyOf(connections).forEach(connection -> connection.onPacket(from, departure));
     }
 }

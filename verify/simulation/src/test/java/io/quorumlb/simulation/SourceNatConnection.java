@@ -7,12 +7,12 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.Forwarding;
-import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.packet.TcpHeader;
 import io.quorumlb.simulated.ovs.Verdict;
 import io.quorumlb.simulation.ClientConnection.Fate;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -28,11 +28,11 @@ final class SourceNatConnection {
     /** The installation, two probes, and the period of the checks. */
     static final Duration RESET_MAX = Duration.ofSeconds(3);
 
-    /** Less than the time for which the copy of a UDP flow outlasts a missed refresh. */
-    private static final Duration UDP_REFRESH_GAP = Duration.ofSeconds(20);
+    /** The time in which the other nodes take over the addresses of a stopped switch. */
+    private static final Duration FAILOVER = Duration.ofSeconds(5);
 
     private final World world;
-    private final ConnectionTraffic traffic;
+
     private final ConnectionScript script;
     private final ClientConnection connection;
     private final Tuple request;
@@ -41,9 +41,9 @@ final class SourceNatConnection {
     private final int member;
     private final boolean unambiguous;
     private long handshakeAt;
-    private SimNode carrier;
+
     private boolean hasMoved;
-    private boolean movedWithoutCopy;
+
     private boolean probed;
     private boolean clientReset;
     private boolean memberReset;
@@ -55,21 +55,17 @@ final class SourceNatConnection {
      *
      * @param unambiguous true if no other node can have an entry for the client's port
      */
-    SourceNatConnection(
-            World world,
-            ConnectionTraffic traffic,
-            ConnectionScript script,
-            ClientConnection connection,
-            boolean unambiguous) {
+    SourceNatConnection(World world, ConnectionScript script, ClientConnection connection, boolean unambiguous) {
+
         this.world = world;
-        this.traffic = traffic;
+
         this.script = script;
         this.connection = connection;
         this.unambiguous = unambiguous;
         request = connection.requestTuple();
         reply = connection.replyTuple();
         opener = connection.translator();
-        carrier = opener;
+
         member = opener.ovs.sourceNatMember(request, reply).orElse(0);
         handshakeAt = world.now();
     }
@@ -86,35 +82,22 @@ final class SourceNatConnection {
 
     /** Returns the time from which a node that replicates must have the copy. */
     private long copiedAt() {
-        return handshakeAt + ConnectionScript.COPY_TIME.toNanos();
+        return handshakeAt + ExpectedCopies.COPY_TIME.toNanos();
     }
 
     /** Returns true if the guarantee covers the connection before its copy exists, because no node has a fault. */
     boolean isCoveredWhileYoung() {
-        return isTcp() && unambiguous && traffic.exclusions.isUndisturbedSince(handshakeAt);
+        return isTcp()
+                && unambiguous
+                && !world.timeline.since(Condition.OfCluster.FAULT, handshakeAt - FaultRecorder.RECOVERY.toNanos());
     }
 
-    /** Returns true if a fault has kept the copy from a node that needed it. */
-    boolean wasUnprotected() {
-        return movedWithoutCopy || traffic.exclusions.wasLostBeforeReplicating(opener, handshakeAt, copiedAt());
-    }
-
-    boolean hasLostItsListener() {
-        return listener(world.checks.canon.latest()).isEmpty();
-    }
-
-    /** Notes the node that has received a request. It relays neither a datagram nor a packet that matches an old entry. */
+    /** Notes the node that has received a request.  */
     void onRequest(SimNode node) {
         if (node != opener && !hasMoved && world.now() < copiedAt() && isCoveredWhileYoung()) {
             world.coverage.count(Measure.MOVED_WHILE_YOUNG);
         }
         hasMoved |= node != opener;
-        if (!(isTcp() && unambiguous) && node != carrier) {
-            long since = Math.max(copiedAt(), world.now() - UDP_REFRESH_GAP.toNanos());
-            movedWithoutCopy |= !traffic.exclusions.hasReplicatedSince(node, since)
-                    || !traffic.exclusions.hasReplicatedSince(carrier, since);
-        }
-        carrier = node;
     }
 
     /** Notes that both ends have seen the connection's end. */
@@ -140,12 +123,12 @@ final class SourceNatConnection {
     }
 
     /** Handles a controller's packet, if it reaches one of the ends. */
-    void onPacket(Verdict.Departure departure) {
+    void onPacket(SimNode from, Verdict.Departure departure) {
         if (isOver() || !isTcp()) {
             return;
         }
         TcpHeader header = departure.packet().tcpHeader();
-        if (!clientReset && connection.reachesClient(departure)) {
+        if (!clientReset && connection.reachesClient(departure) && world.lan.reachesRouter(from.id)) {
             if (!header.has(RST)) {
                 probed = true;
                 // With another forwarding mode the ACK reaches a host without the socket, which resets it.
@@ -155,19 +138,14 @@ final class SourceNatConnection {
             } else if (header.sequence() == connection.memberSequence()) {
                 onReset(true);
             }
-        } else if (!memberReset && connection.reachesMember(departure) && memberResponds()) {
+        } else if (!memberReset && connection.reachesMember(departure) && world.reaches(from, connection.host())) {
             if (!header.has(RST)) {
                 probed = true;
-                var _ = connection.reply(ACK);
+                var _ = script.reply(ACK);
             } else if (header.sequence() == connection.clientSequence()) {
                 onReset(false);
             }
         }
-    }
-
-    private boolean memberResponds() {
-        int host = connection.socket().orElseThrow().host();
-        return world.nodes().stream().allMatch(node -> world.hosts.responds(node.id, host, world.settings.monitor()));
     }
 
     private void onReset(boolean client) {
@@ -181,7 +159,7 @@ final class SourceNatConnection {
 
     /** Checks that an ended connection is reset, and that every switch has any other. */
     void check() {
-        if (isEnded(world.checks.canon.latest())) {
+        if (isEnded(world.latest())) {
             endedAt = OptionalLong.of(endedAt.orElse(world.now()));
             if (isTcp() && world.now() - endedAt.getAsLong() >= RESET_MAX.toNanos()) {
                 requireReset();
@@ -192,9 +170,7 @@ final class SourceNatConnection {
         endedAt = OptionalLong.empty();
         if (script.isOver()) {
             close();
-        } else if (world.now() >= copiedAt()
-                && traffic.exclusions.isUndisturbedSince(world.now())
-                && script.isCovered()) {
+        } else if (world.now() >= copiedAt() && world.faults.isUndisturbedSince(world.now()) && script.isCovered()) {
             world.forwarders().forEach(this::requireCopy);
         }
     }
@@ -210,19 +186,27 @@ final class SourceNatConnection {
         long since = endedAt.getAsLong();
         // Without a source NAT pool, no flow receives the member's response to the probe.
         boolean memberDone = memberReset
-                || sourceNatPools(world.checks.canon.latest()).findAny().isEmpty()
-                || traffic.exclusions.wasSilentSince(
-                        connection.socket().orElseThrow().host(), since);
-        if ((!clientReset || !memberDone)
-                && traffic.exclusions.isSettledSince(since)
-                && !traffic.exclusions.hadSecondFailureSince(handshakeAt)
-                && !wasUnprotected()
-                && !connection.passedCutOffNode()) {
+                || sourceNatPools(world.latest()).findAny().isEmpty()
+                || world.timeline.since(
+                        Condition.OfHost.SILENT.of(connection.host()), since - FaultRecorder.INSTALLATION.toNanos());
+        if ((!clientReset || !memberDone) && isSettledSince(since) && script.wasSafe()) {
             throw new InvariantViolation(
                     Invariant.ENDED_CONNECTIONS_ARE_RESET,
                     "the cluster has ended a connection by %d ms without resetting its %s: %s"
-                            .formatted(since / 1_000_000, clientReset ? "member" : "client", describe()));
+                            .formatted(world.millis(since), clientReset ? "member" : "client", describe()));
         }
+    }
+
+    /** Returns true if at most one node has had a fault, and it has recovered or failed over by a time. */
+    private boolean isSettledSince(long time) {
+        List<SimNode> troubled = world.faults.troubledSince(handshakeAt);
+        return troubled.size() <= 1
+                && (world.faults.isUndisturbedSince(time)
+                        || (!world.timeline.since(Condition.OfCluster.UNABLE, time - FAILOVER.toNanos())
+                                && troubled.stream()
+                                        .allMatch(node -> world.timeline.start(
+                                                        Condition.OfNode.SWITCH_STOPPED.of(node), Duration.ZERO)
+                                                < time - FAILOVER.toNanos())));
     }
 
     private String describe() {
@@ -231,17 +215,16 @@ final class SourceNatConnection {
                         request,
                         reply,
                         opener.id,
-                        handshakeAt / 1_000_000,
-                        world.now() / 1_000_000,
+                        world.millis(handshakeAt),
+                        world.millis(world.now()),
                         connection.history());
     }
 
     /** Returns true if the committed state no longer allows the connection. */
     private boolean isEnded(ClusterState state) {
-        Optional<Listener> listener = listener(state);
+        Optional<Listener> listener = connection.listener(state);
         return listener.isEmpty()
-                || state.model().segments().values().stream()
-                        .noneMatch(segment -> segment.allSources().contains(reply.destination()))
+                || !connection.hasSourceAddressIn(state)
                 || sourceNatPools(state).noneMatch(pool -> keepsMember(state, pool, listener.get()));
     }
 
@@ -260,12 +243,5 @@ final class SourceNatConnection {
     private static Stream<Integer> sourceNatPools(ClusterState state) {
         return state.model().pools().keySet().stream()
                 .filter(pool -> state.model().forwardingOf(pool) == Forwarding.SOURCE_NAT);
-    }
-
-    private Optional<Listener> listener(ClusterState state) {
-        return state.model().listeners().values().stream()
-                .filter(it -> it.vip().equals(request.destination())
-                        && it.traffic().transport().equals(Optional.of(isTcp() ? Protocol.TCP : Protocol.UDP)))
-                .findFirst();
     }
 }

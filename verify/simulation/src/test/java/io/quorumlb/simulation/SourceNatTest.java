@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Tag("simulation")
 class SourceNatTest {
-    /** This seed has source NAT, BGP and a shared link. */
-    private final World world = Simulation.converged(WorldSettings.withConnections(13, 3));
+
+    private final World world = Simulation.converged(WorldSettings.of(13, 3, Trait.BGP));
 
     private final SimNode opener = world.nodes().getFirst();
     private final SimNode other = world.nodes().get(1);
@@ -77,7 +77,7 @@ class SourceNatTest {
         loseReportsOf(() -> open(3));
         awaitListing(4);
 
-        var later = new ClientConnection(world, new Exclusions(world), earlier.tuple);
+        var later = new ClientConnection(world, earlier.tuple);
         assertEquals(new Fate.Delivered(), later.request(opener, SYN));
         assertEquals(new Fate.Delivered(), later.reply(SYN | ACK));
         loseReportsOf(() -> later.request(opener, ACK));
@@ -143,7 +143,7 @@ class SourceNatTest {
         third.stop();
         assertEquals(new Fate.Delivered(), earlier.request(opener, RST | ACK));
         world.run(Duration.ofSeconds(1));
-        var later = new ClientConnection(world, new Exclusions(world), earlier.tuple);
+        var later = new ClientConnection(world, earlier.tuple);
         assertEquals(new Fate.Delivered(), later.request(other, SYN));
         assertEquals(new Fate.Delivered(), later.reply(SYN | ACK));
         assertEquals(new Fate.Delivered(), later.request(other, ACK));
@@ -157,14 +157,13 @@ class SourceNatTest {
 
     @Test
     void copiesOfAFailedCallAreRepeated() {
-        Fault unreachable = new FaultGenerator(world, dice).slowReplication(third, 100);
         world.run(Duration.ofSeconds(3));
-        unreachable.on().run();
+        RunningStep unreachable = world.begin("copies-lost " + third);
         ClientConnection connection = open(1);
         world.run(Duration.ofSeconds(6));
         assertEquals(List.of(opener, other), holders(connection));
 
-        unreachable.off().run();
+        unreachable.end();
         world.run(Duration.ofSeconds(6));
         assertEquals(world.nodes(), holders(connection));
     }
@@ -173,8 +172,7 @@ class SourceNatTest {
     void nodesMergeAllTablesWhenNoneIsComplete() {
         world.run(Duration.ofSeconds(3));
         // Only transfers can spread the connections now.
-        var faults = new FaultGenerator(world, dice);
-        world.nodes().forEach(node -> faults.slowReplication(node, 100).on().run());
+        world.begin("copies-lost all");
         List<ClientConnection> connections = List.of(open(1, opener), open(2, other), open(3, third));
         world.run(Duration.ofSeconds(1));
 
@@ -204,9 +202,8 @@ class SourceNatTest {
     @Test
     @Tag("long")
     void peerWhoseQueueOverflowsGetsAllConnections() {
-        Fault unreachable = new FaultGenerator(world, dice).slowReplication(third, 100);
         world.run(Duration.ofSeconds(1));
-        unreachable.on().run();
+        RunningStep unreachable = world.begin("copies-lost " + third);
         List<ClientConnection> connections = new ArrayList<>();
         while (connections.size() < 34_000) {
             connections.add(open(connections.size()));
@@ -218,7 +215,7 @@ class SourceNatTest {
         assertEquals(1, status(opener).totals().resynchronisations());
         assertEquals(connections.size(), status(opener).unprotected());
 
-        unreachable.off().run();
+        unreachable.end();
         world.run(Duration.ofSeconds(10));
 
         assertEquals(0, status(opener).unprotected());
@@ -290,7 +287,7 @@ class SourceNatTest {
     private ClientConnection startHandshake(int client, SimNode node) {
         var tuple = new ClientConnection.Tuple(
                 Protocol.TCP, new Ipv4Address(0x0a32_0000 + client), 10_000 + client, world.topology.vip());
-        var connection = new ClientConnection(world, new Exclusions(world), tuple);
+        var connection = new ClientConnection(world, tuple);
         assertEquals(new Fate.Delivered(), connection.request(node, SYN));
         assertEquals(new Fate.Delivered(), connection.reply(SYN | ACK));
         return connection;

@@ -1,6 +1,7 @@
 package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Compares the status that each node reports for each committed listener with the path of a client's packet: a route
@@ -55,11 +57,17 @@ final class StatusChecks {
     private void check() {
         SortedMap<String, Long> wrong = new TreeMap<>();
         for (SimNode observer : world.nodes()) {
-            if (!observer.acting()) {
+            // Without a leader, a node that has missed a move cannot learn which node owns the VIP.
+            if (!observer.acting()
+                    || (world.leader().isEmpty()
+                            && !observer.state()
+                                    .cluster()
+                                    .vipOwners()
+                                    .equals(world.latest().vipOwners()))) {
                 continue;
             }
             for (ServiceHealth service : ServiceHealthEvaluator.of(observer.state(), observer.now())) {
-                if (isCurrent(observer.state().cluster(), world.checks.canon.latest(), service.listener())) {
+                if (isCurrent(observer.state().cluster(), world.latest(), service.listener())) {
                     contradiction(observer, service).ifPresent(fact -> {
                         String claim = "%s reports listener %s as %s"
                                 .formatted(observer.id, service.listener().name(), service.state());
@@ -87,7 +95,7 @@ final class StatusChecks {
                 && seen.empty(servingPool(seen, listener)) == latest.empty(servingPool(latest, listener));
     }
 
-    private static int servingPool(ClusterState cluster, Listener listener) {
+    static int servingPool(ClusterState cluster, Listener listener) {
         return cluster.model()
                 .fallbackOf(listener)
                 .filter(_ -> cluster.empty(listener.poolId()))
@@ -119,7 +127,7 @@ final class StatusChecks {
 
     private Optional<String> unreachable(Listener listener) {
         // The status describes what admitted clients get.
-        if (!FilterChecks.admits(world.checks.canon.latest().model(), listener, address(0))) {
+        if (!FilterChecks.admits(world.latest().model(), listener, address(0))) {
             return Optional.empty();
         }
         return world.nodes().stream().anyMatch(node -> reaches(node, listener, _ -> true))
@@ -130,7 +138,10 @@ final class StatusChecks {
     /** Returns true if {@code serving} claims that the node carries traffic. */
     private static boolean expected(SimNode observer, SimNode node) {
         return observer.state().settings().nodes().contains(node.id)
-                && observer.state().cluster().nodes().isForwarding(node.id);
+                && observer.state().cluster().nodes().isForwarding(node.id)
+                && Stream.ofNullable(
+                                observer.state().cluster().nodes().members().get(node.id))
+                        .noneMatch(ClusterNode::isAwaited);
     }
 
     /** A switch also forwards without a controller, or with one that is starting or cannot reach it. No report can show that. */
@@ -143,7 +154,7 @@ final class StatusChecks {
 
     /** Packets that an empty pool sends to any member, up or not, do not make a service reachable. */
     private boolean isEligible(Listener listener, PacketCorpus.Destination destination) {
-        ClusterState latest = world.checks.canon.latest();
+        ClusterState latest = world.latest();
         int pool = servingPool(latest, listener);
         return !latest.empty(pool)
                 && latest.generation(pool).stream()
@@ -152,7 +163,7 @@ final class StatusChecks {
     }
 
     private boolean isOwned(Listener listener) {
-        return world.checks.canon.latest().model().segmentOf(listener.vip()).isPresent();
+        return world.latest().model().segmentOf(listener.vip()).isPresent();
     }
 
     private boolean reaches(SimNode node, Listener listener, Predicate<PacketCorpus.Destination> accepted) {

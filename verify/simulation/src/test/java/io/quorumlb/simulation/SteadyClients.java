@@ -4,7 +4,6 @@ import static io.quorumlb.simulation.ClientConnection.ACK;
 import static io.quorumlb.simulation.ClientConnection.RST;
 import static io.quorumlb.simulation.ClientConnection.SYN;
 
-import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.packet.TcpHeader;
@@ -24,7 +23,7 @@ final class SteadyClients {
     private static final int NEW_PER_ROUND = 3;
 
     private final World world;
-    private final Exclusions exclusions;
+
     private final List<ClientConnection> open = new ArrayList<>();
 
     /** The cause of each reset, by client port. A reset connection never works again. */
@@ -34,7 +33,7 @@ final class SteadyClients {
 
     SteadyClients(World world) {
         this.world = world;
-        exclusions = new Exclusions(world);
+
         world.lan.controllerPackets = this::onControllerPacket;
     }
 
@@ -62,7 +61,7 @@ final class SteadyClients {
             connect(connection).ifPresent(failures::add);
             var _ = request(connection, RST | ACK);
         }
-        open.removeIf(connection -> world.nodes().stream().noneMatch(node -> reachesServer(node, connection)));
+        open.removeIf(connection -> world.nodes().stream().noneMatch(node -> world.reaches(node, connection.host())));
         for (ClientConnection connection : open) {
             Optional.ofNullable(resets.get(connection.tuple.clientPort()))
                     .or(() -> exchange(connection, ACK))
@@ -76,7 +75,6 @@ final class SteadyClients {
         opened++;
         return new ClientConnection(
                 world,
-                exclusions,
                 new ClientConnection.Tuple(
                         Protocol.TCP,
                         new Ipv4Address(0x0a32_0001 + opened % 40 * 37),
@@ -95,42 +93,22 @@ final class SteadyClients {
     }
 
     private Optional<String> request(ClientConnection connection, int flags) {
-        IpAddress vip = connection.tuple.vip();
-        Optional<SimNode> receiver =
-                world.lan.clientsSendTo(vip).or(() -> new SimRoutes(world).towards(vip, connection.tuple.clientPort()));
-        if (receiver.isEmpty()) {
-            return Optional.of("no node attracts the VIP");
-        }
-        SimNode node = receiver.get();
-        return routerFailure(node)
-                .or(() -> failure(connection, "request", node, connection.request(node, flags)))
-                .or(() -> serverFailure(connection.translator(), connection));
+        return failure(
+                connection,
+                "request",
+                connection.send(
+                        new SimRoutes(world).towards(connection.tuple.vip(), connection.tuple.clientPort()), flags));
     }
 
     private Optional<String> reply(ClientConnection connection, int flags) {
-        return connection.replyNextHop().flatMap(nextHop -> {
-            Optional<SimNode> receiver = world.lan
-                    .clientsSendTo(nextHop)
-                    .or(() -> new SimRoutes(world).neighbour(world.topology.segmentOf(host(connection)), nextHop));
-            if (receiver.isEmpty()) {
-                return Optional.of("no node answers for " + nextHop);
-            }
-            SimNode node = receiver.get();
-            return serverFailure(node, connection)
-                    .or(() -> failure(connection, "reply", node, connection.reply(node, flags)))
-                    .or(() -> routerFailure(connection.translator()))
-                    .map(failure -> "%s (next hop %s)".formatted(failure, nextHop));
-        });
+        return failure(connection, "reply", connection.respond(flags));
     }
 
-    private Optional<String> failure(ClientConnection connection, String packet, SimNode node, Fate fate) {
-        return switch (fate) {
-            case Fate.Delivered _ -> Optional.empty();
-            case Fate.NoRoute _ -> Optional.of("the %s goes to %s, which is down".formatted(packet, node.id));
-            case Fate.Dropped _ -> Optional.of("%s drops the %s".formatted(node.id, packet));
-            case Fate.Misdelivered(String how) ->
-                Optional.of(reset(connection, "%s through %s: %s".formatted(packet, node.id, how)));
-        };
+    private Optional<String> failure(ClientConnection connection, String packet, Fate fate) {
+        return Optional.of(fate)
+                .filter(_ -> !(fate instanceof Fate.Delivered))
+                .map(_ -> "%s through %s: %s".formatted(packet, connection.path(), fate))
+                .map(failure -> fate instanceof Fate.Misdelivered ? reset(connection, failure) : failure);
     }
 
     private String reset(ClientConnection connection, String cause) {
@@ -138,33 +116,11 @@ final class SteadyClients {
                 connection.tuple.clientPort(), _ -> "reset at %d ms by a %s".formatted(world.now() / 1_000_000, cause));
     }
 
-    private Optional<String> routerFailure(SimNode node) {
-        return world.lan.reachesRouter(node.id)
-                ? Optional.empty()
-                : Optional.of(node.id + " is cut off from the router");
-    }
-
-    private Optional<String> serverFailure(SimNode node, ClientConnection connection) {
-        return reachesServer(node, connection)
-                ? Optional.empty()
-                : Optional.of("%s does not reach %s".formatted(node.id, SimTopology.hostName(host(connection))));
-    }
-
-    private boolean reachesServer(SimNode node, ClientConnection connection) {
-        int host = host(connection);
-        return world.lan.isAttached(node.id, world.topology.segmentOf(host))
-                && world.hosts.responds(node.id, host, world.settings.monitor());
-    }
-
-    private static int host(ClientConnection connection) {
-        return connection.socket().orElseThrow().host();
-    }
-
     /** Both ends acknowledge a probe, and accept a reset with the exact sequence number. */
     private void onControllerPacket(SimNode from, Verdict.Departure departure) {
         for (ClientConnection connection : open) {
             boolean toClient = connection.reachesClient(departure) && world.lan.reachesRouter(from.id);
-            if (toClient || (connection.reachesMember(departure) && reachesServer(from, connection))) {
+            if (toClient || (connection.reachesMember(departure) && world.reaches(from, connection.host()))) {
                 TcpHeader header = departure.packet().tcpHeader();
                 if (!header.has(RST)) {
                     var _ = toClient ? request(connection, ACK) : reply(connection, ACK);

@@ -52,7 +52,7 @@ final class VipChecks {
     void watch() {
         world.scheduler.after(PERIOD, () -> {
             SortedMap<String, Long> rivals = new TreeMap<>();
-            vips(world.checks.canon.latest()).forEach(vip -> sample(vip, rivals));
+            vips(world.latest()).forEach(vip -> sample(vip, rivals));
             rivalSince = rivals;
             watch();
         });
@@ -92,7 +92,7 @@ final class VipChecks {
                         "%s answers for VIP %s, which it never owned".formatted(node.id, vip));
             }
         }
-        world.checks.canon.latest().ownership().owner(vip).ifPresent(current -> {
+        world.latest().ownership().owner(vip).ifPresent(current -> {
             SimNode owner = world.node(current.node());
             boolean undisturbed = isSound(owner);
             if (answered.remove(vip) && undisturbed && !answering.contains(owner)) {

@@ -49,15 +49,14 @@ class VipFailbackTest {
                 .filter(node -> !node.equals(owner))
                 .findFirst()
                 .orElseThrow();
-        Fault lostCopies = site.cluster.faults.slowReplication(owner, 100);
-        lostCopies.on().run();
+        RunningStep lostCopies = site.cluster.world.begin("copies-lost " + owner);
         site.serveFor(6);
 
         prefer(site.cluster, preferred.id);
         site.serveFor(10);
         assertEquals(owner, site.receiver(0));
 
-        lostCopies.off().run();
+        lostCopies.end();
         site.serveUntil(() -> site.receiver(0).equals(preferred), 15);
         site.exchangeOnAll();
     }

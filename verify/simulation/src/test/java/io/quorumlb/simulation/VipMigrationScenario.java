@@ -50,22 +50,27 @@ final class VipMigrationScenario {
         nodes.forEach(node -> memories.put(node.id, new SimulatedConntrack()));
     }
 
-    Ipv4Address nextVip() {
+    void run() {
+        if (world.latest().empty(world.pool(SimTopology.POOL).id())) {
+            return;
+        }
+        world.operators.commitAll(
+                List.of(new Command.CreateListener(SimTopology.POOL, world.topology.listener("web-next", nextVip()))));
+        world.run(FaultRecorder.CATCH_UP);
+        connect();
+        talk(world.topology.vip());
+        talk(nextVip());
+        world.operators.commitAll(List.of(new Command.DeleteListener(SimTopology.LISTENER)));
+        world.run(FaultRecorder.CATCH_UP);
+        talk(nextVip());
+    }
+
+    private Ipv4Address nextVip() {
         return world.topology.vip(1);
     }
 
-    /** Returns what adds the new VIP. */
-    Command begin() {
-        return new Command.CreateListener(SimTopology.POOL, world.topology.listener("web-next", nextVip()));
-    }
-
-    /** Returns what takes the old one away. */
-    static Command end() {
-        return new Command.DeleteListener(SimTopology.LISTENER);
-    }
-
-    /** Clients connect to both VIPs, by each node. */
-    void connect() {
+    /** Clients connect to both VIPs, through each node. */
+    private void connect() {
         int client = 0;
         for (SimNode by : nodes) {
             for (int i = 0; i < CLIENTS; i++) {

@@ -2,7 +2,6 @@ package io.quorumlb.simulation;
 
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
-import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.webhook.DeliveryResult;
 import io.quorumlb.consensus.webhook.Webhook;
 import io.quorumlb.consensus.webhook.WebhookCommand;
@@ -52,16 +51,13 @@ final class WebhookReceivers {
     private Optional<SortedSet<String>> serving = Optional.empty();
     private boolean reliable;
 
-    /** A planted bug: a refused connection counts as a delivery. */
-    boolean acknowledgesFailures;
-
     WebhookReceivers(World world, SeededRandom dice) {
         this.world = world;
         this.dice = dice;
     }
 
-    /** Creates a webhook that loses nothing and one that gives up at once; see {@link Clients}. */
-    static Runnable subscribe(World world, Operators operators) {
+    /** Creates a webhook that loses nothing and one that gives up at once. */
+    void subscribe() {
         for (int attempts : List.of(1000, 1)) {
             Webhook webhook = WebhookPatch.NONE
                     .withUrl(Optional.of(WebhookUrl.parse("http://127.0.0.1:1/hook")))
@@ -69,13 +65,12 @@ final class WebhookReceivers {
                     .create(attempts > 1 ? PATIENT : "impatient")
                     .withAttemptsMax(attempts)
                     .withTimeout(Duration.ofSeconds(2));
-            operators.write(
+            world.operators.write(
                     world.nodes().getLast(),
                     new Command.OnWebhooks(new WebhookCommand.Create(webhook, attempts)),
                     _ -> {});
         }
         world.run(Duration.ofSeconds(1));
-        return () -> {};
     }
 
     /** Performs an attempt. A slow request arrives after its sender has given up, or has lost its leadership. */
@@ -86,7 +81,9 @@ final class WebhookReceivers {
             world.scheduler.after(delay.dividedBy(2), () -> accept(send.stream(), send.message()));
             result = DeliveryResult.of(200);
         } else if (dice.percent(50)) {
-            result = acknowledgesFailures ? DeliveryResult.of(200) : DeliveryResult.failed("connection refused");
+            result = world.mischief.planted == PlantedBug.LOSES_WEBHOOK_EVENTS
+                    ? DeliveryResult.of(200)
+                    : DeliveryResult.failed("connection refused");
         } else {
             world.scheduler.after(dice.millis(1, 6_000), () -> accept(send.stream(), send.message()));
             delay = send.webhook().timeout();
@@ -128,7 +125,11 @@ final class WebhookReceivers {
                         && state.generation(member.poolId())
                                 .filter(table -> table.serves(member.id()))
                                 .isPresent())
-                .map(Member::name)
+                .map(member -> state.model()
+                                .pools()
+                                .find(member.poolId())
+                                .orElseThrow()
+                                .name() + "/" + member.name())
                 .collect(Collectors.toCollection(TreeSet::new));
         serving.ifPresent(before -> {
             before.stream().filter(name -> !now.contains(name)).forEach(name -> tableChanges.add("-" + name));
@@ -161,7 +162,7 @@ final class WebhookReceivers {
     }
 
     private Webhooks webhooks() {
-        return world.checks.canon.latest().webhooks();
+        return world.latest().webhooks();
     }
 
     private boolean isDrained() {
@@ -178,21 +179,32 @@ final class WebhookReceivers {
         Map<String, String> owners = new TreeMap<>();
         for (WebhookEvent event : events) {
             if (event.type() == WebhookEventType.VIP_OWNER || event.type() == WebhookEventType.POOL_PRIMARY) {
-                // A VIP that was deleted and created again has no previous owner.
+                // A VIP that was deleted and created again has no previous owner. A deleted primary has only an
+                // address.
                 String before = owners.put(event.name(), event.owner());
                 require(
-                        before == null || event.previousOwner().isEmpty() || before.equals(event.previousOwner()),
+                        before == null
+                                || event.previousOwner().isEmpty()
+                                || before.equals(event.previousOwner())
+                                || event.previousOwner().contains(":"),
                         "an owner is missing before " + event);
                 continue;
             }
             require(
-                    states.getOrDefault(event.subject(), event.previous()).equals(event.previous()),
-                    "a change is missing before " + event);
-            states.put(event.subject(), Optional.of(event.type()).filter(type -> type != type.deleted()));
+                    states.getOrDefault(subject(event), event.previous()).equals(event.previous()),
+                    "a change of %s is missing: %s"
+                            .formatted(
+                                    subject(event),
+                                    events.stream()
+                                            .filter(other -> subject(other).equals(subject(event)))
+                                            .map(other -> "%s after %s at %d ms"
+                                                    .formatted(other.type(), other.previous(), other.atMillis()))
+                                            .toList()));
+            states.put(subject(event), Optional.of(event.type()).filter(type -> type != type.deleted()));
             if (event.type() == WebhookEventType.MEMBER_UP) {
-                reported.add("+" + event.name());
+                reported.add("+" + event.pool() + "/" + event.name());
             } else if (event.previous().equals(Optional.of(WebhookEventType.MEMBER_UP))) {
-                reported.add("-" + event.name());
+                reported.add("-" + event.pool() + "/" + event.name());
             }
         }
         world.checks
@@ -209,6 +221,10 @@ final class WebhookReceivers {
         require(
                 reported.equals(tableChanges),
                 "the tables changed by %s, the events say %s".formatted(tableChanges, reported));
+    }
+
+    private static String subject(WebhookEvent event) {
+        return event.type().kind().equals("member") ? event.pool() + "/" + event.subject() : event.subject();
     }
 
     private static void require(boolean condition, String otherwise) {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.quorumlb.consensus.log.Leadership;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -16,25 +15,10 @@ import org.junit.jupiter.api.Timeout;
 @Tag("simulation")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class WitnessWorldsTest {
-    private static final Workload WITNESS = new Workload(Profile.WITNESS);
-
-    @Test
-    void invariantsHoldWithTwoForwarders() {
-        RunSummary.require(WITNESS.from(1, 4, 3));
-    }
-
-    @Test
-    @Tag("long")
-    void invariantsHoldInMoreWorlds() {
-        RunSummary.require(Stream.concat(WITNESS.from(5, 60, 3), WITNESS.from(1, 10, 5)));
-    }
 
     @Test
     void witnessKeepsLeadingWhileTheForwardersCannotReachEachOther() {
-        World world = Simulation.converged(
-                WorldSettings.withLastingFaults(
-                        1, WorldSettings.withWitness(1, 3).network()),
-                PlantedBug.NOTHING);
+        World world = Simulation.converged(WorldSettings.of(1, 3, Trait.WITNESS));
         SimNode witness =
                 world.nodes().stream().filter(SimNode::isWitness).findFirst().orElseThrow();
         var cut = new SimNetwork.Impairment(

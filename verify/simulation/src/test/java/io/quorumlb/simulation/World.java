@@ -1,8 +1,11 @@
 package io.quorumlb.simulation;
 
+import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import java.time.Duration;
@@ -30,6 +33,9 @@ final class World {
     final SimDns dns = new SimDns();
     final SimLan lan = new SimLan(this);
     final Scheduler scheduler = new Scheduler();
+    final Timeline timeline = new Timeline(scheduler);
+    final FaultRecorder faults = new FaultRecorder(this);
+    final Operators operators = new Operators(this);
     final SimNetwork gossip;
     final SimNetwork logLinks;
     final SimPeerPorts peerPorts = new SimPeerPorts(this);
@@ -40,7 +46,7 @@ final class World {
     final MemberHosts hosts;
     final ArpOracle arp = new ArpOracle(this);
     final ReportingHosts weights;
-    final LoadScenario loadScenario;
+
     final WebhookReceivers webhooks;
     final BugInjector mischief;
     final SimLog log;
@@ -50,6 +56,13 @@ final class World {
     private final Deque<Stall> stalls = new ArrayDeque<>();
     private final SortedMap<String, Integer> logged = new TreeMap<>();
     private final SortedMap<NodeId, SimNode> nodes = new TreeMap<>();
+
+    private final List<Runnable> commitListeners = new ArrayList<>();
+    private Optional<ApiClients> api = Optional.empty();
+    private long origin;
+
+    /** True from the start of a node's removal until it has joined again. */
+    boolean changesMembership;
 
     /** Decides whether a node's controller crashes before the next bundle of a split change. */
     Predicate<SimNode> crashesBetweenBundles = _ -> false;
@@ -67,22 +80,18 @@ final class World {
         this.sourceNatLinks = new SimNetwork(dice.fork("source NAT links"));
         this.hosts = new MemberHosts(dice.fork("hosts"), settings.network().nodeHosts());
         this.weights = new ReportingHosts(this, new SeededRandom(settings.seed()).fork("reported weights"));
-        this.loadScenario = new LoadScenario(this);
+
         this.mischief = new BugInjector(this, planted);
         this.webhooks = new WebhookReceivers(this, dice.fork("webhooks"));
         this.log = new SimLog(this, dice.fork("log"));
         this.checks = new InvariantChecker(this);
         for (NodeId id : SimTopology.nodes(settings.nodes())) {
-            int level = settings.upgrading() ? FeatureLevel.known() - 1 : FeatureLevel.known();
+            int level = settings.has(Trait.OLD_NODES) ? FeatureLevel.known() - 1 : FeatureLevel.known();
             nodes.put(id, new SimNode(this, id, level, dice.fork("node " + id)));
         }
         new StatusChecks(this).watch();
         if (settings.network().ownedVip()) {
             checks.vips.watch();
-        }
-        // The other kinds of run rely on undisturbed nodes that can take over traffic.
-        if (settings.kind() == WorldSettings.Kind.ANYTHING) {
-            SimBird.planSessionLosses(this, dice.fork("BGP sessions"));
         }
     }
 
@@ -110,6 +119,74 @@ final class World {
             throw new IllegalArgumentException("no node " + id);
         }
         return node;
+    }
+
+    Optional<SimNode> leader() {
+        return nodes().stream()
+                .filter(node -> node.acting() && node.state().leadership() instanceof Leadership.Leading)
+                .findFirst();
+    }
+
+    /** Returns the latest committed state. */
+    ClusterState latest() {
+        return checks.canon.latest();
+    }
+
+    Pool pool(String name) {
+        return latest().model().pool(name).orElseThrow();
+    }
+
+    /** Returns true if packets pass between a node and a member's host. */
+    boolean reaches(SimNode node, int host) {
+        return lan.isAttached(node.id, topology.segmentOf(host))
+                && (!topology.isRouted(host) || lan.reachesRouter(node.id))
+                && hosts.responds(node.id, host, settings.monitor());
+    }
+
+    ApiClients api() {
+        api = api.or(() -> Optional.of(new ApiClients(this)));
+        return api.orElseThrow();
+    }
+
+    /** Runs an action whenever an entry is applied for the first time. It must not start or stop a node. */
+    void onCommit(Runnable action) {
+        commitListeners.add(action);
+    }
+
+    void committed() {
+        commitListeners.forEach(Runnable::run);
+    }
+
+    /** Begins a step such as {@code switch-dead n1} now. */
+    RunningStep begin(String step) {
+        return RunningStep.begin(this, PlanStep.parse("0 " + step, settings));
+    }
+
+    /** Makes the transcript and the messages count their times from now on, as the plan does. */
+    void startPlan() {
+        origin = now();
+    }
+
+    long millis(long time) {
+        return (time - origin) / 1_000_000;
+    }
+
+    void every(Duration period, Runnable action) {
+        scheduler.after(period, () -> {
+            action.run();
+            every(period, action);
+        });
+    }
+
+    /** Runs until no obstacle is left, and throws a violation with the last one if that takes too long. */
+    void await(Invariant invariant, Duration limit, Supplier<Optional<String>> obstacle) {
+        long end = now() + limit.toNanos();
+        for (Optional<String> left = obstacle.get(); left.isPresent(); left = obstacle.get()) {
+            if (now() > end) {
+                throw new InvariantViolation(invariant, "after %d ms: %s".formatted(limit.toMillis(), left.get()));
+            }
+            run(Duration.ofMillis(200));
+        }
     }
 
     int majority() {
@@ -164,11 +241,11 @@ final class World {
     }
 
     void note(SimNode node, Supplier<String> what) {
-        transcript.add(now(), node.id.value(), what);
+        transcript.add(now() - origin, node.id.value(), what);
     }
 
     void note(Supplier<String> what) {
-        transcript.add(now(), "", what);
+        transcript.add(now() - origin, "", what);
     }
 
     /** Counts an occurrence for {@link #logged}. */
@@ -177,7 +254,7 @@ final class World {
     }
 
     void noteEvents(SimNode node, List<NodeEvent> events) {
-        transcript.events(now(), node, events);
+        transcript.events(now() - origin, node, events);
     }
 
     void noteEffect(SimNode node, NodeEffect effect) {
@@ -185,6 +262,6 @@ final class World {
             count(event.code());
         }
         load.count(node, effect);
-        transcript.effect(now(), node, effect);
+        transcript.effect(now() - origin, node, effect);
     }
 }

@@ -61,7 +61,7 @@ final class WriteLoad {
 
     /** Runs the scenario, and checks that the member leaves and returns in time. */
     void run() {
-        Pool web = world.checks.canon.latest().model().pool(SimTopology.POOL).orElseThrow();
+        Pool web = world.latest().model().pool(SimTopology.POOL).orElseThrow();
         operators.write(leader(), new Command.CreatePool(web.withId(0).withName(OTHER_POOL)), _ -> {});
         if (target == Target.MANY_POOLS) {
             createPools(web);
@@ -99,7 +99,7 @@ final class WriteLoad {
     }
 
     private void createPools(Pool template) {
-        Model model = world.checks.canon.latest().model();
+        Model model = world.latest().model();
         Member original =
                 model.member(template.id(), SimTopology.hostName(VICTIM + 1)).orElseThrow();
         String segment =

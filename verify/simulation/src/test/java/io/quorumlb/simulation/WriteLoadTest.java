@@ -1,7 +1,5 @@
 package io.quorumlb.simulation;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -17,8 +15,9 @@ class WriteLoadTest {
     @ParameterizedTest
     @EnumSource(WriteLoad.Target.class)
     void memberLeavesAndReturnsWithinTheBound(WriteLoad.Target target) {
-        Simulation.Result result =
-                Simulation.run(WorldSettings.drawn(1, 3).underLoad(target), PlantedBug.NOTHING, Transcript.none());
-        assertTrue(result.violation().isEmpty(), () -> FailureReport.line(result));
+        World world = Simulation.converged(WorldSettings.of(1, 3, Trait.DEDICATED, Trait.NAT));
+        new WriteLoad(world, world.operators, target).run();
+        var _ = new ConvergenceCheck(world).awaitStable();
+        world.operators.requireAll();
     }
 }

@@ -93,7 +93,7 @@ import java.util.List;
  */
 final class WriteRequests {
     /** Node operations add, change and remove this node. It never starts: the simulated log has fixed voters. */
-    static final String SPARE_NODE = "n9";
+    static final String SPARE_NODE = "n101";
 
     /** Drawn several times as often, so that the other RPCs find objects. */
     private static final List<String> FREQUENT = List.of(
@@ -137,17 +137,17 @@ final class WriteRequests {
     private final long setUpRevision;
     private final List<String> names = new ArrayList<>(FREQUENT);
 
-    WriteRequests(World world, SeededRandom dice) {
+    WriteRequests(World world, SeededRandom dice, long setUpRevision) {
         this.world = world;
         this.dice = dice;
         this.objects = new RequestObjects(world, dice);
-        this.setUpRevision = state().revision();
+        this.setUpRevision = setUpRevision;
         names.addAll(FREQUENT);
         WriteRpcs.ALL.forEach(method -> names.add(method.getName()));
     }
 
     private ClusterState state() {
-        return world.checks.canon.latest();
+        return world.latest();
     }
 
     private Model model() {
@@ -174,7 +174,7 @@ final class WriteRequests {
                         .setAction(dice.percent(80) ? RunAction.RUN_ACTION_CLAIM : RunAction.RUN_ACTION_RELEASE));
     }
 
-    private Message.Builder of(String rpc) {
+    Message.Builder of(String rpc) {
         String pool = dice.percent(20)
                 ? SimTopology.POOL
                 : existing(RequestObjects.POOLS, io.quorumlb.consensus.model.ObjectKind.POOL);
@@ -225,7 +225,7 @@ final class WriteRequests {
                         : UpgradePoolRequest.newBuilder()
                                 .setPool(pool)
                                 .setAlgorithm(objects.any(HashAlgorithm.values()))
-                                .setSlots(world.settings.slots() << dice.below(2))
+                                .setSlots(WorldSettings.SLOTS << dice.below(2))
                                 .setMayBreak(dice.percent(50));
             case "RollbackPool" ->
                 RollbackPoolRequest.newBuilder()

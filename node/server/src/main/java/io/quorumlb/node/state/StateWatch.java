@@ -7,6 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -17,11 +18,18 @@ public final class StateWatch {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition published = lock.newCondition();
     private final List<Consumer<NodeState>> listeners = new CopyOnWriteArrayList<>();
+    private final LongSupplier nanoTime;
     private volatile NodeState current;
 
     /** Creates a holder with an initial state. */
     public StateWatch(NodeState initial) {
+        this(initial, System::nanoTime);
+    }
+
+    /** Creates a holder that measures its timeouts with the given clock. */
+    public StateWatch(NodeState initial, LongSupplier nanoTime) {
         this.current = initial;
+        this.nanoTime = nanoTime;
     }
 
     /** Returns the latest published state. */
@@ -66,7 +74,7 @@ public final class StateWatch {
      * @param limit the timeout; zero or less checks only the current state
      */
     public boolean await(Predicate<NodeState> condition, Duration limit) throws InterruptedException {
-        long end = System.nanoTime() + limit.toNanos();
+        long end = nanoTime.getAsLong() + limit.toNanos();
         NodeState seen = current;
         while (!condition.test(seen)) {
             if (!awaitOther(seen, end)) {
@@ -83,7 +91,7 @@ public final class StateWatch {
         lock.lockInterruptibly();
         try {
             while (current == seen) {
-                long left = end - System.nanoTime();
+                long left = end - nanoTime.getAsLong();
                 if (left <= 0 || (published.awaitNanos(left) <= 0 && current == seen)) {
                     return false;
                 }

@@ -15,88 +15,46 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Moves the pool to SRV records, and then changes them and the DNS server's behaviour at random. */
-final class DnsScenario {
+/** Moves the pool to SRV records, and checks that it follows them. */
+final class DnsMembers {
     private static final Duration HOLD = Duration.ofSeconds(4);
     private static final Duration DRAIN = Duration.ofSeconds(15);
     private static final Duration WAIT_MAX = Duration.ofMinutes(3);
 
     private final World world;
-    private final Operators operators;
-    private final SeededRandom dice;
-    private boolean changing = true;
 
-    private DnsScenario(World world, Operators operators) {
+    DnsMembers(World world) {
         this.world = world;
-        this.operators = operators;
-        this.dice = new SeededRandom(world.settings.seed()).fork("DNS");
     }
 
-    /** Returns the scenario for a world of kind {@link WorldSettings.Kind#CONNECTIONS}. */
-    static Clients clients() {
-        return withHold(HOLD);
+    /** Adds a host's record, or removes it unless it is the last. */
+    static void toggleRecord(World world, int host, SeededRandom dice) {
+        MemberKey key = world.topology.key(host);
+        if (world.dns.records.remove(key) == null || world.dns.records.isEmpty()) {
+            world.dns.records.put(key, new DnsTarget(dice.percent(25) ? 20 : 10, 1 + dice.below(2)));
+        }
     }
 
-    /** Gives the pool another hold time than the checks expect. */
-    static Clients withHold(Duration hold) {
-        return (world, operators) -> new DnsScenario(world, operators).start(hold);
-    }
-
-    private Runnable start(Duration hold) {
+    void start() {
         new DnsChecks(world, HOLD, DRAIN).watch();
-        replaceRecords();
+        members().forEach(member -> world.dns.records.put(member.key(), new DnsTarget(10, 1)));
         DnsSource source = DnsSource.withDefaults("_web._tcp.test", 0)
                 .withTtlMin(Duration.ofSeconds(1))
                 .withSegment(Optional.of(world.topology.segments().getFirst()))
-                .withHold(hold)
+                .withHold(world.mischief.planted == PlantedBug.DRAINS_BEFORE_DNS_HOLD ? Duration.ofSeconds(1) : HOLD)
                 .withDrain(DRAIN);
         List<Command.Edit> edits = new ArrayList<>(
                 List.of(new Command.UpdatePool(SimTopology.POOL, PoolFields.DNS.to(Optional.of(source)))));
         members().forEach(member -> edits.add(new Command.DeleteMember(SimTopology.POOL, member.name())));
         SimNode node = world.nodes().getFirst();
-        operators.overrideDisruption(node, pool());
+        world.operators.overrideDisruption(node, pool());
         world.run(Duration.ofSeconds(1));
-        operators.write(node, new Command.Batch(edits), _ -> {});
+        world.operators.write(node, new Command.Batch(edits), _ -> {});
         awaitMatch();
-        change();
-        return () -> {
-            changing = false;
-            world.dns.mode = SimDns.Mode.COMPLETE;
-            awaitMatch();
-        };
-    }
-
-    private void change() {
-        world.scheduler.after(dice.millis(500, 7_000), () -> {
-            if (changing) {
-                world.dns.mode = dice.percent(50) ? SimDns.Mode.COMPLETE : dice.pick(List.of(SimDns.Mode.values()));
-                if (dice.percent(30)) {
-                    replaceRecords();
-                } else if (world.dns.records.size() > 1 && dice.percent(50)) {
-                    world.dns.records.remove(dice.pick(List.copyOf(world.dns.records.keySet())));
-                } else {
-                    putRecord();
-                }
-                world.note(() -> "DNS is %s with %s".formatted(world.dns.mode, world.dns.records));
-                change();
-            }
-        });
-    }
-
-    private void replaceRecords() {
-        world.dns.records.clear();
-        for (long count = dice.between(2, 5); count > 0; count--) {
-            putRecord();
-        }
-    }
-
-    private void putRecord() {
-        int host = 1 + dice.below(WorldSettings.HOSTS_MAX);
-        world.dns.records.put(world.topology.key(host), new DnsTarget(dice.percent(25) ? 20 : 10, 1 + dice.below(2)));
     }
 
     /** Runs the world until the members equal the records and only the preferred priority serves. */
-    private void awaitMatch() {
+    void awaitMatch() {
         int preferred = world.dns.records.values().stream()
                 .mapToInt(DnsTarget::priority)
                 .min()
@@ -114,15 +72,14 @@ final class DnsScenario {
                 world.nodes().stream()
                         .filter(SimNode::acting)
                         .findFirst()
-                        .ifPresent(node -> operators.overrideDisruption(node, pool()));
+                        .ifPresent(node -> world.operators.overrideDisruption(node, pool()));
             }
             world.run(Duration.ofSeconds(1));
         }
     }
 
     private SortedMap<MemberKey, Boolean> serving() {
-        PoolGeneration current =
-                world.checks.canon.latest().generation(pool().id()).orElseThrow();
+        PoolGeneration current = world.latest().generation(pool().id()).orElseThrow();
         SortedMap<MemberKey, Boolean> serving = new TreeMap<>();
         members()
                 .forEach(member ->
@@ -131,14 +88,14 @@ final class DnsScenario {
     }
 
     private Pool pool() {
-        return world.checks.canon.latest().model().pool(SimTopology.POOL).orElseThrow();
+        return world.latest().model().pool(SimTopology.POOL).orElseThrow();
     }
 
     private List<Member> members() {
-        return world.checks.canon.latest().model().presentMembersOf(pool().id());
+        return world.latest().model().presentMembersOf(pool().id());
     }
 
     private String problem() {
-        return world.checks.canon.latest().discoveryProblems().getOrDefault(pool().id(), "");
+        return world.latest().discoveryProblems().getOrDefault(pool().id(), "");
     }
 }

@@ -1,0 +1,157 @@
+package io.quorumlb.simulation;
+
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.Affinity;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.OnFailure;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.plan.PoolStart;
+import io.quorumlb.consensus.pool.Health;
+import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.maglev.TableMember;
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.simulation.Condition.OfCluster;
+import io.quorumlb.simulation.Condition.OfHost;
+import java.time.Duration;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+
+/** Finds the commits that may end a connection, or a client's affinity. A member's failure counts only if it was real. */
+final class CommittedEnds {
+    /** The time for which a failed probe can contribute to a verdict. */
+    private static final Duration EVIDENCE = Duration.ofSeconds(7);
+
+    /** The usual time from a commit to the flows. */
+    private static final Duration INSTALL_DELAY = Duration.ofMillis(200);
+
+    private final World world;
+    private final ClientConnection connection;
+    private final boolean endsWithHealth;
+    private final int host;
+    private final long since;
+    private final long createdAt;
+    private long examinedAt;
+    private Optional<Excuse> found = Optional.empty();
+
+    /**
+     * Starts with the state at a time.
+     *
+     * @param endsWithHealth true for a UDP flow or a client's affinity, which any failed check ends
+     */
+    CommittedEnds(World world, ClientConnection connection, long since, boolean endsWithHealth) {
+        this.world = world;
+        this.connection = connection;
+        this.endsWithHealth = endsWithHealth;
+        this.since = since;
+        createdAt = world.now();
+        host = connection.host();
+        examinedAt = since;
+    }
+
+    Optional<Excuse> find() {
+        NavigableMap<Long, ClusterState> commits = world.timeline.commitsSince(examinedAt);
+        ClusterState before = commits.firstEntry().getValue();
+        for (var commit : commits.entrySet()) {
+            if (found.isEmpty() && (commit.getKey() > examinedAt || examinedAt == since)) {
+                found = examine(before, commit.getValue(), Math.max(since, commit.getKey()));
+            }
+            before = commit.getValue();
+        }
+        examinedAt = Math.max(since + 1, commits.lastKey());
+        return found.or(() -> Optional.of(Excuse.CUT_BY_OPERATOR)
+                .filter(_ -> connection.hasSourceNat() && world.timeline.since(OfCluster.RESET, since)));
+    }
+
+    private Optional<Excuse> examine(ClusterState before, ClusterState after, long at) {
+        if (connection.listener(after).isEmpty()
+                || (connection.hasSourceNat() && !connection.hasSourceAddressIn(after))) {
+            return Optional.of(Excuse.CUT_BY_OPERATOR);
+        }
+        if ((connection.pool(after).forwarding() == Forwarding.SOURCE_NAT) != connection.hasSourceNat()
+                && connection.pool(before).id() != connection.pool(after).id()) {
+            return Optional.of(Excuse.MODE_CHANGED);
+        }
+        return SimTopology.pools(world.settings).stream()
+                .flatMap(name -> after.model().pool(name).stream())
+                .flatMap(pool -> examine(before, after, at, pool).stream())
+                .findFirst();
+    }
+
+    private Optional<Excuse> examine(ClusterState before, ClusterState after, long at, Pool pool) {
+        if (before.model().forwardingOf(pool.id()) != pool.forwarding()) {
+            return Optional.of(Excuse.MODE_CHANGED);
+        }
+        Optional<Member> old = member(before, pool);
+        Optional<Member> member = member(after, pool);
+        boolean serves = eligible(after, pool).contains(world.topology.key(host));
+        if (!serves && pool.singlePrimary()) {
+            return Optional.of(Excuse.PRIMARY_CHANGED);
+        }
+        if (old.isPresent()
+                && !old.map(Member::id).equals(member.map(Member::id))
+                && !(old.get().acceptsTraffic()
+                        && old.get().ceiling() > 0
+                        && eligible(before, pool).contains(old.get().key()))) {
+            return Optional.of(Excuse.CUT_BY_OPERATOR);
+        }
+        if (!serves && hasFailed(after, pool, member, at)) {
+            return Optional.of(Excuse.MEMBER_FAILED);
+        }
+        return Optional.of(Excuse.POOL_REFILLED)
+                .filter(_ -> at >= createdAt - INSTALL_DELAY.toNanos()
+                        && !before.history().equals(after.history())
+                        && !connection.ownsSlot(after)
+                        && spreadsFlows(after, pool, at));
+    }
+
+    private boolean hasFailed(ClusterState state, Pool pool, Optional<Member> member, long at) {
+        if (member.flatMap(it -> state.heldHealth(it.id())).equals(Optional.of(Health.DOWN))) {
+            return true;
+        }
+        boolean failedCheckSuffices = endsWithHealth || (pool.onFailure() == OnFailure.RESET && member.isPresent());
+        long from = at
+                - EVIDENCE.plus(ConvergenceBound.flapping(pool.guards().flapping()))
+                        .toNanos();
+        // The probes of a VIP pass the switch, which may still have the previous MAC address.
+        boolean misdirected = failedCheckSuffices
+                && pool.probesVips()
+                && world.timeline.between(OfHost.MAC_CHANGED.of(host), from, at);
+        return misdirected
+                || world.voters().stream()
+                                .filter(node -> world.timeline.between(
+                                        new Condition.ProbeFails(node.id, host, !failedCheckSuffices), from, at))
+                                .count()
+                        >= world.majority();
+    }
+
+    /** The UDP flows that nothing remembers follow their slots while a pool is empty, and while its members return. */
+    private boolean spreadsFlows(ClusterState state, Pool pool, long at) {
+        return !connection.isTcp()
+                && !connection.hasSourceNat()
+                && connection.listener(state).orElseThrow().affinity() != Affinity.REMEMBERED
+                && world
+                        .timeline
+                        .commitsSince(at
+                                - PoolStart.length(pool)
+                                        .plus(FaultRecorder.INSTALLATION)
+                                        .toNanos())
+                        .headMap(at, true)
+                        .values()
+                        .stream()
+                        .anyMatch(earlier -> eligible(earlier, pool).isEmpty());
+    }
+
+    private Optional<Member> member(ClusterState state, Pool pool) {
+        return state.model().presentMembersOf(pool.id()).stream()
+                .filter(member -> member.key().equals(world.topology.key(host)))
+                .findFirst();
+    }
+
+    private static List<MemberKey> eligible(ClusterState state, Pool pool) {
+        return state.generation(pool.id()).stream()
+                .flatMap(generation -> generation.eligible().stream())
+                .map(TableMember::key)
+                .toList();
+    }
+}

@@ -1,0 +1,121 @@
+package io.quorumlb.simulation;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Draws a plan from a seed. Each plan has only some kinds of steps, and aims half of them at one node and one host,
+ * because steps that meet often find more than a little of everything does.
+ */
+final class PlanGenerator {
+    private static final int FIRST_STEP_MILLIS = 1_500;
+    private static final int KINDS_PER_GROUP_MAX = 4;
+
+    private final SeededRandom dice;
+    private final WorldSettings world;
+    private final List<String> favourites;
+    private final int lastingPercent;
+
+    private PlanGenerator(WorldSettings world) {
+        this.world = world;
+        dice = new SeededRandom(world.seed()).fork("steps");
+        favourites = List.of(
+                dice.percent(60) ? Parameter.OWNER : "n" + (1 + dice.below(world.voters())),
+                SimTopology.hostName(1 + dice.below(world.members())),
+                SimTopology.POOL);
+        lastingPercent = dice.pick(List.of(0, 0, 10, 30));
+    }
+
+    static RunPlan draw(long seed, Profile profile, int nodes) {
+        var world = WorldSettings.of(seed, nodes, drawTraits(seed, profile, nodes));
+        return new RunPlan(world, new PlanGenerator(world).drawSteps(profile));
+    }
+
+    private static Set<Trait> drawTraits(long seed, Profile profile, int nodes) {
+        Set<Trait> traits = new TreeSet<>(profile.traits());
+        for (Trait trait : Trait.values()) {
+            boolean drawn = new SeededRandom(seed).fork(trait.name()).percent(trait.percent)
+                    && (trait != Trait.WITNESS || nodes <= WorldSettings.VOTERS_MAX);
+            if (drawn && traits.add(trait) && !Trait.areCompatible(traits)) {
+                traits.remove(trait);
+            }
+        }
+        return traits;
+    }
+
+    private List<PlanStep> drawSteps(Profile profile) {
+        long period = dice.between(5_000, dice.percent(90) ? 16_000 : 45_000);
+        List<StepKind> kinds = new ArrayList<>(StepKind.all().stream()
+                .filter(kind ->
+                        profile.steps().contains(kind.name()) && kind.exists().test(world))
+                .toList());
+        do {
+            StepKind.groups().stream().filter(_ -> dice.percent(65)).forEach(group -> kinds.addAll(drawKinds(group)));
+        } while (kinds.isEmpty());
+        List<StepKind> unplaced = new ArrayList<>();
+        // Many overlapping faults leave no node, and thus nothing to require.
+        kinds.forEach(kind ->
+                unplaced.addAll(Collections.nCopies(1 + dice.below(kind.type().isNodeFault() ? 2 : 3), kind)));
+        List<PlanStep> steps = new ArrayList<>();
+        while (!unplaced.isEmpty()) {
+            StepKind kind = unplaced.remove(dice.below(unplaced.size()));
+            steps.add(new PlanStep(
+                    drawTime(steps, period),
+                    kind,
+                    kind.parameters().stream().map(this::drawArgument).toList(),
+                    drawLength(kind.type())));
+        }
+        return steps;
+    }
+
+    /** Half of the steps begin during an earlier one. */
+    private Duration drawTime(List<PlanStep> earlier, long period) {
+        if (earlier.isEmpty() || dice.percent(50)) {
+            return Duration.ofMillis(FIRST_STEP_MILLIS + dice.between(0, period));
+        }
+        PlanStep outer = dice.pick(earlier);
+        return outer.at()
+                .plusMillis(dice.between(
+                        0, outer.length().orElse(Operators.TIMED_MAX).toMillis() / 2));
+    }
+
+    private List<StepKind> drawKinds(List<StepKind> group) {
+        List<StepKind> weighted = group.stream()
+                .filter(kind -> kind.exists().test(world))
+                .flatMap(kind -> Collections.nCopies(kind.weight(), kind).stream())
+                .toList();
+        int count = weighted.isEmpty()
+                ? 0
+                : 1 + dice.below(group.getFirst().type().isNodeFault() ? 2 : KINDS_PER_GROUP_MAX);
+        return Stream.generate(() -> dice.pick(weighted)).limit(count).toList();
+    }
+
+    private String drawArgument(Parameter parameter) {
+        List<String> choices = parameter.choices().apply(world);
+        return (parameter.equals(Parameter.PEERS) ? List.of(Parameter.ALL) : favourites)
+                .stream()
+                        .filter(choices::contains)
+                        .findFirst()
+                        .filter(_ -> dice.percent(50))
+                        .orElseGet(() -> dice.pick(choices));
+    }
+
+    private Optional<Duration> drawLength(StepKind.Type type) {
+        int withoutLength = switch (type) {
+            case FAULT, STATE -> lastingPercent;
+            case INTERMITTENT -> 0;
+            case CHANGE -> 30;
+            case EVENT -> 100;
+        };
+        return dice.percent(withoutLength)
+                ? Optional.empty()
+                : Optional.of(
+                        Duration.ofMillis(100 * (dice.percent(50) ? dice.between(1, 30) : dice.between(30, 140))));
+    }
+}
