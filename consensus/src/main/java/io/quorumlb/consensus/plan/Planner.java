@@ -403,7 +403,7 @@ public final class Planner {
 
     /**
      * Returns the generation at which the connection handover starts, or 0 for none. A change that takes slots from live
-     * members starts one.
+     * members starts one. So does the deletion of a member that has lost all slots to its load, which moves none.
      */
     private long handoverFrom(TableChange change, SortedSet<Integer> byHealth, Retention retention) {
         boolean comparable = current.filter(
@@ -415,7 +415,12 @@ public final class Planner {
         SortedSet<Integer> failed = new TreeSet<>(byHealth);
         failed.removeAll(retention.kept());
         OutgoingMembers.of(state, pool.id()).forEach(member -> failed.remove(member.id()));
-        return change.needlessMoves(failed) > 0 ? number() : 0;
+        return change.needlessMoves(failed) > 0 || deletesMemberWithoutSlots(current.orElseThrow()) ? number() : 0;
+    }
+
+    private boolean deletesMemberWithoutSlots(PoolGeneration before) {
+        return deletedButEligible().stream()
+                .anyMatch(id -> before.build().slotsByMember().getOrDefault(id, 0) == 0);
     }
 
     /**
