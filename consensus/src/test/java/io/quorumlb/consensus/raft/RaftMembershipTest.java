@@ -108,7 +108,7 @@ class RaftMembershipTest {
                 .findFirst();
     }
 
-    /** Each of these commands changes nothing if it is made twice. */
+    /** Retries after an unknown outcome, so the command must be idempotent or have a request ID. */
     private void commit(Command command) throws Exception {
         while (!(leader().propose(command) instanceof ProposeOutcome.Committed(var outcome))) {
             Thread.onSpinWait();
@@ -123,7 +123,7 @@ class RaftMembershipTest {
 
     private void write() throws Exception {
         segments++;
-        commit(TestCluster.segment(segments));
+        commit(new Command.Requested(TestCluster.origin(segments), TestCluster.segment(segments)));
     }
 
     /** As under a supervisor: a node that came back before it was taken out ends by that, and is started again. */
