@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 final class PlanGenerator {
     private static final int FIRST_STEP_MILLIS = 1_500;
     private static final int KINDS_PER_GROUP_MAX = 4;
+    private static final int DISTURBED_OPERATIONS = 3;
 
     private final SeededRandom dice;
     private final WorldSettings world;
@@ -55,8 +56,12 @@ final class PlanGenerator {
                 .filter(kind ->
                         profile.steps().contains(kind.name()) && kind.exists().test(world))
                 .toList());
+        // Each fault of a node excuses something, so some plans have none, or only those inside an operation.
+        boolean crowded = dice.percent(50);
+        List<List<StepKind>> groups =
+                crowded ? StepKind.groups() : List.of(HostSteps.ALL, MemberSteps.ALL, ConfigurationSteps.ALL);
         do {
-            StepKind.groups().stream().filter(_ -> dice.percent(65)).forEach(group -> kinds.addAll(drawKinds(group)));
+            groups.stream().filter(_ -> dice.percent(65)).forEach(group -> kinds.addAll(drawKinds(group)));
         } while (kinds.isEmpty());
         List<StepKind> unplaced = new ArrayList<>();
         // Many overlapping faults leave no node, and thus nothing to require.
@@ -71,7 +76,55 @@ final class PlanGenerator {
                     kind.parameters().stream().map(this::drawArgument).toList(),
                     drawLength(kind.type())));
         }
+        boolean onNodes = dice.percent(60);
+        for (int count = 0; !crowded && count < DISTURBED_OPERATIONS; count++) {
+            steps.addAll(
+                    onNodes && count > 0
+                            ? drawDisturbed(ClusterSteps.ALL, NodeSteps.ALL, period)
+                            : drawDisturbed(MemberSteps.ALL, HostSteps.ALL, period));
+        }
         return steps;
+    }
+
+    /** Draws an operation that spans a whole fault of its member, or of the node that has the traffic meanwhile. */
+    private List<PlanStep> drawDisturbed(List<StepKind> operations, List<StepKind> faults, long period) {
+        List<StepKind> lasting = weighted(operations).stream()
+                .filter(kind -> kind.type() != StepKind.Type.EVENT)
+                .toList();
+        if (lasting.isEmpty()) {
+            return List.of();
+        }
+        StepKind operation = dice.pick(lasting);
+        StepKind fault = dice.pick(weighted(faults));
+        List<String> targets = List.of(Parameter.OWNER, SimTopology.hostName(1 + dice.below(world.members())));
+        Duration start = Duration.ofMillis(FIRST_STEP_MILLIS + dice.between(0, period));
+        Duration margin = Duration.ofMillis(dice.between(500, 4_000));
+        Duration length =
+                Duration.ofMillis(fault.type().isNodeFault() ? dice.between(100, 4_000) : dice.between(3_000, 12_000));
+        return List.of(
+                new PlanStep(
+                        start, operation, aim(operation, targets), Optional.of(length.plus(margin.multipliedBy(2)))),
+                new PlanStep(
+                        start.plus(margin),
+                        fault,
+                        aim(fault, targets),
+                        Optional.of(length).filter(_ -> fault.type() != StepKind.Type.EVENT)));
+    }
+
+    private List<String> aim(StepKind kind, List<String> targets) {
+        return kind.parameters().stream()
+                .map(parameter -> targets.stream()
+                        .filter(parameter.choices().apply(world)::contains)
+                        .findFirst()
+                        .orElseGet(() -> drawArgument(parameter)))
+                .toList();
+    }
+
+    private List<StepKind> weighted(List<StepKind> group) {
+        return group.stream()
+                .filter(kind -> kind.exists().test(world))
+                .flatMap(kind -> Collections.nCopies(kind.weight(), kind).stream())
+                .toList();
     }
 
     /** Half of the steps begin during an earlier one. */
@@ -86,10 +139,7 @@ final class PlanGenerator {
     }
 
     private List<StepKind> drawKinds(List<StepKind> group) {
-        List<StepKind> weighted = group.stream()
-                .filter(kind -> kind.exists().test(world))
-                .flatMap(kind -> Collections.nCopies(kind.weight(), kind).stream())
-                .toList();
+        List<StepKind> weighted = weighted(group);
         int count = weighted.isEmpty()
                 ? 0
                 : 1 + dice.below(group.getFirst().type().isNodeFault() ? 2 : KINDS_PER_GROUP_MAX);

@@ -11,13 +11,13 @@ enum Trait {
     /** BGP on the shared link. */
     BGP(15),
     /** The last node is a witness. */
-    WITNESS(30),
+    WITNESS(40),
     /** At the start n2 leads. Otherwise n1 does, which also owns the VIP. */
     APART(40),
     /** A sync takes up to 40 ms, and a crash loses the unsynced writes. */
     SLOW_DISKS(20),
     /** The transfer of a connection table takes about 2 s, as that of a large one does. */
-    SLOW_TRANSFERS(60),
+    SLOW_TRANSFERS(80),
     /** The nodes start at the previous feature level. */
     OLD_NODES(10),
     /** Active nodes take a step every 20 to 60 ms instead of every 90 ms. */
