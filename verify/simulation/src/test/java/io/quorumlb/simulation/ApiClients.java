@@ -12,6 +12,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.state.ReportedRevision;
+import io.quorumlb.proto.v1.AddNodeRequest;
 import io.quorumlb.proto.v1.DeleteMemberRequest;
 import io.quorumlb.proto.v1.OverrideGuardsRequest;
 import io.quorumlb.proto.v1.RemoveNodeRequest;
@@ -115,6 +116,10 @@ final class ApiClients {
 
     /** Sends the request to a random node under a new request ID. */
     void call(Message drawn) {
+        if (drawn instanceof AddNodeRequest && world.changesMembership) {
+            // It would get the addresses of the removed node, which joins again.
+            return;
+        }
         Descriptors.FieldDescriptor options = drawn.getDescriptorForType().findFieldByName("options");
         calls++;
         Message request = options == null

@@ -6,6 +6,7 @@ import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -58,13 +59,11 @@ final class MemberHosts {
     }
 
     Answer probe(NodeId from, int host, HealthMonitor monitor) {
-        for (Impairment impairment : impairments) {
-            Optional<Answer> answer = impairment.spoils(from, host, monitor);
-            if (answer.isPresent()) {
-                return answer.get();
-            }
-        }
-        return new Answer(dice.millis(1, 5), true, "200", true);
+        // The worst of several faults decides.
+        return impairments.stream()
+                .flatMap(impairment -> impairment.spoils(from, host, monitor).stream())
+                .min(Comparator.comparing(Answer::hostResponded).thenComparing(Answer::success))
+                .orElseGet(() -> new Answer(dice.millis(1, 5), true, "200", true));
     }
 
     static Answer timeout(HealthMonitor monitor) {

@@ -279,7 +279,14 @@ final class SimLan {
     /** Returns the node whose switch receives a packet; empty if a host does. Only the faults of hosts cut a server off. */
     Optional<SimNode> nextSwitch(Verdict.Departure departure) {
         return nodeAt(departure.port(), departure.packet().destinationMac())
-                .filter(node -> !node.ovs.deliversToHost(departure.packet()));
+                .filter(node -> !node.ovs.deliversToHost(departure.packet()))
+                .filter(node -> !isForServer(node, departure.packet()));
+    }
+
+    private boolean isForServer(SimNode node, Packet packet) {
+        int host = SimTopology.number(node.id);
+        return host <= world.settings.network().nodeHosts()
+                && world.topology.key(host).address().equals(packet.destination());
     }
 
     /** Returns the node with the MAC address on the network that a port leads to. */
