@@ -18,9 +18,13 @@ final class BreakExcuses {
     /** A handover takes a UDP flow that is silent for longer for a new one. */
     private static final Duration UDP_LEARNING = Duration.ofSeconds(9);
 
+    /** A source NAT entry outlasts the idle timeout by at least this. */
+    private static final Duration ENTRY_MARGIN = Duration.ofSeconds(10);
+
     private final World world;
     private final Timeline timeline;
     private final ClientConnection connection;
+    private final SimNode opener;
     private final long openedAt;
     private final boolean relays;
     private final boolean relaysRequests;
@@ -46,6 +50,7 @@ final class BreakExcuses {
         relaysRequests = unambiguous && connection.isTcp();
         ends = new CommittedEnds(world, connection, oldestState(world, connection.translator()), !connection.isTcp());
         mapping = mapping(world.latest());
+        opener = connection.translator();
         openedAt = world.now();
         deliveredAt = world.now();
         if (connection.isTracked()) {
@@ -115,6 +120,12 @@ final class BreakExcuses {
         }
     }
 
+    /** A node without the entry cannot know that the port is in use, and its new connection replaces all copies. */
+    void onSourcePortTaken(SimNode node) {
+        copies.filter(expected -> !expected.isAt(node) && !expected.canBeFetchedBy(node))
+                .ifPresent(ExpectedCopies::lose);
+    }
+
     void close() {
         copies.ifPresent(world.faults.copies::remove);
     }
@@ -126,22 +137,25 @@ final class BreakExcuses {
     }
 
     private Duration silenceMax() {
-        return connection.isTcp() || connection.hasSourceNat() ? connection.idleTimeout() : UDP_LEARNING;
+        if (connection.hasSourceNat()) {
+            return connection.idleTimeout().plus(ENTRY_MARGIN);
+        }
+        return connection.isTcp() ? connection.idleTimeout() : UDP_LEARNING;
     }
 
     private Optional<Excuse> riskAt(SimNode node, boolean request) {
         if (timeline.within(OfNode.ALTERED.of(node), FaultRecorder.CATCH_UP)
                 && timeline.since(OfNode.ALTERED.of(node), timeline.last(OfNode.CURRENT.of(node)))
-                && node.ovs.hasAltered(connection.slot())) {
+                && node.ovs.hasAltered(connection.flows())) {
             return Optional.of(Excuse.ALTERED_FLOW);
         }
-        if (hasMissedAChange(node)) {
+        if (hasMissedAChange(node) && dependsOnState(node, request)) {
             return Optional.of(Excuse.STALE_NODE);
         }
         boolean relayed = relays && (!request || relaysRequests);
         return copies.filter(expected -> !expected.isAt(node)
                         && !expected.canBeFetchedBy(node)
-                        && !(relayed && expected.canBeRelayedBy(node)))
+                        && !(relayed && expected.canBeRelayedBy(node, request)))
                 .map(_ -> Excuse.NO_COPY);
     }
 
@@ -160,6 +174,21 @@ final class BreakExcuses {
                         .anyMatch(state ->
                                 OutageExcuses.forwardsDifferently(state, world.latest()) && !leadsToMember(state))
                 && OutageExcuses.mayKeepTraffic(world, node);
+    }
+
+    /** A switch without a controller only relays new source NAT connections, and one that agrees on the slot needs no entry. */
+    private boolean dependsOnState(SimNode node, boolean request) {
+        boolean sameMapping = timeline.commitsSince(oldestState(world, node)).values().stream()
+                .allMatch(state -> connection.pool(state).id()
+                                == connection.pool(world.latest()).id()
+                        && connection.pool(state).forwarding()
+                                == connection.pool(world.latest()).forwarding());
+        if (!sameMapping) {
+            return true;
+        }
+        return connection.hasSourceNat()
+                ? !node.equals(opener) && node.acting()
+                : request && connection.hasOutlivedItsSlot(node);
     }
 
     private boolean leadsToMember(ClusterState state) {

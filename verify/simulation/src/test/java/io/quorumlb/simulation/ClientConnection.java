@@ -4,10 +4,12 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.Protocol;
+import io.quorumlb.ovs.flow.FlowKey;
 import io.quorumlb.ovs.packet.TcpHeader;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.simulated.ovs.Packet;
@@ -18,8 +20,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -83,6 +87,7 @@ final class ClientConnection {
     private final List<SimNode> path = new ArrayList<>();
 
     private Optional<Integer> slot = Optional.empty();
+    private final Set<FlowKey> flows = new HashSet<>();
     private boolean passedConnectionTable;
 
     ClientConnection(World world, Tuple tuple) {
@@ -110,9 +115,9 @@ final class ClientConnection {
         return path;
     }
 
-    /** Returns the slot of the first packet; empty if that followed an entry. */
-    Optional<Integer> slot() {
-        return slot;
+    /** Returns the flows that its packets have passed. With source NAT, those that open it do not count. */
+    Set<FlowKey> flows() {
+        return flows;
     }
 
     Optional<Listener> listener(ClusterState state) {
@@ -327,10 +332,14 @@ final class ClientConnection {
 
     private List<Verdict> carry(SimNode node, Packet packet) {
         path.clear();
-        return world.lan.carry(node, packet, next -> {
+        List<Verdict> verdicts = world.lan.carry(node, packet, next -> {
             path.add(next);
             translator = Optional.of(next);
         });
+        if (socket.isPresent() || pool(world.latest()).forwarding() != Forwarding.SOURCE_NAT) {
+            verdicts.forEach(verdict -> flows.addAll(verdict.path()));
+        }
+        return verdicts;
     }
 
     private static Fate undelivered(SimNode node, List<Verdict> verdicts) {

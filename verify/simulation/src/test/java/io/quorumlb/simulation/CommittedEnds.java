@@ -32,6 +32,7 @@ final class CommittedEnds {
     private final long since;
     private final long createdAt;
     private long examinedAt;
+    private boolean deleted;
     private Optional<Excuse> found = Optional.empty();
 
     /**
@@ -95,7 +96,10 @@ final class CommittedEnds {
                         && eligible(before, pool).contains(old.get().key()))) {
             return Optional.of(Excuse.CUT_BY_OPERATOR);
         }
-        if (!serves && hasFailed(after, pool, member, at)) {
+        // A server that is added again is another member.
+        deleted |= old.isPresent() && !old.map(Member::id).equals(member.map(Member::id));
+        if ((!serves && hasFailed(after, pool, member, at))
+                || (deleted && hasFailed(after, pool, Optional.empty(), at))) {
             return Optional.of(Excuse.MEMBER_FAILED);
         }
         return Optional.of(Excuse.POOL_REFILLED)

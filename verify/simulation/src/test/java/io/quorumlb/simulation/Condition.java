@@ -21,6 +21,8 @@ sealed interface Condition {
         /** Its switch may miss the frames of other switches. */
         DISCONNECTED,
         SWITCH_STOPPED,
+        /** A hang of its switch ends before its controller can notice it. */
+        HANG_MISSED,
         /** It has verified the latest commit in its switch. This is its own claim, which can only end an excuse. */
         CURRENT,
         /** Another program has changed its flows, and its controller could not repair them yet. */

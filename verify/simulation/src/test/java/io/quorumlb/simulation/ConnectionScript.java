@@ -110,7 +110,8 @@ final class ConnectionScript {
 
     /** Checks the deadline after a packet without a response, and returns the excuse if there is one. */
     private Optional<Excuse> onFailure(Fate fate) {
-        Optional<Excuse> excuse = new OutageExcuses(world, connection).find(fate, establishedAt != NOT_YET);
+        Optional<Excuse> excuse =
+                new OutageExcuses(world, connection).find(fate, establishedAt != NOT_YET || followsEarlierEntry(fate));
         failures = excuse.isPresent() ? 0 : failures + 1;
         if (failures >= FAILURES_MAX) {
             // Even a flow that may break must leave a dead server.
@@ -124,8 +125,13 @@ final class ConnectionScript {
         return excuse;
     }
 
+    private boolean followsEarlierEntry(Fate fate) {
+        return fate instanceof Fate.NoResponse && connection.isTracked() && traffic.mayLookOpen(connection.tuple);
+    }
+
     private boolean isUnambiguous() {
-        return firstUseOfPort && connection.hasOneHandshake();
+        // A listener with a tunnel fallback sends unknown packets there instead of relaying them.
+        return firstUseOfPort && connection.hasOneHandshake() && !world.settings.has(Trait.OVERFLOW);
     }
 
     private void completeHandshake() {
@@ -230,6 +236,9 @@ final class ConnectionScript {
         }
         if (fate instanceof Fate.Delivered || fate instanceof Fate.NoResponse) {
             traffic.affinity.onRequest(connection, first);
+            if (first && connection.hasSourceNat()) {
+                world.sourceNat.onTranslated(connection.translator(), connection);
+            }
         }
         excuses.ifPresent(it -> it.onPacket(true, fate));
         return fate;
@@ -307,6 +316,16 @@ final class ConnectionScript {
         } else {
             world.scheduler.after(RETRANSMISSION, () -> finishThrough(nodes));
         }
+    }
+
+    /** Notes that a node has given this connection's source port to another. */
+    void onSourcePortTaken(SimNode node) {
+        excuses.orElseThrow().onSourcePortTaken(node);
+    }
+
+    /** Returns true if the client's FIN may have passed a switch that did not track the connection. */
+    boolean mayLookOpen() {
+        return over && (habit == Habit.HALF_CLOSED || wanders) && !connection.hasSourceNat();
     }
 
     ClientConnection.Tuple tuple() {

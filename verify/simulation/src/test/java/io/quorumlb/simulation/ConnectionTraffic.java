@@ -77,6 +77,10 @@ final class ConnectionTraffic {
         return scripts.stream().anyMatch(script -> script.tuple().equals(tuple));
     }
 
+    boolean mayLookOpen(ClientConnection.Tuple tuple) {
+        return scripts.stream().anyMatch(script -> script.tuple().equals(tuple) && script.mayLookOpen());
+    }
+
     /** Opens an idle connection to each TCP listener. */
     void openIdleConnections() {
         for (Listener listener : listeners()) {

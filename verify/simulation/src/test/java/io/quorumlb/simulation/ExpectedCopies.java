@@ -13,6 +13,7 @@ final class ExpectedCopies {
 
     private final World world;
     private final Timeline timeline;
+    private final SimNode opener;
     private final boolean byControllers;
 
     /** False for the entry of a switch that was cut off: the second repeat of a lost copy comes after a minute. */
@@ -25,6 +26,7 @@ final class ExpectedCopies {
     ExpectedCopies(World world, SimNode opener, boolean sourceNat) {
         this.world = world;
         timeline = world.timeline;
+        this.opener = opener;
         byControllers = sourceNat;
         spreads = sourceNat || !timeline.holds(OfNode.DISCONNECTED.of(opener));
         holders.put(opener, world.now());
@@ -72,6 +74,10 @@ final class ExpectedCopies {
                                         < world.now() - timeout.toNanos()));
     }
 
+    void lose() {
+        holders.clear();
+    }
+
     boolean isLost() {
         advance();
         return holders.isEmpty();
@@ -85,9 +91,13 @@ final class ExpectedCopies {
     /** Returns true if a node that has missed the entry can fetch it, which it must do before it forwards. */
     boolean canBeFetchedBy(SimNode node) {
         long back = timeline.last(OfNode.DISCONNECTED.of(node));
+        // A switch that has kept its flows forwards until its controller has noticed the gap.
+        Duration reaction =
+                timeline.since(OfNode.SWITCH_STOPPED.of(node), back) ? Duration.ZERO : FaultRecorder.INSTALLATION;
         // After a loss of the quorum no node knows that its table is complete, so none waits for another.
         return !timeline.since(Condition.OfCluster.NO_QUORUM, back - FaultRecorder.RECOVERY.toNanos())
-                && !timeline.holds(OfNode.NOT_COPYING.of(node))
+                && !timeline.since(OfNode.HANG_MISSED.of(node), back)
+                && !timeline.within(OfNode.NOT_COPYING.of(node), reaction)
                 && holders.entrySet().stream()
                         .anyMatch(holder -> holder.getValue() + (byControllers ? COPY_TIME.toNanos() : 0) < back
                                 && linkedSince(holder.getKey(), node) <= back
@@ -96,10 +106,12 @@ final class ExpectedCopies {
                                         back - FaultRecorder.RECOVERY.toNanos()));
     }
 
-    /** Returns true if a node can pass a source NAT packet on to a switch that has the entry. */
-    boolean canBeRelayedBy(SimNode node) {
+    /** Returns true if a node can pass a source NAT packet on to a switch that has the entry. Replies go only to the opener. */
+    boolean canBeRelayedBy(SimNode node, boolean request) {
         return !timeline.within(OfNode.DISCONNECTED.of(node), FaultRecorder.INSTALLATION)
-                && holders.keySet().stream().anyMatch(this::isConnected);
+                && holders.keySet().stream()
+                        .filter(holder -> request || holder.equals(opener))
+                        .anyMatch(this::isConnected);
     }
 
     private long linkedSince(SimNode one, SimNode other) {
@@ -109,5 +121,11 @@ final class ExpectedCopies {
     private static Stream<Condition> obstacles(SimNode one, SimNode other) {
         return Stream.of(
                 OfNode.NOT_COPYING.of(one), OfNode.NOT_COPYING.of(other), new Condition.Unlinked(one.id, other.id));
+    }
+
+    /** The other nodes neither ask a removed node nor relay replies to it, even if its switch still runs. */
+    void onRemoval(SimNode removed) {
+        advance();
+        holders.remove(removed);
     }
 }

@@ -135,6 +135,12 @@ final class NodeSteps {
 
     private static void hangSwitch(RunningStep step) {
         step.onNodes(node -> node.ovs.freeze(), node -> node.ovs.thaw());
+        long detectedAt = step.world.now() + HANG_DETECTION.toNanos();
+        step.atEnd(() -> {
+            if (step.world.now() <= detectedAt) {
+                step.world.timeline.mark(Condition.OfNode.HANG_MISSED.of(step.node()));
+            }
+        });
         step.after(HANG_DETECTION, () -> step.onNodes(node -> node.ovs.cut(), node -> node.ovs.repair()));
     }
 

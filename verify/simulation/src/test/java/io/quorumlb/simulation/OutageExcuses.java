@@ -61,6 +61,8 @@ final class OutageExcuses {
         return timeline.since(
                         OfNode.DISCONNECTED.of(node),
                         BreakExcuses.oldestState(world, node) - FaultRecorder.INSTALLATION.toNanos())
+                || (timeline.within(OfNode.TROUBLED.of(node), FAILOVER_MAX) && node.ovs.isFilling())
+                || ((connection.socket().isEmpty() || !connection.isTcp()) && node.ovs.losesReports())
                 || !world.lan.reachesRouter(node.id)
                 || connection
                         .socket()

@@ -8,6 +8,7 @@ import io.quorumlb.node.core.departure.Departure;
 import io.quorumlb.node.core.departure.DepartureGuards;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Removes or replaces a node with the API's guards and phases, as a client that retries. The simulated log keeps its
@@ -15,6 +16,8 @@ import java.util.Optional;
  */
 final class Removal {
     private static final Duration POLL = Duration.ofMillis(50);
+
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
     private final World world;
     private final SimNode node;
@@ -72,7 +75,7 @@ final class Removal {
         var guards = new DepartureGuards(queried.state(), node.id, queried.now());
         Departure progress = Departure.of(queried.state(), node.id, queried.now());
         if (reverting && departure.isEmpty()) {
-            world.operators.write(queried, Operators.endMaintenance(node.id), _ -> world.changesMembership = false);
+            write(queried, Operators.endMaintenance(node.id), () -> world.changesMembership = false);
         } else if (guards.objection(DepartureGuards.Kind.REMOVAL).isPresent()) {
             poll();
         } else if (progress.isOver()) {
@@ -91,8 +94,11 @@ final class Removal {
         if (!done && departure.isPresent() && !committed().equals(Optional.of(before))) {
             done = true;
             world.faults.onDeparture(node, departure.get());
+
             world.coverage.count(Measure.REMOVALS);
             world.scheduler.after(Duration.ZERO, powersOff ? node::powerOff : node::stop);
+            world.scheduler.after(
+                    Duration.ZERO, () -> world.faults.copies.forEach(expected -> expected.onRemoval(node)));
         }
     }
 
@@ -124,6 +130,14 @@ final class Removal {
     }
 
     private void write(SimNode queried, Command command) {
-        world.operators.write(queried, command, _ -> poll());
+        write(queried, command, this::poll);
+    }
+
+    /** A node that dies sends no response. */
+    private void write(SimNode queried, Command command, Runnable then) {
+        var ended = new CompletableFuture<Boolean>();
+        var _ = ended.thenRun(then);
+        world.operators.write(queried, command, _ -> ended.complete(true));
+        world.scheduler.after(REQUEST_TIMEOUT, () -> ended.complete(false));
     }
 }

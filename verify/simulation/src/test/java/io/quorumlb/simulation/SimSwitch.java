@@ -100,7 +100,7 @@ final class SimSwitch {
     private boolean altered;
     private boolean losesReports;
     private final List<SimulatedSwitch.Failure> failures = new ArrayList<>();
-    private final Set<Optional<Integer>> alteredSlots = new HashSet<>();
+    private final Set<Flow> alteredFlows = new HashSet<>();
     private final List<Packet> waitingCopies = new ArrayList<>();
 
     SimSwitch(World world, SimNode node, SeededRandom dice) {
@@ -356,6 +356,11 @@ final class SimSwitch {
 
     List<Flow> flows() {
         return model.flows();
+    }
+
+    /** Returns true if the flows drop unknown connections until a table has been transferred. */
+    boolean isFilling() {
+        return flows().stream().anyMatch(flow -> Cookie.isKind(flow.cookie(), Cookie.Kind.FILLING));
     }
 
     Verdict trace(Packet packet) {
@@ -659,7 +664,7 @@ final class SimSwitch {
                 .toList();
         for (int i = 0; i < count && !own.isEmpty(); i++) {
             Flow flow = random.pick(own);
-            alteredSlots.add(PacketCorpus.slotOf(flow.key()));
+            alteredFlows.add(flow);
             if (random.percent(50)) {
                 model.remove(flow.key());
             } else {
@@ -669,9 +674,11 @@ final class SimSwitch {
         report(new NodeEvent.FlowsModified());
     }
 
-    /** Returns true if another program has changed the flow of a slot, or one that all slots share. */
-    boolean hasAltered(Optional<Integer> slot) {
-        return alteredSlots.contains(slot) || alteredSlots.contains(Optional.<Integer>empty());
+    /** Returns true if another program has changed one of the flows, and it is not yet as it was. */
+    boolean hasAltered(Set<FlowKey> flows) {
+        return alteredFlows.stream()
+                .anyMatch(original ->
+                        flows.contains(original.key()) && !model.flows().contains(original));
     }
 
     private Flow bent(Flow flow) {

@@ -97,6 +97,12 @@ final class SourceNatChecks {
         return at != null && world.now() - at < FIRST_LISTING.multipliedBy(2).toNanos();
     }
 
+    /** Notes the source port that a node has given to a new connection. */
+    void onTranslated(SimNode node, ClientConnection opened) {
+        Tuple reply = opened.replyTuple();
+        connections.forEach(connection -> connection.onTranslated(node, reply));
+    }
+
     void add(SourceNatConnection connection) {
         connections.add(connection);
     }

@@ -100,6 +100,12 @@ final class SourceNatConnection {
         hasMoved |= node != opener;
     }
 
+    void onTranslated(SimNode node, Tuple otherReply) {
+        if (reply.equals(otherReply)) {
+            script.onSourcePortTaken(node);
+        }
+    }
+
     /** Notes that both ends have seen the connection's end. */
     void onClosed() {
         if (!hasMoved && world.now() - handshakeAt < SHORT.toNanos() && isCoveredWhileYoung()) {

@@ -141,7 +141,7 @@ final class StatusChecks {
                 && observer.state().cluster().nodes().isForwarding(node.id)
                 && Stream.ofNullable(
                                 observer.state().cluster().nodes().members().get(node.id))
-                        .noneMatch(ClusterNode::isAwaited);
+                        .noneMatch(ClusterNode::isJoining);
     }
 
     /** A switch also forwards without a controller, or with one that is starting or cannot reach it. No report can show that. */
