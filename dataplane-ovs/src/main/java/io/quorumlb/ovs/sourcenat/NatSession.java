@@ -16,6 +16,7 @@ import io.quorumlb.ovs.sourcenat.context.Scan;
 import io.quorumlb.ovs.sourcenat.copy.Announcer;
 import io.quorumlb.ovs.sourcenat.copy.CopyStore;
 import io.quorumlb.ovs.sourcenat.copy.PeerQueue;
+import io.quorumlb.ovs.sourcenat.copy.ReusedSourcePorts;
 import io.quorumlb.ovs.sourcenat.count.ConnectionCounts;
 import io.quorumlb.ovs.sourcenat.count.CountingTable;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
@@ -217,13 +218,16 @@ final class NatSession implements AutoCloseable {
 
     private boolean readPackets() throws DatapathException {
         List<ReportedPacket> released = new ArrayList<>();
+        List<ReportedPacket> handshakes = new ArrayList<>();
         int count = 0;
         for (; count < PACKETS_PER_STEP; count++) {
             Optional<IncomingFrame> next = context.bridge().poll();
             if (next.isEmpty()) {
                 break;
             }
-            if (SourceNatFlows.concernsDoubt(next.get().cookie())) {
+            if (next.get().cookie() == SourceNatFlows.PEER_HANDSHAKE) {
+                ReportedPacket.of(next.get()).ifPresent(handshakes::add);
+            } else if (SourceNatFlows.concernsDoubt(next.get().cookie())) {
                 ReportedPacket.of(next.get()).ifPresent(probes::onPacket);
             } else if (Cookie.isKind(next.get().cookie(), Cookie.Kind.REPORT)) {
                 table.onReport(next.get());
@@ -236,6 +240,9 @@ final class NatSession implements AutoCloseable {
                     }
                 });
             }
+        }
+        if (!handshakes.isEmpty()) {
+            ReusedSourcePorts.free(context, handshakes);
         }
         if (!released.isEmpty()) {
             resets.release(released);

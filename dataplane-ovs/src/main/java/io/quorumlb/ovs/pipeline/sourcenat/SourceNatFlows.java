@@ -30,6 +30,9 @@ import java.util.stream.Stream;
  * slot table. The flows report lasting connections to the controller, which copies both entries to the other nodes.
  */
 public final class SourceNatFlows {
+    /** The cookie of an untranslated SYN-ACK to a source address that this node has taken over. */
+    public static final long PEER_HANDSHAKE = Cookie.of(Cookie.Kind.REPORT, 0, PipelineTable.CLIENT_REPLY.id());
+
     /** The registers that a repaired ICMPv6 error needs to continue. */
     public static final List<Field> EGRESS_REGISTERS = List.of(Field.REG2, Registers.OUT_PORT);
 

@@ -131,6 +131,13 @@ public final class SourceNatReplyFlows {
         add(ClientReplyPriority.PEER_SOURCE, Headers.to(Headers.ip(source.family()), source), relay, flows);
         if (segment.gateways().contains(source)) {
             flows.add(
+                    IngressPriority.PEER_HANDSHAKE,
+                    Stage.NONE.of(toNode(TcpFlags.synAck(source.family()), segment.port(), source)),
+                    SourceNatFlows.PEER_HANDSHAKE,
+                    new ActionList(SourceNatFlows.showController())
+                            .then(untranslate(intent).actions())
+                            .apply());
+            flows.add(
                     ClientReplyPriority.UNKNOWN,
                     Headers.to(TcpFlags.ack(source.family()), source),
                     SourceNatFlows.NO_CONNECTION,
@@ -146,13 +153,17 @@ public final class SourceNatReplyFlows {
             SwitchIntent intent, Port port, IpAddress source, Priority priority, FlowList flows) {
         List<Match> kinds = new ArrayList<>(ResponderFlows.errors(source.family()));
         kinds.add(Headers.transport(source.family(), Protocol.UDP));
-        var untranslate = new ActionList(
-                new Action.Conntrack(intent.zones().memberSide(), Action.Conntrack.NO_RECIRCULATION).with(Nat.EXISTING),
-                new Action.Conntrack(intent.zones().clientSide(), PipelineTable.CLIENT_REPLY.id()).with(Nat.EXISTING));
+        ActionList untranslate = untranslate(intent);
         Match tcp = Headers.transport(source.family(), Protocol.TCP);
         add(priority, Stage.NONE.of(toNode(tcp, port, source)), untranslate, flows);
         ActionList inEitherPair = intent.datapath() == DatapathType.SYSTEM ? ShortZoneFlows.lookUpReply() : untranslate;
         kinds.forEach(kind -> add(priority, Stage.NONE.of(toNode(kind, port, source)), inEitherPair, flows));
+    }
+
+    private static ActionList untranslate(SwitchIntent intent) {
+        return new ActionList(
+                new Action.Conntrack(intent.zones().memberSide(), Action.Conntrack.NO_RECIRCULATION).with(Nat.EXISTING),
+                new Action.Conntrack(intent.zones().clientSide(), PipelineTable.CLIENT_REPLY.id()).with(Nat.EXISTING));
     }
 
     private static Match toNode(Match packets, Port port, IpAddress source) {

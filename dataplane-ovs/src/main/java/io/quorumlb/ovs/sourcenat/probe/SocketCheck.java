@@ -37,6 +37,9 @@ final class SocketCheck {
     private boolean ackRejected;
     private boolean synAccepted;
 
+    /** A client uses the ports again. Each further probe would make the flows hold back one of its SYN-ACKs. */
+    private boolean reopened;
+
     /** Starts a check that finds the socket alive once it has acknowledged so many probes. */
     SocketCheck(int acksNeeded) {
         this.acksNeeded = acksNeeded;
@@ -58,6 +61,7 @@ final class SocketCheck {
             ackRejected |= flags == TcpHeader.ACK;
         } else if (response.has(TcpHeader.SYN)) {
             synAccepted |= probes > 1 && response.acknowledgement() == 1;
+            reopened |= response.acknowledgement() != 1;
         } else if (lastAcknowledged < probes) {
             lastAcknowledged = probes;
             acks++;
@@ -65,6 +69,9 @@ final class SocketCheck {
     }
 
     Verdict verdict() {
+        if (reopened) {
+            return Verdict.UNKNOWN;
+        }
         if (acks >= acksNeeded) {
             return Verdict.ALIVE;
         }

@@ -30,6 +30,7 @@ import io.quorumlb.testing.Namespace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -575,5 +576,28 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
                 narrow.learner().namespace().ip(family == IpFamily.IPV4 ? "-4" : "-6", "route", "flush", "cache");
             }
         }
+    }
+
+    @Test
+    void closedCopyDoesNotCaptureTheNextConnectionOfItsSourcePort() throws DatapathException {
+        serve(pool(1));
+        installWithOneSourcePort(intent(1, listeners(POOL), List.of(pool(1))));
+        var sources = new TreeSet<>(List.of(FlatFixture.gateway(family, 1), FlatFixture.gateway(family, 2)));
+        net.node(2)
+                .install(FlatFixture.withSegment(
+                        intent(2, listeners(POOL), List.of(pool(1))), segment -> segment.withGateways(sources)));
+        Connection first = connect(net.client(), 80);
+        awaitCopied(first);
+        net.client().finish(first.greeting());
+        awaitClosed(first.port());
+        awaitClosedAtMember(first);
+        // Node 1 forgets the port, as after a restart of its switch, while node 2 gets its replies.
+        net.node(1).ovs().appctl("dpctl/flush-conntrack");
+        steer(1, 2);
+
+        Connection next = connect(net.client(), 80);
+
+        assertEquals(first.greeting().clientPort(), next.greeting().clientPort());
+        assertEquals(FlatHost.OK, next.echo(100));
     }
 }

@@ -1,9 +1,11 @@
 package io.quorumlb.ovs.sourcenat.probe;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.quorumlb.ovs.packet.TcpHeader;
 import io.quorumlb.ovs.sourcenat.probe.SocketCheck.Verdict;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -43,5 +45,16 @@ class SocketCheckTest {
 
         assertEquals(expected, check.verdict(), member);
         assertEquals(expectedSyns, syns, member);
+    }
+
+    @Test
+    void handshakeOfAClientEndsTheCheckWithoutAReset() {
+        var check = new SocketCheck(2);
+        assertEquals(TcpHeader.ACK, check.nextProbe());
+
+        check.onResponse(new TcpHeader(900, 4711, TcpHeader.SYN | TcpHeader.ACK));
+
+        assertEquals(Verdict.UNKNOWN, check.verdict());
+        assertFalse(check.hasStartedHandshake());
     }
 }
