@@ -299,6 +299,10 @@ public final class UserspaceNatTable implements NatTable {
         boolean memberSide = SourceNatFlows.reportsMemberSide(packet.frame().cookie());
         var key = new PacketKey(translated, packet.tcp());
         ReportedPacket other = unpaired.remove(key);
+        if (other == null && memberSide && isKnownFlow(translated, packet)) {
+            // Datagrams have no sequence number, so this report would be paired with the port's next flow.
+            return;
+        }
         if (other == null || SourceNatFlows.reportsMemberSide(other.frame().cookie()) == memberSide) {
             unpaired.put(key, packet);
             if (unpaired.size() > UNPAIRED_MAX) {
@@ -323,6 +327,13 @@ public final class UserspaceNatTable implements NatTable {
                     client.fins());
             changed.add(client);
         }
+    }
+
+    private boolean isKnownFlow(Tuple translated, ReportedPacket sent) {
+        Optional<Known> known = index.byTranslated(translated);
+        return translated.protocol() != Tuple.TCP
+                && known.isPresent()
+                && known.equals(index.byReply(sent.tuple().reversed()));
     }
 
     @Override
