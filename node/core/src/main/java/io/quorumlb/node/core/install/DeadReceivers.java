@@ -23,6 +23,10 @@ final class DeadReceivers {
 
     /** Takes the previous controller's decisions from the switch, so that a restart changes no flow. */
     static void adopt(StepContext step, SwitchSnapshot snapshot) {
+        if (!step.datapath().table().receiving()) {
+            // An empty switch shows no decision.
+            return;
+        }
         SortedSet<MacAddress> installed = ReadBack.copyReceivers(snapshot);
         SortedSet<NodeId> dead = new TreeSet<>();
         step.log().cluster().nodeLinks().forEach((node, links) -> {

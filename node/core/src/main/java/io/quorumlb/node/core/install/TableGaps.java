@@ -2,6 +2,7 @@ package io.quorumlb.node.core.install;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.forwarding.ReplicationPaths;
 import io.quorumlb.node.core.install.state.TableGap;
 import io.quorumlb.node.core.install.state.TableGap.Kind;
@@ -51,6 +52,7 @@ final class TableGaps {
         if (step.datapath().table().assessed()) {
             checkConfirmations(step);
             checkSkippedPools(step);
+            checkUnmerged(step);
             boolean offline = isOffline(step);
             if (offline) {
                 step.setConnectionTable(step.datapath().table().withOfflineAt(Optional.of(step.now)));
@@ -84,6 +86,27 @@ final class TableGaps {
             step.setConnectionTable(step.datapath().table().withSkippedPools(skipped));
             open(step, Kind.TOLERATED, "a pool got its flows after the transfer");
         }
+    }
+
+    /** The switch of a node whose controller was absent can have the only entries of some connections. */
+    private static void checkUnmerged(StepContext step) {
+        TableState table = step.datapath().table();
+        if (table.unmerged().isEmpty() || table.gap().isPresent() || ownGatewaysHaveMoved(step)) {
+            return;
+        }
+        var peers = new TablePeers(step);
+        // Until it is complete, it needs this table as a source.
+        table.unmerged().stream().filter(peers::isComplete).findFirst().ifPresent(returned -> {
+            SortedSet<NodeId> absent = new TreeSet<>(table.unmerged());
+            absent.remove(returned);
+            step.setConnectionTable(table.withUnmerged(absent));
+            SortedSet<NodeId> merged = new TreeSet<>(peers.sources());
+            merged.remove(returned);
+            update(
+                    step,
+                    open(step, Kind.POSSIBLE, "it was filled without the table of " + returned)
+                            .withMerged(merged));
+        });
     }
 
     static void onResume(StepContext step) {

@@ -153,7 +153,21 @@ public final class TableTransfers {
             step.setConnectionTable(step.datapath().table().withSkippedPools(skipped));
             verified.replication().ifPresent(replication -> start(step, gap, replication, source.get(), peers));
         } else if (!gap.ongoing() && !peers.mayBeMore()) {
+            if (tracked) {
+                rememberAbsent(step, peers);
+            }
             close(step);
+        }
+    }
+
+    /** With source NAT alone that is needless: a returning controller sends its connections itself. */
+    private static void rememberAbsent(StepContext step, TablePeers peers) {
+        if (step.log().cluster().model().pools().values().stream()
+                .anyMatch(pool -> pool.forwarding() != Forwarding.SOURCE_NAT)) {
+            SortedSet<NodeId> absent = new TreeSet<>(step.settings().forwarders());
+            absent.remove(step.settings().self());
+            peers.sources().forEach(absent::remove);
+            step.setConnectionTable(step.datapath().table().withUnmerged(absent));
         }
     }
 

@@ -24,6 +24,7 @@ import java.util.TreeSet;
  * @param tracked true if the committed state lets the switches track connections; up to date only during a gap
  * @param trackedInputs that state
  * @param skippedPools the pools that had no flows when the last transfer started
+ * @param unmerged the forwarders that were absent when a gap was closed without a complete table
  * @param deadReceivers the nodes that get no copies
  * @param offlineAt the last time at which no client could reach this node
  * @param nextDropCheck without a leader, the next check for flows that drop unknown connections
@@ -41,6 +42,7 @@ public record TableState(
         boolean tracked,
         DecisionInputs trackedInputs,
         SortedSet<Integer> skippedPools,
+        SortedSet<NodeId> unmerged,
         SortedSet<NodeId> deadReceivers,
         Optional<MonotonicTime> offlineAt,
         Optional<MonotonicTime> nextDropCheck,
@@ -58,12 +60,14 @@ public record TableState(
             DecisionInputs.NOTHING,
             new TreeSet<>(),
             new TreeSet<>(),
+            new TreeSet<>(),
             Optional.empty(),
             Optional.empty(),
             TableReport.NONE);
 
     public TableState {
         skippedPools = Collections.unmodifiableSortedSet(skippedPools);
+        unmerged = Collections.unmodifiableSortedSet(unmerged);
         deadReceivers = Collections.unmodifiableSortedSet(deadReceivers);
     }
 
