@@ -130,6 +130,12 @@ public final class ForwardingNodes {
         return nodes;
     }
 
+    /** Returns true if the node's switch forwards those packets of the listener that reach it. */
+    boolean hasFlows(NodeId node, Listener listener) {
+        Reporter reporter = reporters.get(node);
+        return reporter != null && forwards(reporter, listener, cluster.servingPool(listener));
+    }
+
     /** A quarantined pool forwards by its retained flows, although the node may be unable to compute their digest. */
     private boolean forwards(Reporter reporter, Listener listener, int pool) {
         List<Defect> defects = reporter.report.defects();

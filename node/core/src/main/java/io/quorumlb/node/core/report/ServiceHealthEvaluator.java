@@ -10,6 +10,7 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Overflow;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.consensus.plan.PrimaryChoice;
 import io.quorumlb.consensus.plan.RetentionRules;
 import io.quorumlb.consensus.plan.Verdict;
@@ -84,6 +85,12 @@ public final class ServiceHealthEvaluator {
         PoolSummary pool = pools.computeIfAbsent(listener.poolId(), this::pool);
         Optional<VipHealth> vip = ownedVip(listener);
         SortedSet<NodeId> able = forwarding.nodes(listener);
+        // A leaving owner announces nothing, but forwards until another node can take the VIP.
+        vip.filter(health -> able.isEmpty() && health.state() == VipHealth.State.UNVERIFIED)
+                .flatMap(VipHealth::owner)
+                .map(VipOwner::node)
+                .filter(owner -> ClusterViews.isLeaving(state, owner) && forwarding.hasFlows(owner, listener))
+                .ifPresent(able::add);
         SortedSet<NodeId> nodes = vip.stream().allMatch(health -> reachesNode(health, able)) ? able : new TreeSet<>();
         List<String> reasons = new ArrayList<>();
         forwarding.defect(listener).ifPresent(reasons::add);
