@@ -97,9 +97,6 @@ final class TableGaps {
         var peers = new TablePeers(step);
         // Until it is complete, it needs this table as a source.
         table.unmerged().stream().filter(peers::isComplete).findFirst().ifPresent(returned -> {
-            SortedSet<NodeId> absent = new TreeSet<>(table.unmerged());
-            absent.remove(returned);
-            step.setConnectionTable(table.withUnmerged(absent));
             SortedSet<NodeId> merged = new TreeSet<>(peers.sources());
             merged.remove(returned);
             update(

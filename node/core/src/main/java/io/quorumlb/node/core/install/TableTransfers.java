@@ -153,22 +153,20 @@ public final class TableTransfers {
             step.setConnectionTable(step.datapath().table().withSkippedPools(skipped));
             verified.replication().ifPresent(replication -> start(step, gap, replication, source.get(), peers));
         } else if (!gap.ongoing() && !peers.mayBeMore()) {
-            if (tracked) {
-                rememberAbsent(step, peers);
-            }
+            step.setConnectionTable(
+                    step.datapath().table().withUnmerged(tracked ? absentSources(step, peers) : new TreeSet<>()));
             close(step);
         }
     }
 
-    /** With source NAT alone that is needless: a returning controller sends its connections itself. */
-    private static void rememberAbsent(StepContext step, TablePeers peers) {
-        if (step.log().cluster().model().pools().values().stream()
-                .anyMatch(pool -> pool.forwarding() != Forwarding.SOURCE_NAT)) {
-            SortedSet<NodeId> absent = new TreeSet<>(step.settings().forwarders());
-            absent.remove(step.settings().self());
-            peers.sources().forEach(absent::remove);
-            step.setConnectionTable(step.datapath().table().withUnmerged(absent));
-        }
+    /** Returns none with source NAT alone, where a returning controller sends its connections itself. */
+    private static SortedSet<NodeId> absentSources(StepContext step, TablePeers peers) {
+        boolean needed = step.log().cluster().model().pools().values().stream()
+                .anyMatch(pool -> pool.forwarding() != Forwarding.SOURCE_NAT);
+        SortedSet<NodeId> absent = new TreeSet<>(needed ? step.settings().forwarders() : List.of());
+        absent.remove(step.settings().self());
+        peers.sources().forEach(absent::remove);
+        return absent;
     }
 
     /** Prefers the peers that failed least, and among those the best table. Nodes that start together spread evenly. */
@@ -196,14 +194,17 @@ public final class TableTransfers {
     private static void start(StepContext step, TableGap gap, Replication replication, NodeId peer, TablePeers peers) {
         TableState table = step.datapath().table();
         long number = table.revision() + 1;
-        step.setConnectionTable(table.withRevision(number));
+        SortedSet<NodeId> unmerged = new TreeSet<>(table.unmerged());
+        // A peer that was absent can have outdated entries, which must override none.
+        boolean overrides = !unmerged.remove(peer) && peers.isComplete(peer);
+        step.setConnectionTable(table.withRevision(number).withUnmerged(unmerged));
         TableGaps.update(
                 step,
                 gap.with()
                         .source(Optional.of(peer))
                         .nextAt(step.now.plus(TIMEOUT))
                         .build());
-        step.emit(new NodeEffect.PullTable(number, peer, peers.isComplete(peer), replication));
+        step.emit(new NodeEffect.PullTable(number, peer, overrides, replication));
     }
 
     private static void close(StepContext step) {
