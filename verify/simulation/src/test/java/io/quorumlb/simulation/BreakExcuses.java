@@ -152,11 +152,16 @@ final class BreakExcuses {
         if (hasMissedAChange(node) && dependsOnState(node, request)) {
             return Optional.of(Excuse.STALE_NODE);
         }
-        boolean relayed = relays && (!request || relaysRequests);
+        boolean relayed = relays && (request ? relaysRequests : !mayHaveEarlierCopy());
         return copies.filter(expected -> !expected.isAt(node)
                         && !expected.canBeFetchedBy(node)
                         && !(relayed && expected.canBeRelayedBy(node, request)))
                 .map(_ -> Excuse.NO_COPY);
+    }
+
+    /** The closed copy of the source port's last connection captures replies until this one's copy replaces it. */
+    private boolean mayHaveEarlierCopy() {
+        return timeline.since(OfNode.TROUBLED.of(opener), openedAt) && world.sourceNat.reusesSourcePort(connection);
     }
 
     /** Returns true if the node may lack a commit that concerns this connection, and may still get traffic. */

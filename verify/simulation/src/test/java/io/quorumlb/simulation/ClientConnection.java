@@ -4,6 +4,7 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
@@ -146,6 +147,14 @@ final class ClientConnection {
                 .flatMap(it -> table.generation().member(table.owners().get(it)))
                 .filter(owner -> owner.key().equals(world.topology.key(host())))
                 .isPresent();
+    }
+
+    /** Returns true if an empty pool withdraws the connection's VIP. */
+    boolean isWithdrawn(ClusterState state) {
+        return state.model().listeners().values().stream()
+                .anyMatch(listener -> listener.vip().equals(tuple.vip)
+                        && listener.whenEmpty() instanceof EmptyPolicy.Withdraw
+                        && state.empty(listener.poolId()));
     }
 
     boolean hasSourceAddressIn(ClusterState state) {

@@ -4,7 +4,6 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.Health;
-import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.simulation.ClientConnection.Fate;
 import io.quorumlb.simulation.Condition.OfCluster;
 import io.quorumlb.simulation.Condition.OfHost;
@@ -114,10 +113,7 @@ final class OutageExcuses {
     private boolean isEmpty(ClusterState state, boolean established) {
         return connection.listener(state).isEmpty()
                 || (state.empty(connection.pool(state).id()) && !established)
-                || state.model().listeners().values().stream()
-                        .anyMatch(listener -> listener.vip().equals(connection.tuple.vip())
-                                && listener.whenEmpty() instanceof EmptyPolicy.Withdraw
-                                && state.empty(listener.poolId()));
+                || connection.isWithdrawn(state);
     }
 
     private boolean mayReachDeadServer(boolean established) {
@@ -144,7 +140,18 @@ final class OutageExcuses {
 
     /** Returns true if the operator's settings send clients to the member whatever its health. */
     private boolean ignoresHealth(ClusterState state) {
-        Pool pool = connection.pool(state);
+        // While a handover learns the UDP flows, new ones still go to the listener's previous pool.
+        Optional<Pool> previous = connection
+                .listener(state)
+                .filter(_ -> !connection.isTcp())
+                .flatMap(listener -> state.handovers().listeners().find(listener.id()))
+                .flatMap(change -> state.model().pools().find(change.previous().pool()))
+                .filter(pool -> !state.empty(pool.id()));
+        return Stream.concat(Stream.of(connection.pool(state)), previous.stream())
+                .anyMatch(pool -> ignoresHealth(state, pool));
+    }
+
+    private boolean ignoresHealth(ClusterState state, Pool pool) {
         return !pool.monitor().sendsProbes()
                 || pool.monitorUntried()
                 || state.empty(pool.id())

@@ -89,6 +89,13 @@ final class SourceNatConnection {
     boolean isCoveredWhileYoung() {
         return isTcp()
                 && unambiguous
+                // An operator can give the source address to another node, which then has to ask for the connection.
+                && world.latest()
+                        .model()
+                        .segmentOf(reply.destination())
+                        .flatMap(segment -> segment.nodeWith(reply.destination()))
+                        .filter(home -> !home.equals(opener.id))
+                        .isEmpty()
                 && !world.timeline.since(Condition.OfCluster.FAULT, handshakeAt - FaultRecorder.RECOVERY.toNanos());
     }
 
@@ -195,7 +202,11 @@ final class SourceNatConnection {
                 || sourceNatPools(world.latest()).findAny().isEmpty()
                 || world.timeline.since(
                         Condition.OfHost.SILENT.of(connection.host()), since - FaultRecorder.INSTALLATION.toNanos());
-        if ((!clientReset || !memberDone) && isSettledSince(since) && script.wasSafe()) {
+        // A client cannot respond to the probe of a withdrawn VIP.
+        boolean clientDone = clientReset
+                || world.timeline.commitsSince(since - FaultRecorder.INSTALLATION.toNanos()).values().stream()
+                        .anyMatch(connection::isWithdrawn);
+        if ((!clientDone || !memberDone) && isSettledSince(since) && script.wasSafe()) {
             throw new InvariantViolation(
                     Invariant.ENDED_CONNECTIONS_ARE_RESET,
                     "the cluster has ended a connection by %d ms without resetting its %s: %s"
