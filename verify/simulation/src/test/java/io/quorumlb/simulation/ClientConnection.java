@@ -157,6 +157,17 @@ final class ClientConnection {
                         && state.empty(listener.poolId()));
     }
 
+    /** Returns false if an operator has taken its source address from the node that has opened it. */
+    boolean hasSourceAddressOfItsNode() {
+        IpAddress source = socket.orElseThrow().peer;
+        return world.latest()
+                .model()
+                .segmentOf(source)
+                .flatMap(segment -> segment.nodeWith(source))
+                .filter(synNodes::contains)
+                .isPresent();
+    }
+
     boolean hasSourceAddressIn(ClusterState state) {
         return state.model().segments().values().stream()
                 .anyMatch(segment -> segment.allSources().contains(socket.orElseThrow().peer));

@@ -44,6 +44,7 @@ final class ConnectionScript {
     private boolean handshakeMoved;
     private boolean outlivedItsSlot;
     private int failures;
+    private boolean resetByServer;
     private boolean finishing;
     private boolean over;
 
@@ -246,6 +247,7 @@ final class ConnectionScript {
 
     /** Sends a packet of the member. */
     Fate reply(int flags) {
+        resetByServer |= (flags & RST) != 0;
         Fate fate = connection.respond(flags);
         excuses.orElseThrow().onPacket(false, fate);
         return fate;
@@ -323,9 +325,13 @@ final class ConnectionScript {
         excuses.orElseThrow().onSourcePortTaken(node);
     }
 
-    /** Returns true if the client's FIN may have passed a switch that did not track the connection. */
+    /** Returns true if its end may have passed no switch that tracked it. */
     boolean mayLookOpen() {
-        return over && (habit == Habit.HALF_CLOSED || wanders) && !connection.hasSourceNat();
+        return over
+                && !connection.hasSourceNat()
+                && (habit == Habit.HALF_CLOSED
+                        || wanders
+                        || (resetByServer && connection.replyNextHop().isEmpty()));
     }
 
     ClientConnection.Tuple tuple() {

@@ -35,7 +35,7 @@ final class OutageExcuses {
         if (fate instanceof Fate.NoResponse && mayReachDeadServer(established)) {
             return Optional.of(Excuse.SERVER_DOWN);
         }
-        if (!established && connection.hasSourceNat() && !connection.hasSourceAddressIn(world.latest())) {
+        if (!established && connection.hasSourceNat() && !connection.hasSourceAddressOfItsNode()) {
             return Optional.of(Excuse.CUT_BY_OPERATOR);
         }
         if (recentStates().anyMatch(state -> isEmpty(state, established))) {

@@ -89,13 +89,7 @@ final class SourceNatConnection {
     boolean isCoveredWhileYoung() {
         return isTcp()
                 && unambiguous
-                // An operator can give the source address to another node, which then has to ask for the connection.
-                && world.latest()
-                        .model()
-                        .segmentOf(reply.destination())
-                        .flatMap(segment -> segment.nodeWith(reply.destination()))
-                        .filter(home -> !home.equals(opener.id))
-                        .isEmpty()
+                && connection.hasSourceAddressOfItsNode()
                 && !world.timeline.since(Condition.OfCluster.FAULT, handshakeAt - FaultRecorder.RECOVERY.toNanos());
     }
 
