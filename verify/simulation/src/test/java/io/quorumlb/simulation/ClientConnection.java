@@ -238,6 +238,10 @@ final class ClientConnection {
         return synNodes.contains(translator().id);
     }
 
+    boolean sentSynThrough(SimNode node) {
+        return synNodes.contains(node.id);
+    }
+
     /** Returns true if all SYNs have ended at the same node. */
     boolean hasOneHandshake() {
         return synNodes.size() == 1;

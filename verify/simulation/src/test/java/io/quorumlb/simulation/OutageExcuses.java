@@ -41,20 +41,20 @@ final class OutageExcuses {
         if (recentStates().anyMatch(state -> isEmpty(state, established))) {
             return Optional.of(Excuse.POOL_EMPTY);
         }
-        if (world.nodes().stream().noneMatch(node -> mayInterrupt(node) && mayKeepTraffic(world, node))) {
+        if (world.nodes().stream().noneMatch(node -> mayInterrupt(node, established) && mayKeepTraffic(world, node))) {
             return Optional.empty();
         }
         return Optional.of(timeline.holds(OfCluster.UNABLE) ? Excuse.NO_ABLE_NODE : Excuse.FAILOVER);
     }
 
     /** Returns true if a fault of the node can stop the latest packet. */
-    private boolean mayInterrupt(SimNode node) {
+    private boolean mayInterrupt(SimNode node, boolean established) {
         if (connection.path().isEmpty()) {
             return timeline.within(OfNode.TROUBLED.of(node), FAILOVER_MAX);
         }
         boolean stale = timeline.within(OfNode.STALE.of(node), FaultRecorder.CATCH_UP);
         boolean leased = connection.pool(world.latest()).singlePrimary();
-        if (!connection.path().contains(node)) {
+        if (!connection.path().contains(node) && (established || !stale || !connection.sentSynThrough(node))) {
             return leased && stale && timeline.within(OfCluster.UNABLE, FaultRecorder.CATCH_UP);
         }
         return timeline.since(
@@ -62,6 +62,7 @@ final class OutageExcuses {
                         BreakExcuses.oldestState(world, node) - FaultRecorder.INSTALLATION.toNanos())
                 || (timeline.within(OfNode.TROUBLED.of(node), FAILOVER_MAX) && node.ovs.isFilling())
                 || ((connection.socket().isEmpty() || !connection.isTcp()) && node.ovs.losesReports())
+                || startedEmptyWithoutQuorum(node)
                 || !world.lan.reachesRouter(node.id)
                 || connection
                         .socket()
@@ -71,6 +72,14 @@ final class OutageExcuses {
                         && (leased
                                 || timeline.commitsSince(BreakExcuses.oldestState(world, node)).values().stream()
                                         .anyMatch(state -> forwardsDifferently(state, world.latest()))));
+    }
+
+    /** A controller installs nothing before it has caught up with the Raft log. */
+    private boolean startedEmptyWithoutQuorum(SimNode node) {
+        return timeline.holds(OfCluster.NO_QUORUM)
+                && timeline.since(
+                        OfNode.SWITCH_STOPPED.of(node), timeline.start(OfCluster.NO_QUORUM, FaultRecorder.CATCH_UP))
+                && !node.state().log().caughtUp();
     }
 
     /** Returns true unless a better node has had the time to take over. A stale node is worse only from its first missed change on. */

@@ -88,7 +88,11 @@ final class RouteChecks {
         nodes.forEach(this::sampleLease);
         // The others may first have to return to service.
         boolean excused = isRecent(emptyAt) || isRecent(leaseLostAt) || lackLeases(latest, nodes);
+        // Each node of a split cluster may be the minority, so all demote their routes. The router still uses those.
+        boolean demoted = world.timeline.within(Condition.OfCluster.NO_QUORUM, ROUTES_BACK)
+                && nodes.stream().allMatch(node -> node.bird.advertises(world.topology.vip()));
         if (!excused
+                && !demoted
                 && !world.settings.network().ownedVip()
                 && nodes.stream().allMatch(node -> node.couldServe() && !node.announced())) {
             throw new InvariantViolation(
