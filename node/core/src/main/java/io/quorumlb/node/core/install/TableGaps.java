@@ -96,14 +96,18 @@ final class TableGaps {
         }
         var peers = new TablePeers(step);
         // Until it is complete, it needs this table as a source.
-        table.unmerged().stream().filter(peers::isComplete).findFirst().ifPresent(returned -> {
-            SortedSet<NodeId> merged = new TreeSet<>(peers.sources());
-            merged.remove(returned);
-            update(
-                    step,
-                    open(step, Kind.POSSIBLE, "it was filled without the table of " + returned)
-                            .withMerged(merged));
-        });
+        peers.sources().stream()
+                .filter(table.unmerged()::contains)
+                .filter(peers::isComplete)
+                .findFirst()
+                .ifPresent(returned -> {
+                    SortedSet<NodeId> merged = new TreeSet<>(peers.sources());
+                    merged.remove(returned);
+                    update(
+                            step,
+                            open(step, Kind.POSSIBLE, "it was filled without the table of " + returned)
+                                    .withMerged(merged));
+                });
     }
 
     static void onResume(StepContext step) {
