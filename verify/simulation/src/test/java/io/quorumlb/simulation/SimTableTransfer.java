@@ -46,7 +46,7 @@ final class SimTableTransfer {
 
     void start() {
         later(() -> {
-            if (pull.peerComplete()) {
+            if (pull.overrides()) {
                 merge.distrustExistingEntries();
             }
             transfer(0);

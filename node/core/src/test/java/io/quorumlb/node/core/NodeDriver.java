@@ -88,7 +88,7 @@ public final class NodeDriver {
 
     /** Returns the result of a transfer of a peer's connection table. */
     Function<NodeEffect.PullTable, NodeEvent> transfers =
-            pull -> new NodeEvent.TableTransferred(pull.number(), 0, pull.peerComplete());
+            pull -> new NodeEvent.TableTransferred(pull.number(), 0, pull.overrides());
 
     /** Returns the result of a webhook delivery; empty if the receiver hangs. */
     Function<NodeEffect.SendWebhook, Optional<NodeEvent>> receiver =

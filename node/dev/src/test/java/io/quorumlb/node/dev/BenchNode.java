@@ -171,7 +171,7 @@ final class BenchNode {
                 run(() -> new NodeEvent.FingerprintTaken(
                         take.number(), datapath.shared.fingerprint(take.source(), take.destination())));
             case NodeEffect.PullTable pull ->
-                run(() -> new NodeEvent.TableTransferred(pull.number(), 0, pull.peerComplete()));
+                run(() -> new NodeEvent.TableTransferred(pull.number(), 0, pull.overrides()));
             case NodeEffect.ProbePeerPath probe -> run(() -> new NodeEvent.PeerPathProbed(probe.node(), true));
             case NodeEffect.ReadNetwork _ -> run(() -> new NodeEvent.NetworkRead(network.view()));
             case NodeEffect.ResolveNeighbours(var requests) ->

@@ -58,7 +58,7 @@ public final class TableReceiver {
                 return failed(pull, "this node's switch is not ready for source NAT connections");
             }
             var merge = new TableMerge(table, pull.replication().tag());
-            if (pull.peerComplete()) {
+            if (pull.overrides()) {
                 merge.distrustExistingEntries();
             }
             var request = ListConnectionsRequest.newBuilder()

@@ -195,8 +195,10 @@ public final class TableTransfers {
         TableState table = step.datapath().table();
         long number = table.revision() + 1;
         SortedSet<NodeId> unmerged = new TreeSet<>(table.unmerged());
-        // A peer that was absent can have outdated entries, which must override none.
-        boolean overrides = !unmerged.remove(peer) && peers.isComplete(peer);
+        // Where two tables disagree, the one that has missed less wins. A peer that was absent never does.
+        boolean overrides = !unmerged.remove(peer)
+                && (peers.isComplete(peer)
+                        || (gap.kind() == Kind.CERTAIN && gap.merged().isEmpty() && peers.isUsable(peer)));
         step.setConnectionTable(table.withRevision(number).withUnmerged(unmerged));
         TableGaps.update(
                 step,

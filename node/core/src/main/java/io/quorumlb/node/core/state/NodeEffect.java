@@ -91,10 +91,10 @@ public sealed interface NodeEffect {
      * NodeEvent.TableTransferred} or {@link NodeEvent.TableTransferFailed}.
      *
      * @param number matches the result to the request
-     * @param peerComplete true if the peer reports a complete table, whose entries then override this switch's
+     * @param overrides true if the peer's table has missed less, so that its entries override this switch's
      * @param replication the replication that the switch is verified to have
      */
-    record PullTable(long number, NodeId peer, boolean peerComplete, Replication replication) implements NodeEffect {}
+    record PullTable(long number, NodeId peer, boolean overrides, Replication replication) implements NodeEffect {}
 
     /** Computes the digest of the committed state at a Raft index. Results in {@link NodeEvent.StateDigestComputed}. */
     record ComputeStateDigest(long index, ClusterState state) implements NodeEffect {}
