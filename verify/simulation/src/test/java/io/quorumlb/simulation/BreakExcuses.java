@@ -99,9 +99,7 @@ final class BreakExcuses {
                 .filter(node -> node.ovs.forwards())
                 .flatMap(node -> riskAt(node, request).stream())
                 .findFirst()
-                .or(() -> Optional.of(Excuse.IDLE_TIMEOUT)
-                        .filter(_ -> world.now() - deliveredAt > silenceMax().toNanos()
-                                && (connection.hasSourceNat() || !leadsToMember(world.latest()))));
+                .or(() -> Optional.of(Excuse.IDLE_TIMEOUT).filter(_ -> hasTimedOut()));
         if (found.isPresent()) {
             risk = found;
             riskAt = world.now();
@@ -136,11 +134,21 @@ final class BreakExcuses {
         world.faults.copies.add(copies.get());
     }
 
-    private Duration silenceMax() {
+    /** Outside source NAT a silence matters only after the slot has moved, and for TCP once that handover has ended. */
+    private boolean hasTimedOut() {
+        var silence = Duration.ofNanos(world.now() - deliveredAt);
         if (connection.hasSourceNat()) {
-            return connection.idleTimeout().plus(ENTRY_MARGIN);
+            return silence.compareTo(connection.idleTimeout().plus(ENTRY_MARGIN)) > 0;
         }
-        return connection.isTcp() ? connection.idleTimeout() : UDP_LEARNING;
+        if (!connection.isTcp()) {
+            return silence.compareTo(UDP_LEARNING) > 0
+                    && (copies.isEmpty() || silence.compareTo(connection.idleTimeout()) > 0)
+                    && !leadsToMember(world.latest());
+        }
+        return silence.compareTo(connection.idleTimeout()) > 0
+                && timeline.commitsSince(deliveredAt).values().stream()
+                        .anyMatch(state ->
+                                !state.isInHandover(connection.pool(state).id()) && !leadsToMember(state));
     }
 
     private Optional<Excuse> riskAt(SimNode node, boolean request) {

@@ -203,6 +203,14 @@ final class ClientConnection {
         return accepted && world.reaches(translator(), host()) ? fate : new Fate.NoResponse();
     }
 
+    /** Returns true if the latest SYN has reached a live host whose server did not accept it. */
+    boolean isRefused(Fate fate) {
+        return isTcp()
+                && fate instanceof Fate.NoResponse
+                && world.reaches(translator(), host())
+                && world.hosts.responds(translator().id, host(), world.settings.monitor());
+    }
+
     /** Sends a packet of the server all the way to the client. Only a gratuitous ARP changes the server's neighbour cache. */
     Fate respond(int flags) {
         path.clear();

@@ -69,14 +69,23 @@ final class CommittedEnds {
                 || (connection.hasSourceNat() && !connection.hasSourceAddressIn(after))) {
             return Optional.of(Excuse.CUT_BY_OPERATOR);
         }
-        if ((connection.pool(after).forwarding() == Forwarding.SOURCE_NAT) != connection.hasSourceNat()
-                && connection.pool(before).id() != connection.pool(after).id()) {
+        if (movesToAnotherMode(connection.pool(before), connection.pool(after))) {
             return Optional.of(Excuse.MODE_CHANGED);
         }
         return SimTopology.pools(world.settings).stream()
                 .flatMap(name -> after.model().pool(name).stream())
                 .flatMap(pool -> examine(before, after, at, pool).stream())
                 .findFirst();
+    }
+
+    private boolean movesToAnotherMode(Pool from, Pool to) {
+        if (from.id() == to.id()) {
+            return false;
+        }
+        if (connection.hasSourceNat() || to.forwarding() == Forwarding.SOURCE_NAT) {
+            return connection.hasSourceNat() != (to.forwarding() == Forwarding.SOURCE_NAT);
+        }
+        return from.forwarding() != to.forwarding() && !from.forwarding().handsOverTo(to.forwarding());
     }
 
     private Optional<Excuse> examine(ClusterState before, ClusterState after, long at, Pool pool) {

@@ -68,9 +68,9 @@ final class ConnectionScript {
         this.endsAt = openedAt + lifetime.toNanos();
     }
 
-    void open() {
+    void open(int attempt) {
         world.sourceNat.onOpen(connection.requestTuple());
-        sendFirst(1);
+        sendFirst(attempt);
     }
 
     private void sendFirst(int attempt) {
@@ -106,7 +106,22 @@ final class ConnectionScript {
         if (!(fate instanceof Fate.Delivered)) {
             onFailure(fate).filter(_ -> attempt == 1).ifPresent(excuse -> world.coverage.countOutage(excuse, true));
         }
-        after(RETRANSMISSION, attempt < SYN_ATTEMPTS ? () -> sendFirst(attempt + 1) : this::endUnestablished);
+        if (attempt >= SYN_ATTEMPTS) {
+            after(RETRANSMISSION, this::endUnestablished);
+        } else if (failures > 0 && connection.isRefused(fate)) {
+            after(RETRANSMISSION, () -> reconnect(attempt + 1));
+        } else {
+            after(RETRANSMISSION, () -> sendFirst(attempt + 1));
+        }
+    }
+
+    /** A client does not retransmit a SYN that the server's host has answered. Its next attempt has another port. */
+    private void reconnect(int attempt) {
+        endUnestablished();
+        ConnectionScript next =
+                traffic.addFromNewPort(connection.tuple, habit, Duration.ofNanos(endsAt - openedAt), dice);
+        next.failures = failures;
+        next.open(attempt);
     }
 
     /** Checks the deadline after a packet without a response, and returns the excuse if there is one. */

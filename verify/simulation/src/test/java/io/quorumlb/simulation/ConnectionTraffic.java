@@ -21,6 +21,9 @@ final class ConnectionTraffic {
             Habit.SERVER_PUSH,
             Habit.HALF_CLOSED);
 
+    /** Below the ports of all other connections. */
+    private static final int RECONNECT_PORTS = 2_000;
+
     private static final int FIRST_CONNECTIONS = 20;
     private static final Duration PERIOD = Duration.ofMillis(250);
 
@@ -29,6 +32,7 @@ final class ConnectionTraffic {
     private final SeededRandom random;
     private final List<ConnectionScript> scripts = new ArrayList<>();
     private int opened;
+    private int reconnected;
     private boolean opening;
 
     ConnectionTraffic(World world) {
@@ -68,9 +72,19 @@ final class ConnectionTraffic {
     }
 
     private void open(ClientConnection.Tuple tuple, Habit habit, Duration lifetime, SeededRandom dice) {
+        add(tuple, habit, lifetime, dice).open(1);
+    }
+
+    private ConnectionScript add(ClientConnection.Tuple tuple, Habit habit, Duration lifetime, SeededRandom dice) {
         var script = new ConnectionScript(world, this, tuple, habit, lifetime, dice.fork("script " + tuple));
         scripts.add(script);
-        script.open();
+        return script;
+    }
+
+    /** Adds a connection like an earlier one, from an unused port. The caller opens it. */
+    ConnectionScript addFromNewPort(ClientConnection.Tuple like, Habit habit, Duration lifetime, SeededRandom dice) {
+        int port = RECONNECT_PORTS + ++reconnected;
+        return add(new ClientConnection.Tuple(like.protocol(), like.client(), port, like.vip()), habit, lifetime, dice);
     }
 
     boolean hasUsed(ClientConnection.Tuple tuple) {
