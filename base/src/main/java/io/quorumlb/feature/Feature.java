@@ -113,6 +113,10 @@ public enum Feature {
     DIRECT_MEMBERS_JOIN(5),
     /** A change of a fail-open table keeps the TCP connections that depend on it. */
     FAIL_OPEN_HANDOVER(5),
+    /** A pool's handover ends when its last listener leaves it without a handover. */
+    ABANDONED_HANDOVERS(5),
+    /** A deleted member of a {@code nat} pool keeps its connections when another pool reaches its server. */
+    SHARED_SERVERS(5),
 
     /** An owned VIP may have preferred nodes. */
     PREFERRED_NODES(5);

@@ -47,6 +47,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ListenerHandoversTest {
     private static final SlotMapping ORIGINAL =
@@ -309,6 +311,21 @@ class ListenerHandoversTest {
         assertEquals(Map.of(), web.state.handovers().listeners());
         assertEquals(List.of(), web.state.listenerOrder(WEB));
         assertFalse(web.state.isInHandover(green));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void formerPoolEndsItsHandoverWhenAModeChangeLeavesItWithoutListeners(boolean previousLevel) {
+        if (previousLevel) {
+            web.state = TestStates.before(Feature.ABANDONED_HANDOVERS, web.state);
+        }
+        web.drain(1);
+        web.commit();
+        move("green");
+        var gateways = new TreeMap<>(Map.of(new NodeId("n1"), IpAddress.parse("10.20.0.251")));
+        web.apply(new Command.SetSegmentGateways(new Segment(0, "p2", IpPrefix.parse("10.20.0.0/24"), gateways)));
+        web.apply(new Command.UpdatePool("green", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
+        assertEquals(previousLevel, web.state.isInHandover(WEB));
     }
 
     @Test

@@ -47,8 +47,7 @@ public record HandoverGroup(SortedSet<Integer> pools) {
         while (!open.isEmpty()) {
             int pool = open.remove();
             for (Listener listener : state.listenersReaching(pool)) {
-                SortedSet<Integer> connected = new TreeSet<>(List.of(listener.poolId(), state.servingPool(listener)));
-                state.handovers().listeners().find(listener.id()).ifPresent(change -> connected.addAll(change.pools()));
+                SortedSet<Integer> connected = connectedBy(state, listener);
                 if (connected.contains(pool)) {
                     connected.stream()
                             .filter(state::usesConnectionTable)
@@ -58,6 +57,13 @@ public record HandoverGroup(SortedSet<Integer> pools) {
             }
         }
         return new HandoverGroup(pools);
+    }
+
+    /** Returns the pools in which a listener can have connections. */
+    static SortedSet<Integer> connectedBy(ClusterState state, Listener listener) {
+        SortedSet<Integer> pools = new TreeSet<>(List.of(listener.poolId(), state.servingPool(listener)));
+        state.handovers().listeners().find(listener.id()).ifPresent(change -> pools.addAll(change.pools()));
+        return pools;
     }
 
     /** Returns the handover revision of the group's last change; 0 if it has no handover. */

@@ -8,6 +8,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.SlotMappingChange;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.TableMember;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +66,9 @@ public final class HandoverUpdate {
             handovers = handovers.withListeners(kept);
         }
         updateListenerOrders();
+        if (after.supports(Feature.ABANDONED_HANDOVERS)) {
+            endAbandoned();
+        }
         completeGroups();
         if (!after.nodes().members().keySet().containsAll(before.nodes().forwarders())) {
             // The removed node no longer reports the connections that it saw last.
@@ -177,6 +181,24 @@ public final class HandoverUpdate {
                                                 .sharesMemberPorts(
                                                         now.traffic(),
                                                         member.key().port()))));
+    }
+
+    /**
+     * Ends the handover of a pool that its last listener has left. The listener's next connections are not tracked, so
+     * if it returned in the same epoch, the pool's old entries would capture those that have reused a client port.
+     */
+    private void endAbandoned() {
+        ClusterState state = current();
+        listeners.stream()
+                .filter(after.model().listeners()::containsKey)
+                .flatMap(id -> before.model().listeners().find(id).stream())
+                .flatMap(listener -> HandoverGroup.connectedBy(before, listener).stream())
+                .filter(state.handovers().pools()::containsKey)
+                .filter(pool -> state.listenersReaching(pool).stream()
+                        .noneMatch(listener ->
+                                HandoverGroup.connectedBy(state, listener).contains(pool)))
+                .forEach(pool ->
+                        handovers = handovers.withPools(handovers.pools().without(pool)));
     }
 
     /** Gives every pool of a group a handover if one of them needs one, and ends them if none does. */
