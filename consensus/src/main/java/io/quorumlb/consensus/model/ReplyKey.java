@@ -55,7 +55,12 @@ public record ReplyKey(Listener listener, Member member) {
      * listener each connection used.
      */
     public boolean shares(ReplyKey other) {
-        return member.equals(other.member)
+        return member.equals(other.member) && hasSamePorts(other);
+    }
+
+    /** Returns true if both keys have the same server and exactly the same source ports, in whichever pools. */
+    public boolean hasSamePorts(ReplyKey other) {
+        return member.key().equals(other.member.key())
                 && listener.traffic()
                         .sharesMemberPorts(
                                 other.listener.traffic(), member.key().port());

@@ -47,12 +47,15 @@ public record ComparisonScope(SortedSet<Integer> pools, Optional<FlowPatch> patc
         if (isLimitedTo(pools, before, after)) {
             return Optional.of(of(pools.changed()));
         }
-        // The flows of a listener with a fallback or a handover depend on the structure of all its pools.
+        // The flows of a listener with a fallback or a handover depend on the structure of all its pools. Those of
+        // a shared server depend on the listeners of all its pools.
         boolean coupled = !pools.restructured().isEmpty()
                 && Stream.concat(before.listeners().stream(), after.listeners().stream())
                         .anyMatch(listener -> listener.reachesOtherPools()
                                 && !Collections.disjoint(listener.pools(), pools.restructured()));
-        return coupled ? Optional.empty() : Optional.of(ofVips(new VipDifference(before, after, pools), pools));
+        return coupled || !after.sharedServers().isEmpty()
+                ? Optional.empty()
+                : Optional.of(ofVips(new VipDifference(before, after, pools), pools));
     }
 
     /** Returns the changed pools if no other flow can differ between two intents. Builds no flows. */

@@ -103,6 +103,7 @@ final class RandomIntents {
                 attached,
                 listeners,
                 pools,
+                new TreeMap<>(),
                 hosts(UPLINK, List.of(1)),
                 pick(List.of(SlotFunction.values())),
                 pick(List.of(DatapathType.values())),

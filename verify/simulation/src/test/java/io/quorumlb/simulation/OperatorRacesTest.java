@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -126,13 +127,32 @@ class OperatorRacesTest {
     }
 
     @Test
-    void deletedMemberLosesItsConnectionsWhenAnotherListenerReachesItsPort() {
+    void deletedMemberKeepsItsConnectionsWhenAnotherListenerReachesItsPort() {
         open(topology.vip());
         apply(delete(1));
-        assertEquals(Set.of(), hostsWithBreaks());
         createPool("other", 1);
         apply(secondListener("other"));
-        assertEquals(Set.of(1), hostsWithBreaks());
+        assertEquals(Set.of(1), open(topology.vip(1)));
+        assertEquals(Set.of(), hostsWithRepliesFromAnotherVip());
+        assertEquals(Set.of(), hostsWithBreaks());
+    }
+
+    @Test
+    void twoPoolsThatSwapServersKeepAllConnections() {
+        apply(delete(7), delete(8));
+        createPool("other", 7, 8);
+        apply(secondListener("other"));
+        open(topology.vip());
+        open(topology.vip(1));
+        apply(delete(1), new Command.DeleteMember("other", SimTopology.hostName(7)));
+        apply(topology.createMember(7, 1), topology.createMember("other", 1, 1));
+        assertTrue(open(topology.vip()).contains(7));
+        assertTrue(open(topology.vip(1)).contains(1));
+        assertEquals(Set.of(), hostsWithRepliesFromAnotherVip());
+        assertEquals(Set.of(), hostsWithBreaks());
+        apply(delete(7), new Command.DeleteMember("other", SimTopology.hostName(1)));
+        assertEquals(Set.of(), hostsWithRepliesFromAnotherVip());
+        assertEquals(Set.of(), hostsWithBreaks());
     }
 
     @Test
@@ -199,6 +219,15 @@ class OperatorRacesTest {
         }
         cluster.run(1);
         return hosts;
+    }
+
+    /** Lets every server send first, through a follower, and returns the hosts whose replies fail. */
+    private Set<Integer> hostsWithRepliesFromAnotherVip() {
+        SimNode node = cluster.followers().getLast();
+        return connections.stream()
+                .filter(connection -> !(connection.reply(node, ACK) instanceof Fate.Delivered))
+                .map(ClientConnection::host)
+                .collect(Collectors.toSet());
     }
 
     /** Uses every connection through a follower, and returns the hosts of those that fail. */

@@ -1,7 +1,7 @@
 package io.quorumlb.ovs.pipeline.intent;
 
+import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Forwarding;
-import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
@@ -27,27 +27,25 @@ public final class SharedPorts {
 
     private record Ports(Protocol transport, PortRange range) {}
 
-    private record Server(IpAddress address, int port) {
-        static Server of(ServedMember member) {
-            return new Server(member.address(), member.port());
-        }
-    }
-
     /**
      * Groups the listeners for the servers that have one port and the same pools.
      *
      * @param pools in the order of their IDs
      * @param ownPort the members' own port
      * @param reaching all listeners that reach one of the pools
+     * @param claims the pools of a {@linkplain SwitchIntent#sharedServers shared server}; empty for any other
      */
-    private SharedPorts(List<ServedPool> pools, int ownPort, List<ServedListener> reaching) {
+    private SharedPorts(List<ServedPool> pools, int ownPort, List<ServedListener> reaching, List<Integer> claims) {
         this.ownPort = ownPort;
         List<Integer> order = pools.stream()
                 .flatMap(pool -> pool.tracking().listenerOrder().stream())
                 .toList();
-        // A listener that reaches all the pools comes first: it may have untracked connections in one of them.
+        // Those that may have untracked connections come first: the listeners of the oldest claim, then of all pools.
         reaching.stream()
-                .sorted(Comparator.<ServedListener>comparingLong(listener -> pools.stream()
+                .sorted(Comparator.<ServedListener>comparingLong(listener -> claims.stream()
+                                .takeWhile(pool -> !listener.reaches(pool))
+                                .count())
+                        .thenComparingLong(listener -> pools.stream()
                                 .filter(pool -> !listener.reaches(pool.id()))
                                 .count())
                         .thenComparingInt(
@@ -60,14 +58,14 @@ public final class SharedPorts {
     }
 
     /**
-     * Returns the groups for each member of a pool. A listener may reach the same server through another pool, from which it
-     * was deleted; that pool's listeners then share the port too.
+     * Returns the groups for each member of a pool. A deleted member's server may also be in another pool, whose
+     * listeners then share the port too.
      *
      * @param reaching all listeners that reach the pool
      */
     public static Function<ServedMember, SharedPorts> byMember(
             SwitchIntent intent, ServedPool pool, List<ServedListener> reaching) {
-        Map<Server, List<Integer>> otherPools = new HashMap<>();
+        Map<MemberKey, List<Integer>> otherPools = new HashMap<>();
         reaching.stream()
                 .filter(ServedListener::reachesOtherPools)
                 .flatMap(listener -> listener.pools().stream())
@@ -76,16 +74,21 @@ public final class SharedPorts {
                 .filter(other -> other.id() != pool.id() && other.forwarding() == Forwarding.NAT)
                 .forEach(other -> other.members()
                         .forEach(member -> otherPools
-                                .computeIfAbsent(Server.of(member), _ -> new ArrayList<>())
+                                .computeIfAbsent(member.key(), _ -> new ArrayList<>())
                                 .add(other.id())));
-        record Key(int port, List<Integer> otherPools) {}
+        record Key(int port, List<Integer> otherPools, List<Integer> claims) {}
         Map<Key, SharedPorts> groups = new HashMap<>();
         return member -> groups.computeIfAbsent(
-                new Key(member.port(), otherPools.getOrDefault(Server.of(member), List.of())), key -> {
-                    if (key.otherPools().isEmpty()) {
-                        return new SharedPorts(List.of(pool), key.port(), reaching);
+                new Key(
+                        member.port(),
+                        otherPools.getOrDefault(member.key(), List.of()),
+                        intent.sharedServers().getOrDefault(member.key(), List.of())),
+                key -> {
+                    if (key.otherPools().isEmpty() && !key.claims().contains(pool.id())) {
+                        return new SharedPorts(List.of(pool), key.port(), reaching, List.of());
                     }
-                    List<ServedPool> pools = Stream.concat(Stream.of(pool.id()), key.otherPools().stream())
+                    List<ServedPool> pools = Stream.of(List.of(pool.id()), key.otherPools(), key.claims())
+                            .flatMap(List::stream)
                             .distinct()
                             .sorted()
                             .flatMap(id -> intent.pool(id).stream())
@@ -95,7 +98,8 @@ public final class SharedPorts {
                             key.port(),
                             intent.listeners().stream()
                                     .filter(listener -> pools.stream().anyMatch(one -> listener.reaches(one.id())))
-                                    .toList());
+                                    .toList(),
+                            key.claims());
                 });
     }
 
@@ -106,7 +110,9 @@ public final class SharedPorts {
     }
 
     private static Stream<SharedPorts> groups(SwitchIntent intent, ServedPool pool, List<ServedListener> reaching) {
-        boolean mayShare = reaching.size() > 1 || reaching.stream().anyMatch(ServedListener::reachesOtherPools);
+        boolean mayShare = reaching.size() > 1
+                || intent.sharesServer(pool.id())
+                || reaching.stream().anyMatch(ServedListener::reachesOtherPools);
         return pool.forwarding() == Forwarding.NAT && mayShare
                 ? pool.members().stream().map(byMember(intent, pool, reaching)).distinct()
                 : Stream.empty();
@@ -119,13 +125,13 @@ public final class SharedPorts {
                 && pool.members().stream()
                         .mapToInt(ServedMember::port)
                         .distinct()
-                        .mapToObj(port -> new SharedPorts(List.of(pool), port, reaching))
+                        .mapToObj(port -> new SharedPorts(List.of(pool), port, reaching, List.of()))
                         .anyMatch(shared -> !reaching.stream().allMatch(shared::alone));
     }
 
     /** Returns true if another listener leads to the same ports of a member of the pool. */
     public static boolean sharesPort(SwitchIntent intent, ServedListener listener, ServedPool pool) {
-        if (listener.reachesOtherPools()
+        if ((listener.reachesOtherPools() || intent.sharesServer(pool.id()))
                 && groups(intent, pool, List.of(listener)).anyMatch(shared -> !shared.alone(listener))) {
             return true;
         }

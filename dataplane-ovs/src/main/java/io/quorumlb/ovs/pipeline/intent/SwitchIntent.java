@@ -2,6 +2,7 @@ package io.quorumlb.ovs.pipeline.intent;
 
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.HashFields;
+import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.EmptyPolicy;
@@ -37,6 +38,8 @@ import java.util.TreeSet;
  * @param segments by segment name
  * @param listeners the listeners to serve
  * @param pools tables and members
+ * @param sharedServers the servers that several {@code nat} pools reach on the same ports, because one of them has
+ *     deleted the server and keeps its connections. Each has the IDs of its pools, that with the oldest connections first
  * @param routers addresses of the routers on the uplink, whose ARP and ND announcements the node accepts
  * @param slotFunction the hash that assigns slots to packets
  * @param datapath the datapath type, which determines the available actions
@@ -55,6 +58,7 @@ public record SwitchIntent(
         SortedMap<String, SegmentPort> segments,
         List<ServedListener> listeners,
         List<ServedPool> pools,
+        SortedMap<MemberKey, List<Integer>> sharedServers,
         SortedSet<IpAddress> routers,
         SlotFunction slotFunction,
         DatapathType datapath,
@@ -73,6 +77,7 @@ public record SwitchIntent(
         segments = Collections.unmodifiableSortedMap(new TreeMap<>(segments));
         listeners = List.copyOf(listeners);
         pools = List.copyOf(pools);
+        sharedServers = Collections.unmodifiableSortedMap(new TreeMap<>(sharedServers));
     }
 
     /** Creates the intent of a switch with only the basic tables, and without a configured zone range. */
@@ -91,6 +96,7 @@ public record SwitchIntent(
                 segments,
                 listeners,
                 pools,
+                new TreeMap<>(),
                 routers,
                 slotFunction,
                 datapath,
@@ -116,6 +122,11 @@ public record SwitchIntent(
     /** Returns this intent with a replicated connection table. */
     public SwitchIntent with(Replication other) {
         return withReplication(Optional.of(other));
+    }
+
+    /** Returns true if one of a pool's servers is among the {@link #sharedServers}. */
+    public boolean sharesServer(int pool) {
+        return sharedServers.values().stream().anyMatch(sharing -> sharing.contains(pool));
     }
 
     /** Returns the pool with this ID, if it is served. */
@@ -495,5 +506,10 @@ public record SwitchIntent(
      * @param segment name of its segment
      * @param mac the MAC address of the member, or of the router that leads to it; empty while it is unresolved
      */
-    public record ServedMember(int id, IpAddress address, int port, String segment, Optional<MacAddress> mac) {}
+    public record ServedMember(int id, IpAddress address, int port, String segment, Optional<MacAddress> mac) {
+        /** Returns the server's address and port. */
+        public MemberKey key() {
+            return new MemberKey(address, port);
+        }
+    }
 }

@@ -7,6 +7,7 @@ import static io.quorumlb.ovs.testbed.TrackingFixture.reweighted;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
@@ -39,6 +40,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
@@ -413,6 +416,38 @@ public class ReplyEntryPacketsTest {
         serve(listeners, idle(empty), spare);
         open("tcp", fallingBack, ports);
         pushTo(fallingBack);
+    }
+
+    /** The pools and listeners have their IDs in either order, which must not decide who gets the untracked replies. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void deletedMembersKeepTheirConnectionsWhenTheirServersJoinAnotherPool(int older) throws Exception {
+        int newer = 3 - older;
+        List<ServedPool> pools = List.of(pool(), TwoNodes.twin(family, OTHER_POOL));
+        List<ServedListener> listeners =
+                List.of(listener(1, POOL, Protocol.TCP), listener(2, OTHER_POOL, Protocol.TCP));
+        ServedPool former = pools.get(older - 1);
+        serve(List.of(listeners.get(older - 1)), idle(former));
+        open("tcp", older, freshPorts());
+
+        SortedMap<MemberKey, List<Integer>> shared = new TreeMap<>();
+        former.members()
+                .forEach(member -> shared.put(
+                        member.key(), List.of(former.id(), pools.get(newer - 1).id())));
+        List<ServedPool> served = pools.stream()
+                .map(pool -> pool.equals(former) ? handingOver(1, pool) : idle(pool))
+                .toList();
+        install(node -> TwoNodes.intent(family, node, served.getFirst(), listeners)
+                .with(listeners, served)
+                .withSharedServers(shared)
+                .with(TwoNodes.replication(node)));
+        open("tcp", newer, freshPorts());
+        pushTo(1, 2);
+        talk(1, 2);
+
+        run("close %s fin", older);
+        serve(List.of(listeners.get(newer - 1)), idle(pools.get(newer - 1)));
+        pushTo(newer);
     }
 
     @Test

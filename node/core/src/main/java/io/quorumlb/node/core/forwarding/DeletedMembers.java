@@ -8,6 +8,7 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ReplyKey;
 import io.quorumlb.consensus.model.ReplyKeyIndex;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
@@ -15,6 +16,7 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -25,10 +27,19 @@ import java.util.stream.Collectors;
 /**
  * Resolves reply conflicts of deleted members that are still in a pool's generation or still have connections. The
  * state machine guarantees that the replies of configured members are distinguishable. A deleted member may conflict
- * with an object created later, and then the configured object wins.
+ * with an object created later. If both lead to the same ports, their listeners share them as if they had one pool.
+ * Otherwise the configured object wins.
  */
 final class DeletedMembers {
-    private DeletedMembers() {}
+    private final ClusterState cluster;
+    private final SortedMap<IpAddress, ReplyKeyIndex> taken = new TreeMap<>();
+
+    /** The members whose port the listeners of several pools share. */
+    private final List<Member> sharing = new ArrayList<>();
+
+    private DeletedMembers(ClusterState cluster) {
+        this.cluster = cluster;
+    }
 
     /** Returns the served pools that have a deleted member, given those before the pools in the scope changed. */
     static SortedSet<Integer> updatePools(
@@ -44,24 +55,42 @@ final class DeletedMembers {
     }
 
     /**
-     * Returns the pools without the deleted members whose replies are indistinguishable from another member's.
+     * The served pools, after their conflicts are resolved.
+     *
+     * @param pools without the deleted members whose replies are indistinguishable from another member's
+     * @param sharedServers see {@link SwitchIntent#sharedServers}
+     */
+    record Resolved(List<ServedPool> pools, SortedMap<MemberKey, List<Integer>> sharedServers) {}
+
+    /**
+     * Resolves the conflicts of all served pools.
      *
      * @param withDeleted the pools that have a deleted member
      */
-    static List<ServedPool> withoutConflicts(
-            ClusterState cluster, IdMap<ServedPool> serving, SortedSet<Integer> withDeleted) {
+    static Resolved resolve(ClusterState cluster, IdMap<ServedPool> serving, SortedSet<Integer> withDeleted) {
+        var claims = new DeletedMembers(cluster);
         IdMap<ServedPool> resolved = serving;
         if (!withDeleted.isEmpty()) {
-            for (ServedPool pool : filtered(
-                    cluster,
-                    withDeleted.stream()
-                            .flatMap(id -> serving.find(id).stream())
-                            .toList())) {
+            for (ServedPool pool : claims.filter(withDeleted.stream()
+                    .flatMap(id -> serving.find(id).stream())
+                    .toList())) {
                 resolved = resolved.with(pool.id(), pool);
             }
         }
         List<ServedPool> pools = new ArrayList<>(resolved.size());
         resolved.forEach((_, pool) -> pools.add(pool));
+        return new Resolved(pools, claims.sharedServers());
+    }
+
+    /** Deleted members come before configured ones, and older members before newer ones. */
+    private SortedMap<MemberKey, List<Integer>> sharedServers() {
+        SortedMap<MemberKey, List<Integer>> pools = new TreeMap<>();
+        sharing.stream()
+                .sorted(Comparator.comparing((Member member) -> !member.retired())
+                        .thenComparingInt(Member::id))
+                .forEach(member -> pools.computeIfAbsent(member.key(), _ -> new ArrayList<>())
+                        .add(member.poolId()));
+        pools.replaceAll((_, ids) -> ids.stream().distinct().toList());
         return pools;
     }
 
@@ -70,29 +99,26 @@ final class DeletedMembers {
         return configured != null && !configured.retired();
     }
 
-    private static List<ServedPool> filtered(ClusterState cluster, Collection<ServedPool> pools) {
+    private List<ServedPool> filter(Collection<ServedPool> pools) {
         Model model = cluster.model();
         SortedSet<IpAddress> addresses = pools.stream()
                 .flatMap(pool -> pool.members().stream())
                 .filter(member -> !isConfigured(model, member))
                 .map(ServedMember::address)
                 .collect(Collectors.toCollection(TreeSet::new));
-        SortedMap<IpAddress, ReplyKeyIndex> taken = new TreeMap<>();
         for (Member member : model.members().values()) {
             if (!member.retired() && addresses.contains(member.key().address())) {
-                keys(cluster, member.poolId(), member)
-                        .forEach(at(taken, member.key().address())::add);
+                keys(member).forEach(at(member.key().address())::add);
             }
         }
         return pools.stream()
                 .map(pool -> pool.with(pool.members().stream()
-                        .filter(member -> isConfigured(model, member)
-                                || tryClaimReplyKeys(cluster, pool, member, at(taken, member.address())))
+                        .filter(member -> isConfigured(model, member) || tryClaimReplyKeys(pool, member))
                         .toList()))
                 .toList();
     }
 
-    private static ReplyKeyIndex at(SortedMap<IpAddress, ReplyKeyIndex> taken, IpAddress address) {
+    private ReplyKeyIndex at(IpAddress address) {
         return taken.computeIfAbsent(address, _ -> new ReplyKeyIndex());
     }
 
@@ -100,29 +126,41 @@ final class DeletedMembers {
      * Claims the reply keys of a deleted member. Returns false, and claims nothing, if they conflict with another
      * member's.
      */
-    private static boolean tryClaimReplyKeys(
-            ClusterState cluster, ServedPool pool, ServedMember member, ReplyKeyIndex taken) {
+    private boolean tryClaimReplyKeys(ServedPool pool, ServedMember member) {
         boolean otherFamily = cluster.model().forwardingOf(pool.id()) != Forwarding.TUNNEL
                 && cluster.listenersReaching(pool.id()).stream()
                         .anyMatch(listener ->
                                 listener.vip().family() != member.address().family());
-        var departed = new Member(
-                member.id(),
-                pool.id(),
-                0,
-                "departed",
-                new MemberKey(member.address(), member.port()),
-                0,
-                AdminState.RETIRED);
-        List<ReplyKey> own = keys(cluster, pool.id(), departed);
-        if (otherFamily
-                || own.stream()
-                        .anyMatch(
-                                key -> taken.overlapping(key).stream().anyMatch(other -> conflicts(key, own, other)))) {
+        var departed = new Member(member.id(), pool.id(), 0, "departed", member.key(), 0, AdminState.RETIRED);
+        if (otherFamily) {
             return false;
         }
-        own.forEach(taken::add);
+        List<ReplyKey> own = keys(departed);
+        ReplyKeyIndex index = at(member.address());
+        List<Member> rivals = new ArrayList<>();
+        for (ReplyKey key : own) {
+            List<ReplyKey> others = index.overlapping(key);
+            List<ReplyKey> conflicts =
+                    others.stream().filter(other -> conflicts(key, own, other)).toList();
+            if (!conflicts.isEmpty() && !canShare(key, own, others)) {
+                return false;
+            }
+            conflicts.forEach(other -> rivals.add(other.member()));
+        }
+        own.forEach(index::add);
+        if (!rivals.isEmpty()) {
+            sharing.add(departed);
+            sharing.addAll(rivals);
+        }
         return true;
+    }
+
+    /** Every node must track the connections, because a reply may pass any of them. */
+    private boolean canShare(ReplyKey key, List<ReplyKey> own, List<ReplyKey> others) {
+        return cluster.supports(Feature.SHARED_SERVERS)
+                && cluster.connectionTag().isPresent()
+                && others.stream().allMatch(key::hasSamePorts)
+                && others.size() + own.stream().filter(key::overlaps).count() <= ReplyKey.SHARING_MAX;
     }
 
     /**
@@ -137,12 +175,12 @@ final class DeletedMembers {
     }
 
     /** Only NAT matches replies by the member's address and port, so the other modes have no keys. */
-    private static List<ReplyKey> keys(ClusterState cluster, int poolId, Member member) {
+    private List<ReplyKey> keys(Member member) {
         List<ReplyKey> keys = new ArrayList<>();
-        if (cluster.model().forwardingOf(poolId) != Forwarding.NAT) {
+        if (cluster.model().forwardingOf(member.poolId()) != Forwarding.NAT) {
             return keys;
         }
-        for (Listener listener : cluster.listenersReaching(poolId)) {
+        for (Listener listener : cluster.listenersReaching(member.poolId())) {
             keys.add(new ReplyKey(listener, member));
         }
         return keys;

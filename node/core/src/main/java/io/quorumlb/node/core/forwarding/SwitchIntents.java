@@ -201,12 +201,14 @@ public final class SwitchIntents {
                                 .get(family)))
                 .ifPresent(mac -> nextHops.put(family, mac)));
         List<ServedListener> listeners = parts.listeners();
+        var served = DeletedMembers.resolve(inputs.cluster(), serving, parts.poolsWithDeleted());
         return Optional.of(new SwitchIntent(
                 uplink.get(),
                 nextHops,
                 segments,
                 listeners,
-                DeletedMembers.withoutConflicts(inputs.cluster(), serving, parts.poolsWithDeleted()),
+                served.pools(),
+                served.sharedServers(),
                 new TreeSet<>(routers.values()),
                 inputs.cluster().slotFunction(),
                 inputs.settings().datapath(),

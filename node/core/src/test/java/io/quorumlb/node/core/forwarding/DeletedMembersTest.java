@@ -142,9 +142,10 @@ class DeletedMembersTest {
         var byId = new TreeMap<Integer, ServedPool>();
         pools.forEach(pool -> byId.put(pool.id(), pool));
         IdMap<ServedPool> serving = IdMap.of(byId);
-        return DeletedMembers.withoutConflicts(
-                cluster,
-                serving,
-                DeletedMembers.updatePools(new TreeSet<>(), byId.navigableKeySet(), cluster.model(), serving));
+        return DeletedMembers.resolve(
+                        cluster,
+                        serving,
+                        DeletedMembers.updatePools(new TreeSet<>(), byId.navigableKeySet(), cluster.model(), serving))
+                .pools();
     }
 }
