@@ -118,6 +118,8 @@ public enum Feature {
     /** A deleted member of a {@code nat} pool keeps its connections when another pool reaches its server. */
     SHARED_SERVERS(5),
 
+    /** A pool records the parts of its service, which may have a port pool for each TCP port. */
+    SERVICE_RECORDS(5),
     /** An owned VIP may have preferred nodes. */
     PREFERRED_NODES(5);
 

@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.Labels;
 import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolGuards;
+import io.quorumlb.consensus.model.ServiceParts;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.Tunnel;
@@ -60,6 +61,12 @@ public final class PoolFields {
     public static final ObjectField<Pool, Duration> LEASE =
             new ObjectField<>("lease_millis", "lease", Pool::lease, Pool::withLease);
 
+    public static final ObjectField<Pool, Boolean> LOG_CONNECTIONS =
+            new ObjectField<>("log_connections", "connection log", Pool::logConnections, Pool::withLogConnections);
+
+    public static final ObjectField<Pool, Optional<ServiceParts>> SERVICE =
+            new ObjectField<>("service", "service", Pool::service, Pool::withService);
+
     public static final ObjectField<Pool, Labels> LABELS = new ObjectField<>(
             "labels",
             "labels",
@@ -85,6 +92,8 @@ public final class PoolFields {
             SINGLE_PRIMARY,
             HEALTHY_STANDBYS,
             LEASE,
+            LOG_CONNECTIONS,
+            SERVICE,
             LABELS);
 
     private PoolFields() {}

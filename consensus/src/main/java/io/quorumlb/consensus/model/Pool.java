@@ -8,6 +8,7 @@ import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.Tunnel;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -39,6 +40,11 @@ import java.util.Optional;
  * @param singlePrimary true if at most one member may receive traffic
  * @param healthyStandbys true if the standbys of a single-primary pool are expected to pass their check
  * @param lease the time for which a node forwards a single-primary pool without contact with a quorum
+ * @param logConnections true if the nodes write the pool's connections to their connection logs
+ * @param service the other objects of the pool's service; empty if only their names connect them
+ * @param portPool true for a linked pool that the state machine maintains for a port of a service
+ * @param furtherPorts the TCP ports that a member must accept besides passing the monitor, in ascending order; the
+ *     state machine derives them from the service's listeners
  * @param meta labels and the revision of the last change
  */
 @RecordBuilder
@@ -67,6 +73,10 @@ public record Pool(
         boolean singlePrimary,
         boolean healthyStandbys,
         Duration lease,
+        boolean logConnections,
+        Optional<ServiceParts> service,
+        boolean portPool,
+        List<Integer> furtherPorts,
         ObjectMeta meta)
         implements ConfigObject, PoolBuilder.With {
     /** The maximum of {@link #minEligible}. */
@@ -79,6 +89,7 @@ public record Pool(
     public Pool {
         ObjectName.require("pool name", name);
         SlotTable.requireSlots(slots);
+        furtherPorts = List.copyOf(furtherPorts);
         Member.requireLimit("member_max_connections", memberMaxConnections, "pool", name);
         PoolTimeout.TCP_IDLE.require(tcpIdleTimeout);
         PoolTimeout.UDP_IDLE.require(udpIdleTimeout);
@@ -121,7 +132,16 @@ public record Pool(
                 false,
                 false,
                 PoolTimeout.LEASE_DEFAULT,
+                false,
+                Optional.empty(),
+                false,
+                List.of(),
                 ObjectMeta.NONE);
+    }
+
+    /** Returns the name under which the configuration knows the pool: its own, or for a port pool that of its source. */
+    public String configuredName() {
+        return portPool ? follow.map(FollowedPool::name).orElse(name) : name;
     }
 
     /** Returns a copy with the given algorithm and slot count in use and no pending upgrade. */

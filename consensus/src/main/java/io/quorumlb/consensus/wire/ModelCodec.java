@@ -192,10 +192,13 @@ public final class ModelCodec {
         return text.isEmpty() ? Optional.empty() : Optional.of(WireField.parse(field, text, MacAddress::parseUnicast));
     }
 
-    /** Returns a listener of the model as a message with the name of its pool. */
+    /** Returns a listener of the model as a message with the names of its configured pool and its port pool. */
     public static io.quorumlb.proto.v1.Listener toWire(Listener listener, Model model) {
-        return toWire(
-                listener, model.pools().find(listener.poolId()).map(Pool::name).orElse(""));
+        Optional<Pool> pool = model.pools().find(listener.poolId());
+        var message = toWire(listener, pool.map(Pool::configuredName).orElse(""));
+        return pool.filter(Pool::portPool)
+                .map(serving -> message.toBuilder().setPortPool(serving.name()).build())
+                .orElse(message);
     }
 
     /** Returns the listener as a message that names its pool. */

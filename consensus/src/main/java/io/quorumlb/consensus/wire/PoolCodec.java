@@ -9,6 +9,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolGuards;
 import io.quorumlb.consensus.model.PoolTimeout;
 import io.quorumlb.consensus.model.PoolUpgrade;
+import io.quorumlb.consensus.model.ServiceParts;
 import io.quorumlb.consensus.wire.FieldBindings.Binding;
 import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.net.Tunnel;
@@ -16,6 +17,7 @@ import io.quorumlb.proto.v1.PoolOrBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /** Converts pools and pool updates. Errors are reported as in {@link ModelCodec}. */
 public final class PoolCodec {
@@ -107,6 +109,17 @@ public final class PoolCodec {
                                     .orElse(PoolTimeout.LEASE_DEFAULT),
                             (message, time) -> message.setLeaseMillis(millis(time, PoolTimeout.LEASE_DEFAULT))),
                     new Binding<>(
+                            PoolFields.LOG_CONNECTIONS,
+                            PoolOrBuilder::getLogConnections,
+                            io.quorumlb.proto.v1.Pool.Builder::setLogConnections),
+                    new Binding<>(
+                            PoolFields.SERVICE,
+                            PoolCodec::service,
+                            (message, service) -> service.ifPresent(parts -> message.getServiceBuilder()
+                                    .addAllListeners(parts.listeners())
+                                    .addAllPrefixLists(parts.prefixLists())
+                                    .setCheckPorts(parts.checkPorts()))),
+                    new Binding<>(
                             PoolFields.LABELS,
                             message -> ModelCodec.labels("pool.labels", message.getLabelsMap()),
                             (message, labels) -> message.putAllLabels(labels.values()))));
@@ -120,6 +133,8 @@ public final class PoolCodec {
                 .setAlgorithm(WireEnums.HASH_ALGORITHM.toWire(pool.algorithm()))
                 .setSlots(pool.slots())
                 .setMonitorUntried(pool.monitorUntried())
+                .setPortPool(pool.portPool())
+                .addAllFurtherPorts(pool.furtherPorts())
                 .setRevision(pool.meta().revision());
         FIELDS.encode(pool, message);
         pool.override().ifPresent(override -> message.setOverride(GuardCodec.toWire(override)));
@@ -144,6 +159,8 @@ public final class PoolCodec {
                         MonitorCodec.fromWire(message.getMonitor()))
                 .with()
                 .monitorUntried(message.getMonitorUntried())
+                .portPool(message.getPortPool())
+                .furtherPorts(message.getFurtherPortsList())
                 .override(
                         message.hasOverride()
                                 ? Optional.of(GuardCodec.fromWire(message.getOverride()))
@@ -159,6 +176,15 @@ public final class PoolCodec {
      */
     public static Patch<Pool> patch(PoolOrBuilder message, FieldMask mask) {
         return FIELDS.decodePatch(message, mask);
+    }
+
+    private static Optional<ServiceParts> service(PoolOrBuilder message) {
+        return Optional.of(message.getService())
+                .filter(_ -> message.hasService())
+                .map(parts -> new ServiceParts(
+                        new TreeSet<>(parts.getListenersList()),
+                        new TreeSet<>(parts.getPrefixListsList()),
+                        parts.getCheckPorts()));
     }
 
     /** Returns the validated timeout, or empty if the field is unset. */

@@ -5,6 +5,7 @@ import io.quorumlb.net.ServiceNames;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.MemberOrBuilder;
+import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.ServiceDefaults;
 import io.quorumlb.proto.v1.Site;
@@ -16,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,7 +30,51 @@ import java.util.stream.Stream;
 public final class ServiceObjects {
     static final String UDP_SUFFIX = "-udp";
 
+    private static final Comparator<Listener> BY_PORT =
+            Comparator.comparingInt(Listener::getPort).thenComparingInt(Listener::getProtocolValue);
+
     private ServiceObjects() {}
+
+    /**
+     * Returns the listeners of every service by its name, each list by port. A listener that is part of no pool's service
+     * is a service of its own. Only the site's pools and listeners are read.
+     */
+    public static SortedMap<String, List<Listener>> byService(Site site) {
+        Map<String, List<Listener>> byPool =
+                site.getListenersList().stream().collect(Collectors.groupingBy(Listener::getPool));
+        Map<String, String> services = new HashMap<>();
+        for (Pool pool : site.getPoolsList()) {
+            List<Listener> ofPool = byPool.getOrDefault(pool.getName(), List.of());
+            partsOf(pool, ofPool).forEach(listener -> services.put(listener.getName(), pool.getName()));
+            Map<String, Listener> byName = ofPool.stream().collect(Collectors.toMap(Listener::getName, it -> it));
+            for (Listener tcp : ofPool) {
+                Listener udp = byName.get(tcp.getName() + UDP_SUFFIX);
+                if (udp != null && !services.containsKey(tcp.getName()) && isTwin(tcp, udp)) {
+                    services.putIfAbsent(udp.getName(), tcp.getName());
+                }
+            }
+        }
+        return site.getListenersList().stream()
+                .sorted(BY_PORT)
+                .collect(Collectors.groupingBy(
+                        listener -> services.getOrDefault(listener.getName(), listener.getName()),
+                        TreeMap::new,
+                        Collectors.toList()));
+    }
+
+    /** Returns those of a pool's listeners that belong to its service. */
+    static List<Listener> partsOf(Pool pool, List<Listener> ofPool) {
+        if (pool.hasService()) {
+            Set<String> recorded = Set.copyOf(pool.getService().getListenersList());
+            return ofPool.stream()
+                    .filter(listener -> recorded.contains(listener.getName()))
+                    .toList();
+        }
+        List<Listener> named = onServiceVip(ofPool.stream()
+                .filter(listener -> belongsTo(listener, pool.getName()))
+                .toList());
+        return named.stream().filter(listener -> fitsName(listener, named)).toList();
+    }
 
     /**
      * Returns the listeners of a service by port, TCP first; none if it does not exist. A listener whose pool has another
