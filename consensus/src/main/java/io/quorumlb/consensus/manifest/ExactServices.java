@@ -4,13 +4,22 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Command.CreateListener;
 import io.quorumlb.consensus.machine.command.Command.DeleteMember.Departure;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.ServiceParts;
+import io.quorumlb.net.PortRange;
 import io.quorumlb.net.ServiceNames;
+import io.quorumlb.net.Traffic;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/** The services that a manifest describes completely. Each is a pool, its members and the listeners named after it. */
+/** The services that a manifest describes completely. Each is a pool, its members and the parts that it records. */
 public record ExactServices(SortedSet<String> names) {
     /** No service. */
     public static final ExactServices NONE = new ExactServices(List.of());
@@ -29,18 +38,63 @@ public record ExactServices(SortedSet<String> names) {
         return names.contains(pool);
     }
 
-    /** Returns the services' members and listeners among the given objects. */
-    Manifest partsOf(Manifest all) {
+    /** Returns the services' members, listeners and inline lists among the existing objects. A list that will be in use is left out. */
+    Manifest partsOf(Manifest all, Manifest desired) {
+        SortedMap<String, ServiceParts> records = new TreeMap<>();
+        all.pools().stream()
+                .filter(pool -> hasPool(pool.name()))
+                .forEach(pool -> pool.service().ifPresent(parts -> records.put(pool.name(), parts)));
+        Predicate<CreateListener> isPart = entry -> hasPool(entry.pool())
+                && Optional.ofNullable(records.get(entry.pool()))
+                        .map(parts ->
+                                parts.listeners().contains(entry.listener().name()))
+                        .orElseGet(
+                                () -> ServiceNames.isListenerOf(entry.listener().name(), entry.pool()));
+        SortedSet<String> unused = new TreeSet<>();
+        records.values().forEach(parts -> unused.addAll(parts.prefixLists()));
+        Stream.concat(desired.listeners().stream(), all.listeners().stream().filter(isPart.negate()))
+                .flatMap(entry -> entry.listener().prefixLists())
+                .forEach(unused::remove);
         return new Manifest(
                 List.of(),
                 List.of(),
                 all.members().stream().filter(member -> hasPool(member.pool())).toList(),
-                all.listeners().stream().filter(this::hasListener).toList());
+                all.listeners().stream().filter(isPart).toList(),
+                List.of(),
+                all.prefixLists().stream()
+                        .filter(list -> unused.contains(list.name()))
+                        .toList());
     }
 
-    private boolean hasListener(CreateListener entry) {
-        return hasPool(entry.pool())
-                && ServiceNames.isListenerOf(entry.listener().name(), entry.pool());
+    /**
+     * Returns the services whose deleted members may wait for their replacements. One must not if a listener begins to
+     * use the members' own ports, and the member has a port that the service no longer names.
+     */
+    ExactServices withoutRetargeted(Manifest current, Manifest desired) {
+        SortedMap<String, Traffic> existing = new TreeMap<>();
+        current.listeners()
+                .forEach(entry ->
+                        existing.put(Manifest.name(entry), entry.listener().traffic()));
+        SortedMap<String, SortedSet<Integer>> ports = new TreeMap<>();
+        desired.listeners().stream()
+                .filter(entry -> hasPool(entry.pool())
+                        && entry.listener().traffic()
+                                instanceof Traffic.Ports(var _, PortRange range, OptionalInt target)
+                        && range.first() == range.last()
+                        && target.isEmpty()
+                        && !entry.listener().traffic().equals(existing.get(Manifest.name(entry))))
+                .forEach(entry -> ports.put(entry.pool(), new TreeSet<>()));
+        desired.members().stream()
+                .filter(entry -> ports.containsKey(entry.pool()))
+                .forEach(entry -> ports.computeIfAbsent(entry.pool(), _ -> new TreeSet<>())
+                        .add(entry.member().key().port()));
+        SortedSet<String> waiting = new TreeSet<>(names);
+        current.members().stream()
+                .filter(entry -> Optional.ofNullable(ports.get(entry.pool()))
+                        .filter(named -> !named.contains(entry.member().key().port()))
+                        .isPresent())
+                .forEach(entry -> waiting.remove(entry.pool()));
+        return new ExactServices(waiting);
     }
 
     /**

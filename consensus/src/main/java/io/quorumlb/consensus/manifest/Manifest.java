@@ -11,7 +11,6 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.consensus.model.Pool;
-import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.InvalidFieldException;
@@ -29,7 +28,7 @@ import java.util.stream.Stream;
 
 /**
  * A desired configuration without IDs, in which objects refer to each other by name. Transient settings, namely guard
- * overrides and member ceilings, are not part of it.
+ * overrides and member ceilings, are not part of it, nor are the port pools that the state machine derives.
  *
  * @param segments sorted by name
  * @param pools sorted by name
@@ -141,9 +140,11 @@ public record Manifest(
     public static Manifest changedSince(Model other, Model model) {
         return new Manifest(
                 changed(other.segments(), model.segments()).toList(),
-                changed(other.pools(), model.pools()).toList(),
+                changed(other.pools(), model.pools())
+                        .filter(pool -> !pool.portPool())
+                        .toList(),
                 changed(other.members(), model.members())
-                        .filter(member -> !member.retired())
+                        .filter(member -> !member.retired() && !isPortPool(model, member.poolId()))
                         .map(member -> named(member, model))
                         .toList(),
                 changed(other.listeners(), model.listeners())
@@ -151,6 +152,10 @@ public record Manifest(
                         .toList(),
                 changed(other.loadBalancers(), model.loadBalancers()).toList(),
                 changed(other.prefixLists(), model.prefixLists()).toList());
+    }
+
+    private static boolean isPortPool(Model model, int id) {
+        return model.pools().find(id).filter(Pool::portPool).isPresent();
     }
 
     private static <T> Stream<T> changed(IdMap<T> other, IdMap<T> objects) {
@@ -204,7 +209,7 @@ public record Manifest(
     }
 
     static CreateListener named(Listener listener, Model model) {
-        return new CreateListener(name(model.pools(), listener.poolId(), Pool::name), listener);
+        return new CreateListener(name(model.pools(), listener.poolId(), Pool::configuredName), listener);
     }
 
     private static <T> String name(SortedMap<Integer, T> objects, int id, Function<T, String> name) {
@@ -248,10 +253,12 @@ public record Manifest(
     private static Pool normalize(Pool pool) {
         return pool.with()
                 .id(0)
-                .algorithm(pool.upgrade().map(PoolUpgrade::algorithm).orElse(pool.algorithm()))
-                .slots(pool.upgrade().map(PoolUpgrade::slots).orElse(pool.slots()))
+                .algorithm(pool.desiredAlgorithm())
+                .slots(pool.desiredSlots())
                 .override(Optional.empty())
                 .monitorUntried(false)
+                .portPool(false)
+                .furtherPorts(List.of())
                 .upgrade(Optional.empty())
                 .meta(pool.meta().withRevision(0))
                 .build();

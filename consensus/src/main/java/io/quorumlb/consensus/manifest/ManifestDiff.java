@@ -108,7 +108,7 @@ public final class ManifestDiff {
             ExactServices exact) {
         Manifest all = Manifest.withCopies(current);
         Manifest deletable = switch (absent) {
-            case KEPT -> prunable(desired, exact.partsOf(all).select(owned));
+            case KEPT -> prunable(desired, exact.partsOf(all, desired).select(owned));
             case DELETED -> prunable(desired, all.select(owned));
         };
         Optional<Outcome.Rejected> moved = rejectTableChange(desired, all);
@@ -123,7 +123,7 @@ public final class ManifestDiff {
                                     deletable,
                                     replaceable.or(name -> exact.hasPool(name.substring(0, name.indexOf('/')))))
                             .changes(),
-                    exact);
+                    exact.withoutRetargeted(all, desired));
         } catch (ImmutableFieldException e) {
             return new ManifestPlan.Rejected(e.rejection());
         }

@@ -15,6 +15,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The objects that exist after a manifest has been applied, before they are validated. A lookup costs as much as the
@@ -95,6 +96,7 @@ final class ManifestOverlay {
     List<CreateListener> listenersReaching(String pool) {
         List<CreateListener> all = new ArrayList<>(listeners.getOrDefault(pool, List.of()));
         model.pool(pool).stream()
+                .flatMap(existing -> Stream.concat(Stream.of(existing), model.portPoolsOf(pool).stream()))
                 .flatMap(existing -> model.listenersReaching(existing.id()).stream())
                 .filter(listener -> isKept(listener) && !listenerNames.contains(listener.name()))
                 .forEach(listener -> all.add(Manifest.named(listener, model)));

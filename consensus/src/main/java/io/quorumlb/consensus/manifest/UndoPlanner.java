@@ -278,6 +278,7 @@ public final class UndoPlanner {
         });
         revision.reverseDelta().members().old().forEach((id, old) -> {
             if (!old.retired()
+                    && before.pools().find(old.poolId()).filter(Pool::portPool).isEmpty()
                     && !isLinkedAfterEdits(
                             name(before, old).substring(0, name(before, old).indexOf('/')))) {
                 ceiling(id, old, Optional.ofNullable(done.get(name(before, old))));

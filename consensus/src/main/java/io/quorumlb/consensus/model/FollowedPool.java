@@ -53,6 +53,14 @@ public record FollowedPool(String name, int port) {
                 .toList();
     }
 
+    /** Returns the copies of a member in the port pools of its service. */
+    public static List<Member> portCopies(Model model, Member member) {
+        return model.pools().find(member.poolId()).stream()
+                .flatMap(pool -> model.portPoolsOf(pool.name()).stream())
+                .flatMap(pool -> model.member(pool.id(), member.name()).stream())
+                .toList();
+    }
+
     /** Returns the pool that defines a pool's members: the one that it follows, or else itself. */
     public static Optional<Pool> source(Model model, int poolId) {
         return model.pools()

@@ -547,4 +547,16 @@ public final class Model {
     private static <T> Optional<T> first(Collection<T> objects, Predicate<T> predicate) {
         return objects.stream().filter(predicate).findFirst();
     }
+
+    /** Returns the port pools of a service, in ID order. */
+    public List<Pool> portPoolsOf(String service) {
+        return linkedPoolsOf(service).stream().filter(Pool::portPool).toList();
+    }
+
+    /** Returns the listeners that are configured with a pool, including those that its port pools serve. */
+    public List<Listener> configuredListenersOf(Pool pool) {
+        return Stream.concat(Stream.of(pool), portPoolsOf(pool.name()).stream())
+                .flatMap(serving -> listenersOf(serving.id()).stream())
+                .toList();
+    }
 }

@@ -9,7 +9,8 @@ import java.util.function.IntPredicate;
  * {@code a-z 0-9 -}, which applied to all names at feature level 0.
  */
 public final class ObjectName {
-    private static final int LENGTH_MAX = 63;
+    /** The maximum number of characters. */
+    public static final int LENGTH_MAX = 63;
 
     private ObjectName() {}
 

@@ -144,6 +144,16 @@ public record Pool(
         return portPool ? follow.map(FollowedPool::name).orElse(name) : name;
     }
 
+    /** Returns the algorithm of the pending upgrade, or else the one in use. */
+    public HashAlgoVersion desiredAlgorithm() {
+        return upgrade.map(PoolUpgrade::algorithm).orElse(algorithm);
+    }
+
+    /** Returns the slot count of the pending upgrade, or else the one in use. */
+    public int desiredSlots() {
+        return upgrade.map(PoolUpgrade::slots).orElse(slots);
+    }
+
     /** Returns a copy with the given algorithm and slot count in use and no pending upgrade. */
     public Pool withTable(HashAlgoVersion newAlgorithm, int newSlots) {
         return with().algorithm(newAlgorithm)

@@ -70,6 +70,17 @@ public record HealthMonitor(
         return new HealthMonitor(check, port, interval, timeout, rise, fall, fastInterval, other);
     }
 
+    /** Returns a copy that probes the given port; empty for the member's own. */
+    public HealthMonitor withPort(OptionalInt other) {
+        return new HealthMonitor(check, other, interval, timeout, rise, fall, fastInterval, address);
+    }
+
+    /** Returns a plain TCP check of a port, with this monitor's timing. */
+    public HealthMonitor connectingTo(int tcpPort) {
+        return new HealthMonitor(
+                new MonitorCheck.Tcp(), OptionalInt.of(tcpPort), interval, timeout, rise, fall, fastInterval, address);
+    }
+
     /** Returns false for the type {@code none}. */
     public boolean sendsProbes() {
         return !(check instanceof MonitorCheck.None);

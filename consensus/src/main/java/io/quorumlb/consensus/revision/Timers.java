@@ -71,6 +71,14 @@ public record Timers(SortedMap<Integer, MemberTimers> members) {
         SortedMap<Integer, MemberTimers> present = new TreeMap<>(members);
         unlinkedMembers(before, after)
                 .forEach(member -> present.put(member.id(), of(before, member).withClaim(Optional.empty())));
+        // A server that is held is also held on a new port.
+        members.forEach((id, timers) -> timers
+                .hold()
+                .flatMap(_ -> after.members().find(id))
+                .stream()
+                .flatMap(member -> FollowedPool.portCopies(after, member).stream())
+                .filter(copy -> !before.members().containsKey(copy.id()))
+                .forEach(copy -> present.put(copy.id(), MemberTimers.NONE.withHold(timers.hold()))));
         SortedMap<Integer, MemberTimers> kept = new TreeMap<>();
         present.forEach((id, timers) -> {
             Member now = after.members().get(id);

@@ -20,6 +20,7 @@ import io.quorumlb.proto.v1.SnapshotGeneration;
 import io.quorumlb.proto.v1.SnapshotListener;
 import io.quorumlb.proto.v1.SnapshotMember;
 import io.quorumlb.proto.v1.SnapshotMemberSetting;
+import io.quorumlb.proto.v1.SnapshotRemoval;
 import io.quorumlb.proto.v1.SnapshotTableMember;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,6 +68,9 @@ public final class SnapshotCodec {
         HandoverCodec.toWire(state.handovers(), message);
         state.resets().forEach(reset -> message.addConnectionResets(ConnectionResetCodec.toWire(reset)));
         state.formerLeases().forEach(lease -> message.addFormerLeases(PrimaryCodec.toWire(lease)));
+        state.removals()
+                .forEach((pool, revision) -> message.addRemovals(
+                        SnapshotRemoval.newBuilder().setPoolId(pool).setRevision(revision)));
         OriginCodec.toWire(state.requests(), message);
         message.addAllTimers(TimersCodec.toWire(state.timers()));
         message.addAllRevisions(RevisionCodec.toWire(state.revisions()));
@@ -96,6 +100,8 @@ public final class SnapshotCodec {
         history.replaceAll((_, generations) -> List.copyOf(generations));
         SortedMap<Integer, Long> emptySince = new TreeMap<>();
         message.getEmptyPoolsList().forEach(pool -> put(emptySince, "empty_pools", pool.getPoolId(), pool.getSince()));
+        SortedMap<Integer, Long> removals = new TreeMap<>();
+        message.getRemovalsList().forEach(pool -> put(removals, "removals", pool.getPoolId(), pool.getRevision()));
         return new ClusterState(
                 WireField.number("snapshot.revision", message.getRevision()),
                 model,
@@ -126,7 +132,8 @@ public final class SnapshotCodec {
                         .toList(),
                 message.getFormerLeasesList().stream()
                         .map(PrimaryCodec::fromWire)
-                        .toList());
+                        .toList(),
+                IdMap.of(removals));
     }
 
     /** Decodes objects and indexes them by ID; rejects duplicate IDs. */

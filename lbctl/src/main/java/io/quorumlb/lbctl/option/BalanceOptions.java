@@ -1,8 +1,11 @@
 package io.quorumlb.lbctl.option;
 
 import io.quorumlb.lbctl.output.EnumNames;
+import io.quorumlb.lbctl.run.CommandFailure;
+import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.BalanceMethod;
 import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.service.BalanceNames;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -29,11 +32,19 @@ public final class BalanceOptions {
 
     /** Applies the options to a pool. The default method is left unset, which every release accepts. */
     public void applyTo(Pool.Builder pool) {
-        balance.map(text -> text.matches("least[-_]?conn|w?lc") ? "least-connections" : text)
+        balance.map(BalanceOptions::translate)
                 .map(text -> EnumNames.parse(BalanceMethod.values(), text, "--balance"))
                 .map(method ->
                         method == BalanceMethod.BALANCE_METHOD_HASH ? BalanceMethod.BALANCE_METHOD_UNSPECIFIED : method)
                 .ifPresent(pool::setBalance);
         maxConnections.ifPresent(pool::setMemberMaxConnections);
+    }
+
+    private static String translate(String name) {
+        try {
+            return BalanceNames.translate(name);
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(ExitCode.USAGE, "--balance: " + e.getMessage());
+        }
     }
 }

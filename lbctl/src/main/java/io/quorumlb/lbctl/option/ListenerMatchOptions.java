@@ -15,8 +15,8 @@ import picocli.CommandLine.Option;
 /** The options for the protocol and ports that a listener matches. */
 public final class ListenerMatchOptions {
     /** {@code 10.99.0.10}, {@code 10.99.0.10:80}, {@code fd00::1}, {@code [fd00::1]} or {@code [fd00::1]:80}. */
-    private static final Pattern VIP =
-            Pattern.compile("(?:([^:\\[\\]]+)|\\[([^\\[\\]]+)\\])(?::([^:]+))?|([^\\[\\]]*:[^\\[\\]]*:[^\\[\\]]*)");
+    private static final Pattern VIP = Pattern.compile(
+            "(?:([^:\\[\\]]+(?=:[^:]*$|$)|[0-9]+(?:\\.[0-9]+){3})|\\[([^\\[\\]]+)\\])(?::([^:]+(?::[^:]+)*))?|([^\\[\\]]*:[^\\[\\]]*:[^\\[\\]]*)");
 
     private static final Pattern PORTS = Pattern.compile("([0-9]{1,5})(?:-([0-9]{1,5}))?");
     private static final String ALL = "all";
@@ -60,7 +60,7 @@ public final class ListenerMatchOptions {
         List<String> several = applyFirstTo(vip, listener);
         if (!several.isEmpty()) {
             throw usageError(
-                    "ports '%s': a listener has one port or range; create one listener for each, or use 'lbctl service create'"
+                    "ports '%s': a listener has one port or range; create one listener for each, with --member-port for its target, or use 'lbctl service create'"
                             .formatted(String.join(",", several)));
         }
     }
@@ -98,7 +98,7 @@ public final class ListenerMatchOptions {
         }
         memberPort.ifPresent(listener::setMemberPort);
         Optional<String> given = vipPort.or(() -> ports);
-        if (given.isPresent() && given.get().contains(",") && parsedProtocol != Protocol.PROTOCOL_ANY) {
+        if (given.isPresent() && given.get().matches(".*[,:].*") && parsedProtocol != Protocol.PROTOCOL_ANY) {
             return List.of(given.get().split(",", -1));
         }
         applyPorts(vipPort.isPresent() ? "VIP port" : "--port", given, parsedProtocol, listener);

@@ -68,7 +68,7 @@ public final class ServiceCreate implements SessionCommand {
             index = "1",
             paramLabel = "VIP:PORT",
             description =
-                    "Unused address that clients connect to, with one or more ports, as in 192.0.2.50:80,443. One node answers ARP/NDP for a VIP inside a"
+                    "Unused address that clients connect to, with one or more ports, as in 192.0.2.50:80,443, or with their targets, as in 192.0.2.50:80:8080,443:8443. One node answers ARP/NDP for a VIP inside a"
                             + " segment; any other VIP is announced by BGP.")
     private String vip = "";
 
@@ -78,7 +78,7 @@ public final class ServiceCreate implements SessionCommand {
             paramLabel = "MEMBER",
             description =
                     "A server, as [NAME=]HOST[:PORT]. A host name or node ID is resolved once, by lbctl. The name defaults"
-                            + " to the host, and the port to --member-port or the VIP's.")
+                            + " to the host, and the port to the target, --member-port or the VIP's.")
     private List<String> members = new ArrayList<>();
 
     @Option(

@@ -60,7 +60,7 @@ public final class ServiceDelete implements SessionCommand {
         // pool.
         ExportResponse current = session.query(stub -> stub.export(ExportRequest.getDefaultInstance()));
         var unchanged = WriteOptions.newBuilder().setExpectedRevision(current.getRevision());
-        List<Listener> own = ServiceListeners.of(current.getSite().getListenersList(), name);
+        List<Listener> own = ServiceListeners.of(current.getSite(), name);
         String pool = own.getFirst().getPool();
         List<String> users = ServiceListeners.otherUsers(current.getSite(), own);
         if (users.isEmpty()) {

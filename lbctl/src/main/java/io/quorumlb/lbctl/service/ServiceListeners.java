@@ -27,6 +27,15 @@ final class ServiceListeners {
         return own;
     }
 
+    /** Returns the same from an export, whose pools record their services. */
+    static List<Listener> of(Site site, String name) {
+        List<Listener> own = ServiceObjects.listeners(site, name);
+        if (own.isEmpty()) {
+            throw ServiceFilter.notFound(name);
+        }
+        return own;
+    }
+
     /** Returns the status of each listener of a service, in the same order; none if it does not exist. */
     static List<ServiceStatus> statuses(ListServicesResponse response, String name) {
         List<Listener> all = response.getServicesList().stream()

@@ -38,6 +38,13 @@ final class ServicePoolOptions {
                     "Members that must serve for the status not to be degraded, 1..65535; capped at the number of enabled members. Default: 0, which means all.")
     private Optional<Integer> expectedHealthy = Optional.empty();
 
+    @Option(
+            names = "--check-ports",
+            negatable = true,
+            description =
+                    "Check each of several TCP ports, and send a port's clients only to the members on which it works. Default: on for a new service.")
+    private Optional<Boolean> checkPorts = Optional.empty();
+
     @Mixin
     private final BalanceOptions balance = new BalanceOptions();
 
@@ -59,6 +66,7 @@ final class ServicePoolOptions {
         expectedHealthy.ifPresent(pool::setExpectedHealthy);
         forwarding.ifPresent(text -> pool.setForwarding(EnumNames.parse(Forwarding.values(), text, "--forwarding")));
         onFailure.ifPresent(text -> pool.setOnFailure(EnumNames.parse(OnFailure.values(), text, "--on-failure")));
+        checkPorts.ifPresent(on -> pool.getServiceBuilder().setCheckPorts(on));
         balance.applyTo(pool);
         primary.applyTo(pool);
         timeouts.applyTo(pool);

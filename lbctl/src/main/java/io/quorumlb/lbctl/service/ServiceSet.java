@@ -88,7 +88,7 @@ public final class ServiceSet implements WriteCommand {
 
     private ApplyRequest request(ExportResponse current, Session session) {
         Site all = current.getSite();
-        List<Listener> listeners = ServiceListeners.of(all.getListenersList(), name);
+        List<Listener> listeners = ServiceListeners.of(all, name);
         if (listeners.stream().map(ServicePort::of).distinct().count() > 1
                 && (memberPort.equals(Optional.of(0))
                         || vip.filter(text -> HostPort.parse("--vip", text).port() != 0)
@@ -105,6 +105,9 @@ public final class ServiceSet implements WriteCommand {
                 Pool.Builder pool =
                         before.toBuilder().clearLabels().putAllLabels(labels.applyTo(before.getLabelsMap()));
                 poolOptions.applyTo(pool);
+                if (pool.hasService() && !before.hasService()) {
+                    listeners.forEach(listener -> pool.getServiceBuilder().addListeners(listener.getName()));
+                }
                 memberPort.ifPresent(port -> moveCheck(pool, port, all, listeners, session));
                 if (!pool.build().equals(before)) {
                     changed.addPools(pool);

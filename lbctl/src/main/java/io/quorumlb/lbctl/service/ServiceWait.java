@@ -99,7 +99,8 @@ final class ServiceWait {
             return false;
         }
         reportReasons();
-        return !session.hasTimeout() && hasDownMember();
+        String portPool = service.getListener().getPortPool();
+        return !session.hasTimeout() && hasDownMember(portPool.isEmpty() ? name : portPool);
     }
 
     private void reportReasons() {
@@ -110,9 +111,9 @@ final class ServiceWait {
         }
     }
 
-    private boolean hasDownMember() {
+    private boolean hasDownMember(String pool) {
         var request =
-                ListMembersRequest.newBuilder().setPool(name).setTroubled(true).build();
+                ListMembersRequest.newBuilder().setPool(pool).setTroubled(true).build();
         return session.query(stub -> stub.listMembers(request)).getMembersList().stream()
                 .map(MemberStatus::getObservationsList)
                 .anyMatch(observations -> !observations.isEmpty()

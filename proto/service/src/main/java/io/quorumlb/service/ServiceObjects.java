@@ -1,18 +1,13 @@
 package io.quorumlb.service;
 
-import io.quorumlb.net.HostAndPort;
 import io.quorumlb.net.ServiceNames;
 import io.quorumlb.proto.v1.Listener;
-import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.MemberOrBuilder;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Protocol;
-import io.quorumlb.proto.v1.ServiceDefaults;
 import io.quorumlb.proto.v1.Site;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,9 +18,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the existing objects of a service. The service NAME is the pool NAME, its members, and its listeners named NAME,
- * NAME-udp, NAME.PORT or NAME.PORT-udp. Users may have given such names to other listeners, so the VIP, port and
- * protocol must fit too.
+ * Finds the existing objects of a service. The service NAME is the pool NAME, its members, and the listeners that the
+ * pool records. Releases before 1.2.0 recorded none, so their services have the listeners named NAME, NAME-udp, NAME.PORT
+ * or NAME.PORT-udp. Users may have given such names to other listeners, so the VIP, port and protocol must fit too.
  */
 public final class ServiceObjects {
     static final String UDP_SUFFIX = "-udp";
@@ -63,7 +58,7 @@ public final class ServiceObjects {
     }
 
     /** Returns those of a pool's listeners that belong to its service. */
-    static List<Listener> partsOf(Pool pool, List<Listener> ofPool) {
+    public static List<Listener> partsOf(Pool pool, List<Listener> ofPool) {
         if (pool.hasService()) {
             Set<String> recorded = Set.copyOf(pool.getService().getListenersList());
             return ofPool.stream()
@@ -80,20 +75,34 @@ public final class ServiceObjects {
      * Returns the listeners of a service by port, TCP first; none if it does not exist. A listener whose pool has another
      * name is also a service, together with its twin for UDP.
      */
-    public static List<Listener> listeners(List<Listener> all, String name) {
+    public static List<Listener> listeners(Site site, String name) {
+        Pool pool = site.getPoolsList().stream()
+                .filter(one -> one.getName().equals(name))
+                .findFirst()
+                .orElseGet(() -> Pool.newBuilder().setName(name).build());
+        List<Listener> all = site.getListenersList();
         Optional<Listener> single = all.stream()
                 .filter(listener ->
                         listener.getName().equals(name) && !listener.getPool().equals(name))
                 .findFirst();
-        List<Listener> named = onServiceVip(
-                all.stream().filter(listener -> belongsTo(listener, name)).toList());
         return single.map(first -> all.stream().filter(listener -> first.equals(listener) || isTwin(first, listener)))
-                .orElseGet(() -> named.stream().filter(listener -> fitsName(listener, named)))
-                .sorted(Comparator.comparingInt(Listener::getPort).thenComparingInt(Listener::getProtocolValue))
+                .orElseGet(() ->
+                        partsOf(
+                                pool,
+                                all.stream()
+                                        .filter(listener -> listener.getPool().equals(name))
+                                        .toList())
+                                .stream())
+                .sorted(BY_PORT)
                 .toList();
     }
 
-    private static boolean belongsTo(Listener listener, String service) {
+    /** Returns the same by the listeners' names alone. */
+    public static List<Listener> listeners(List<Listener> all, String name) {
+        return listeners(Site.newBuilder().addAllListeners(all).build(), name);
+    }
+
+    static boolean belongsTo(Listener listener, String service) {
         return listener.getPool().equals(service) && ServiceNames.isListenerOf(listener.getName(), service);
     }
 
@@ -143,76 +152,12 @@ public final class ServiceObjects {
                                         || listener.getFallbackPool().equals(pool))
                                 .map(listener -> "listener " + listener.getName()),
                         site.getPoolsList().stream()
-                                .filter(linked -> linked.getFollow().equals(pool))
+                                .filter(linked -> linked.getFollow().equals(pool) && !linked.getPortPool())
                                 .map(linked -> "linked pool " + linked.getName()))
                 .toList();
     }
 
-    /**
-     * Returns the manifest with the current listener names and member ports in place of the derived ones. A port that
-     * stays in its service thus keeps its listener, its members and their connections.
-     */
-    public static Site keepExisting(Site desired, ServiceDefaults defaults, Site current) {
-        Site.Builder site = desired.toBuilder();
-        Set<String> services = Set.copyOf(defaults.getServicesList());
-        Map<String, List<Listener>> existing = current.getListenersList().stream()
-                .filter(listener -> belongsTo(listener, listener.getPool()))
-                .collect(Collectors.groupingBy(Listener::getPool));
-        Map<String, List<Listener.Builder>> listeners = site.getListenersBuilderList().stream()
-                .filter(listener ->
-                        services.contains(listener.getPool()) && belongsTo(listener.build(), listener.getPool()))
-                .collect(Collectors.groupingBy(Listener.Builder::getPool));
-        listeners.forEach((service, own) -> keepNames(own, onServiceVip(existing.getOrDefault(service, List.of()))));
-
-        Set<String> portless = Set.copyOf(defaults.getPortlessMembersList());
-        Map<String, Integer> ports = current.getMembersList().stream()
-                .filter(member -> portless.contains(name(member)))
-                .collect(Collectors.toMap(
-                        ServiceObjects::name,
-                        member -> HostAndPort.parse(member.getAddress()).port()));
-        for (Member.Builder member : site.getMembersBuilderList()) {
-            int port = ports.getOrDefault(name(member), 0);
-            if (port != 0
-                    && listeners.getOrDefault(member.getPool(), List.of()).stream()
-                            .anyMatch(listener -> listener.getPort() == port)) {
-                member.setAddress(member.getAddress().replaceFirst(":[0-9]+$", ":" + port));
-            }
-        }
-        return site.build();
-    }
-
-    private static void keepNames(List<Listener.Builder> desired, List<Listener> existing) {
-        Map<String, String> names = new HashMap<>();
-        existing.forEach(listener -> names.put(listener.getVip() + suffix(listener), listener.getName()));
-        existing.forEach(listener -> names.putIfAbsent(suffix(listener), listener.getName()));
-        // A service has one VIP, which may move. Listeners with several were named by their author.
-        if (desired.stream().map(Listener.Builder::getVip).distinct().count() > 1) {
-            return;
-        }
-        List<String> derived = desired.stream().map(Listener.Builder::getName).toList();
-        Set<String> taken = new HashSet<>();
-        List<Listener.Builder> added = new ArrayList<>();
-        for (Listener.Builder listener : desired) {
-            String suffix = suffix(listener.build());
-            String name = names.getOrDefault(listener.getVip() + suffix, names.getOrDefault(suffix, ""));
-            if (!name.isEmpty() && taken.add(name)) {
-                listener.setName(name);
-            } else {
-                added.add(listener);
-            }
-        }
-        for (Listener.Builder listener : added) {
-            Stream.concat(
-                            Stream.of(listener.getName(), listener.getPool() + suffix(listener.build())),
-                            derived.stream())
-                    .filter(name -> !taken.contains(name))
-                    .findFirst()
-                    .ifPresent(listener::setName);
-            taken.add(listener.getName());
-        }
-    }
-
-    private static String suffix(Listener listener) {
+    static String suffix(Listener listener) {
         return ServiceNames.PORT_SEPARATOR
                 + ServicePort.of(listener)
                 + (listener.getProtocol() == Protocol.PROTOCOL_UDP ? UDP_SUFFIX : "");

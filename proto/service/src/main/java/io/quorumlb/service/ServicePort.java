@@ -11,17 +11,23 @@ import java.util.stream.Stream;
  * One entry in a service's list of ports.
  *
  * @param last the end of a range; 0 for a single port
+ * @param target the members' port for a single port; 0 if it names none
  */
-public record ServicePort(int first, int last) {
+public record ServicePort(int first, int last, int target) {
     private static final int COUNT_MAX = 64;
 
-    /** Returns the port or range of a listener. */
+    /** Creates an entry without a target. */
+    public ServicePort(int first, int last) {
+        this(first, last, 0);
+    }
+
+    /** Returns the port or range of a listener, without a target. */
     public static ServicePort of(Listener listener) {
         return new ServicePort(
                 listener.getPort(), listener.getPortLast() == listener.getPort() ? 0 : listener.getPortLast());
     }
 
-    /** Parses a list such as {@code 80,443,8000-8100}, and sorts it. */
+    /** Parses a list such as {@code 80,443:8443,8000-8100}, and sorts it. */
     static List<ServicePort> parseList(String text) {
         String[] items = text.split(",", COUNT_MAX + 1);
         if (items.length > COUNT_MAX) {
@@ -42,7 +48,35 @@ public record ServicePort(int first, int last) {
         return ports;
     }
 
+    /** Returns this entry with another target. */
+    public ServicePort to(int port) {
+        return new ServicePort(first, last, port);
+    }
+
     private static ServicePort parse(String text) {
+        String[] parts = text.split(":", 2);
+        ServicePort port = parseRange(parts[0].strip());
+        if (parts.length == 1) {
+            return port;
+        }
+        String target = parts[1].strip();
+        if (port.last() != 0) {
+            throw new InvalidServiceException(
+                    Part.PORTS,
+                    "'%s': a range is not translated; remove its target, or list single ports".formatted(text));
+        }
+        if (!target.matches("[0-9]{1,5}")
+                || Integer.parseInt(target) < 1
+                || Integer.parseInt(target) > HostAndPort.PORT_MAX) {
+            throw new InvalidServiceException(
+                    Part.PORTS,
+                    "'%s': the target must be one port in 1..%d; write for example 80:8080,443:8443"
+                            .formatted(text, HostAndPort.PORT_MAX));
+        }
+        return port.to(Integer.parseInt(target));
+    }
+
+    private static ServicePort parseRange(String text) {
         if (text.matches("[0-9]{1,5}(-[0-9]{1,5})?")) {
             String[] ends = text.split("-", 2);
             int first = Integer.parseInt(ends[0]);
@@ -59,6 +93,6 @@ public record ServicePort(int first, int last) {
 
     @Override
     public String toString() {
-        return last == 0 ? Integer.toString(first) : first + "-" + last;
+        return first + (last == 0 ? "" : "-" + last) + (target == 0 ? "" : ":" + target);
     }
 }

@@ -38,7 +38,10 @@ import java.util.stream.IntStream;
  */
 public record ServiceTemplate(
         Listener listener, List<ServicePort> ports, List<Protocol> protocols, Pool pool, List<Member> members) {
-    private static final Pattern VIP_WITH_PORTS = Pattern.compile("([0-9]+\\.[0-9.]+|\\[[^\\]]+\\]):([^:]*)");
+    /** The size limit of a request, which an expanded service could never exceed and still be applied. */
+    public static final int EXPANDED_BYTES_MAX = 4 << 20;
+
+    private static final Pattern VIP_WITH_PORTS = Pattern.compile("([0-9]+\\.[0-9.]+|\\[[^\\]]+\\]):(.*)");
     private static final int MEMBERS_MAX = 65_536;
     private static final int LABELS_MAX = 16;
     private static final int TEXT_MAX = 63;
@@ -112,20 +115,27 @@ public record ServiceTemplate(
             for (Protocol protocol : protocols) {
                 site.addListeners(listener.toBuilder()
                         .setName(listener.getName()
-                                + (port.equals(ports.getFirst()) ? "" : ServiceNames.PORT_SEPARATOR + port)
+                                + (port.equals(ports.getFirst()) ? "" : ServiceNames.PORT_SEPARATOR + port.to(0))
                                 + (protocol == protocols.getFirst() ? "" : ServiceObjects.UDP_SUFFIX))
                         .setVip(vip.map(IpAddress::toString).orElse(""))
                         .setProtocol(protocol)
                         .setPort(port.first())
                         .setPortLast(port.last())
-                        .setMemberPort(untranslated && port.last() == 0 ? port.first() : listener.getMemberPort())
+                        .setMemberPort(memberPort(port, untranslated))
                         .setPool(listener.getName()));
             }
         }
         return site.build();
     }
 
-    /** Returns the values of an expansion that {@link ServiceObjects#keepExisting} may replace. */
+    private int memberPort(ServicePort port, boolean untranslated) {
+        if (port.target() != 0) {
+            return port.target();
+        }
+        return untranslated && port.last() == 0 ? port.first() : listener.getMemberPort();
+    }
+
+    /** Returns the values of an expansion that {@link ServiceContinuity} may replace. */
     public ServiceDefaults defaults(Site expanded) {
         var defaults = ServiceDefaults.newBuilder().addServices(listener.getName());
         if (keepsDestinationPorts()) {
@@ -141,7 +151,9 @@ public record ServiceTemplate(
         }
         if (members.isEmpty()) {
             return !pool.hasDns()
-                    || ports.contains(new ServicePort(pool.getDns().getPort(), 0));
+                    || ports.stream()
+                            .anyMatch(port -> port.last() == 0
+                                    && pool.getDns().getPort() == (port.target() == 0 ? port.first() : port.target()));
         }
         List<Boolean> portless = members.stream()
                 .map(member -> HostAndPort.parse(member.getAddress()).port() == 0)
@@ -175,6 +187,16 @@ public record ServiceTemplate(
             checkLength(Part.LABELS, value);
         });
         members.forEach(member -> checkLength(Part.NAME, member.getSegment()));
+        long labels = Member.newBuilder()
+                .putAllLabels(listener.getLabelsMap())
+                .build()
+                .getSerializedSize();
+        if (labels * members.size() > EXPANDED_BYTES_MAX) {
+            throw new InvalidServiceException(
+                    Part.LABELS,
+                    "the labels take %d bytes on each of %d members, but a request holds at most %d MiB; use fewer or shorter labels, or split the service"
+                            .formatted(labels, members.size(), EXPANDED_BYTES_MAX >> 20));
+        }
     }
 
     private static void checkLength(Part part, String text) {
@@ -287,6 +309,9 @@ public record ServiceTemplate(
 
     /** Returns the port that receives the traffic, so that the health check covers it; or else the probed port, or 0. */
     public int defaultMemberPort() {
+        if (ports.getFirst().target() != 0) {
+            return ports.getFirst().target();
+        }
         if (listener.getMemberPort() != 0) {
             return listener.getMemberPort();
         }

@@ -89,6 +89,8 @@ final class DeletionGuard {
                 || present == null
                 || pool == null
                 || present.poolId() == pool.id()
+                // Only a listener with a new port gets a new port pool.
+                || (pool.portPool() && !before.model().pools().containsKey(pool.id()))
                 || serving.applyAsInt(present.poolId()) == 0
                 || serving.applyAsInt(pool.id()) > 0
                 || before.overriddenGuards(pool).contains(Guard.DISRUPTION)) {

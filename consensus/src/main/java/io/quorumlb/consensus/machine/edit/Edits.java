@@ -69,6 +69,7 @@ public final class Edits {
      */
     static ApplyResult commit(ConfigTransaction transaction, int id, Function<ValidationError, Rejected> toRejection) {
         ClusterState state = transaction.before();
+        PortPools.synchronize(transaction);
         var linkedPools = new LinkedPools(transaction);
         Optional<ValidationError> invalidLink = linkedPools.validateLinks();
         if (invalidLink.isPresent()) {
@@ -86,6 +87,10 @@ public final class Edits {
     }
 
     private static Outcome dispatch(ConfigTransaction transaction, Command.Edit edit) {
+        Optional<Rejected> derived = PortPools.checkEdit(transaction, edit);
+        if (derived.isPresent()) {
+            return derived.get();
+        }
         LinkedPools.recordEdit(transaction, edit);
         return switch (edit) {
             case Command.CreateSegment(var segment) -> SegmentEdits.create(transaction, segment);

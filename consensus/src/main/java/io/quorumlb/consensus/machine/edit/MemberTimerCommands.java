@@ -8,6 +8,7 @@ import io.quorumlb.consensus.machine.command.Rejections;
 import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
@@ -24,6 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Applies the commands that set member timers: holds, drain deadlines and ramps. */
 public final class MemberTimerCommands {
@@ -35,7 +37,17 @@ public final class MemberTimerCommands {
     private record Invalid(Rejected rejection) implements Plan {}
 
     /** A valid command's effect: configuration edits, then a change to the member's timers. */
-    private record Step(Member member, List<Command.Edit> edits, UnaryOperator<MemberTimers> change) implements Plan {}
+    private record Step(List<Member> members, List<Command.Edit> edits, UnaryOperator<MemberTimers> change)
+            implements Plan {
+        Step(Member member, List<Command.Edit> edits, UnaryOperator<MemberTimers> change) {
+            this(List.of(member), edits, change);
+        }
+
+        /** Returns the member that the command names. */
+        Member member() {
+            return members.getFirst();
+        }
+    }
 
     public static ApplyResult apply(ClusterState state, Command.Timed command) {
         return switch (plan(state, command)) {
@@ -90,11 +102,10 @@ public final class MemberTimerCommands {
         ClusterState state = edited.state();
         SortedMap<Integer, MemberTimers> members = new TreeMap<>(state.timers().members());
         for (Step step : steps) {
-            state.model()
-                    .members()
-                    .find(step.member().id())
+            step.members().stream()
+                    .flatMap(member -> state.model().members().find(member.id()).stream())
                     .filter(member -> !member.retired())
-                    .ifPresent(member -> members.put(
+                    .forEach(member -> members.put(
                             member.id(), step.change().apply(state.timers().of(member.id()))));
         }
         var timers = new Timers(members);
@@ -110,10 +121,7 @@ public final class MemberTimerCommands {
         return switch (command) {
             case Command.HoldMember hold -> hold(state, hold);
             case Command.ReleaseMember release ->
-                withMember(
-                        state,
-                        release,
-                        member -> new Step(member, List.of(), timers -> timers.withHold(Optional.empty())));
+                withMember(state, release, member -> setHold(state, member, Optional.empty()));
             case Command.DrainMember drain -> drain(state, drain);
             case Command.RampMember ramp -> ramp(state, ramp);
             case Command.RampWeight ramp -> rampWeight(state, ramp);
@@ -132,7 +140,16 @@ public final class MemberTimerCommands {
                             .formatted(hold.reason().length(), Hold.REASON_MAX)));
         }
         var held = Optional.of(new Hold(hold.health(), after(state, hold.durationMillis()), hold.reason()));
-        return withMember(state, hold, member -> new Step(member, List.of(), timers -> timers.withHold(held)));
+        return withMember(state, hold, member -> setHold(state, member, held));
+    }
+
+    /** A server's hold covers all ports of its service. */
+    private static Step setHold(ClusterState state, Member member, Optional<Hold> hold) {
+        return new Step(
+                Stream.concat(Stream.of(member), FollowedPool.portCopies(state.model(), member).stream())
+                        .toList(),
+                List.of(),
+                timers -> timers.withHold(hold));
     }
 
     /** Drains a member at once and replaces any earlier deadline. A run's drain becomes the caller's, so no run ends it. */

@@ -46,7 +46,12 @@ public final class PoolEdits {
         }
         return transaction.nextId(ObjectKind.POOL).isEmpty()
                 ? Rejections.idsExhausted("pool")
-                : Edits.success(transaction.add(pool.withMonitorUntried(false).withUpgrade(Optional.empty())));
+                : Edits.success(transaction.add(pool.with()
+                        .monitorUntried(false)
+                        .upgrade(Optional.empty())
+                        .portPool(false)
+                        .furtherPorts(List.of())
+                        .build()));
     }
 
     /** Records a pending upgrade. A pool without a generation has no traffic to protect, so it changes at once. */
@@ -123,7 +128,7 @@ public final class PoolEdits {
                 .orElseGet(() -> notFound(name));
     }
 
-    private static void store(ConfigTransaction transaction, Pool pool, Pool patched) {
+    static void store(ConfigTransaction transaction, Pool pool, Pool patched) {
         Pool next = patched.withMonitorUntried(
                 pool.monitorUntried() || needsTrial(transaction.before(), pool, patched.monitor()));
         if (next.follow().equals(pool.follow())) {

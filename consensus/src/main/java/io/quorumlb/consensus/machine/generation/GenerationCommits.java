@@ -280,9 +280,12 @@ public final class GenerationCommits {
                     "the override was for generation %d of pool '%s', but the pool is at generation %d: check the held changes again"
                             .formatted(override.baseGeneration(), name, current));
         }
-        return ApplyResults.changed(
-                state,
-                state.model().with(pool.get().withOverride(Optional.of(override))),
-                pool.get().id());
+        Model model = state.model().with(pool.get().withOverride(Optional.of(override)));
+        // The port pools of a service have the same members, so the same change trips their guards.
+        for (Pool port : model.portPoolsOf(name)) {
+            model = model.with(port.withOverride(
+                    Optional.of(new GuardOverride(override.guards(), state.generationNumber(port.id())))));
+        }
+        return ApplyResults.changed(state, model, pool.get().id());
     }
 }

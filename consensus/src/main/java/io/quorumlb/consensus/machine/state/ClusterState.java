@@ -71,6 +71,7 @@ import java.util.TreeSet;
  * @param resets the latest resets of connections, oldest first, at most {@link #RESETS_MAX}. They stay for nodes that are
  *     away
  * @param formerLeases the leases that may outlast the recent changes of single-primary pools, oldest first
+ * @param removals for each pool, the last revision that took a member or listener from it
  */
 @RecordBuilder
 public record ClusterState(
@@ -91,7 +92,8 @@ public record ClusterState(
         Ownership ownership,
         Handovers handovers,
         List<ConnectionReset> resets,
-        List<FormerLease> formerLeases)
+        List<FormerLease> formerLeases,
+        IdMap<Long> removals)
         implements ClusterStateBuilder.With {
     /** The number of generations retained per pool. */
     public static final int HISTORY_MAX = 64;
@@ -137,7 +139,8 @@ public record ClusterState(
                 Ownership.NONE,
                 Handovers.NONE,
                 List.of(),
-                List.of());
+                List.of(),
+                IdMap.empty());
     }
 
     /** Returns the current generation of a pool; empty before its first. */
@@ -189,6 +192,7 @@ public record ClusterState(
                 .movedGateways(RetainedState.validMoves(movedGateways, next.segments()))
                 .timers(timers.after(model, next))
                 .formerLeases(FormerLeases.after(this, next))
+                .removals(ServiceRevisions.removalsAfter(this, next))
                 .build();
         if (!ownership.vips().isEmpty()) {
             changed = changed.withOwnership(

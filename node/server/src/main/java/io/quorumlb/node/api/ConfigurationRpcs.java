@@ -3,6 +3,7 @@ package io.quorumlb.node.api;
 import io.quorumlb.node.api.config.ConfigPlanner;
 import io.quorumlb.node.api.config.ManifestCodec;
 import io.quorumlb.node.api.config.RevisionsHandler;
+import io.quorumlb.node.api.config.ServiceHandler;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.backup.BackupPager;
 import io.quorumlb.node.core.state.NodeState;
@@ -17,6 +18,9 @@ record ConfigurationRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner confi
     void register() {
         rpcs.planOrDryRun(ControlServiceGrpc.getApplyMethod(), configPlanner::apply);
         rpcs.planOrDryRun(ControlServiceGrpc.getCreateServiceMethod(), configPlanner::createService);
+        rpcs.compute(
+                ControlServiceGrpc.getGetServiceMethod(),
+                request -> ServiceHandler.get(watch.current().cluster(), request));
         rpcs.planOrDryRun(ControlServiceGrpc.getUpdateServiceMethod(), configPlanner::updateService);
         rpcs.planOrDryRun(ControlServiceGrpc.getDeleteServiceMethod(), configPlanner::deleteService);
         rpcs.compute(

@@ -56,6 +56,10 @@ public final class Prober {
      * anything was sent is a local error and does not count as a probe.
      */
     public ProbeAttempt<ProbeResult> probe(ProbeTarget target) {
+        return FurtherPorts.probe(target, this::probeMonitor);
+    }
+
+    private ProbeAttempt<ProbeResult> probeMonitor(ProbeTarget target) {
         // Without its secret a check could pass on a member that the real check rejects.
         Optional<String> omitted = target.monitor().check().omittedSecret();
         if (omitted.isPresent()) {

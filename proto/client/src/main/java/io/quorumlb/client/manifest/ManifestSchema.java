@@ -117,7 +117,8 @@ public final class ManifestSchema {
                         Map.entry(
                                 ServiceKeys.PORTS,
                                 "{\"type\": [\"array\", \"string\", \"integer\", \"null\"], \"items\": {\"type\": [\"string\", \"integer\"]}}"),
-                        Map.entry(ServiceKeys.SEGMENT, TEXT)));
+                        Map.entry(ServiceKeys.SEGMENT, TEXT),
+                        Map.entry(ServiceKeys.CHECK_PORTS, "{\"type\": [\"boolean\", \"null\"]}")));
         define("ServiceMember", ServiceKeys.MEMBER, List.of());
         definitions.put("Secret", SECRET);
     }

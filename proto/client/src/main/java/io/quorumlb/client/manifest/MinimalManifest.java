@@ -92,7 +92,7 @@ public final class MinimalManifest {
         Map<String, List<Listener>> byPool =
                 objects.getListenersList().stream().collect(Collectors.groupingBy(Listener::getPool));
         for (Pool pool : objects.getPoolsList()) {
-            for (List<Listener> own : candidates(pool.getName(), byPool.getOrDefault(pool.getName(), List.of()))) {
+            for (List<Listener> own : candidates(pool, byPool.getOrDefault(pool.getName(), List.of()))) {
                 Optional<ServiceTemplate> service =
                         ServiceFolding.fold(pool, members.getOrDefault(pool.getName(), List.of()), own);
                 if (service.isPresent() && !takesOtherName(service.get(), own, names)) {
@@ -125,8 +125,10 @@ public final class MinimalManifest {
     }
 
     /** If the listeners of a service differ in their settings, only those of its first port are folded. */
-    private static List<List<Listener>> candidates(String name, List<Listener> ofPool) {
-        List<Listener> all = ServiceObjects.listeners(ofPool, name);
+    private static List<List<Listener>> candidates(Pool pool, List<Listener> ofPool) {
+        String name = pool.getName();
+        List<Listener> all = ServiceObjects.listeners(
+                Site.newBuilder().addPools(pool).addAllListeners(ofPool).build(), name);
         return Stream.concat(
                         Stream.of(all),
                         Stream.of(Set.of(name, name + ServiceDefinition.UDP_SUFFIX), Set.of(name))

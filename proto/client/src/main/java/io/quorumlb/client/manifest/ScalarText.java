@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.quorumlb.proto.v1.BalanceMethod;
+import io.quorumlb.service.BalanceNames;
 import io.quorumlb.text.BooleanText;
 import io.quorumlb.text.Suggestions;
 import java.util.Base64;
@@ -78,7 +80,8 @@ final class ScalarText {
 
     private static EnumValueDescriptor parseEnum(FieldDescriptor field, String text) {
         EnumDescriptor type = field.getEnumType();
-        String constant = text.toUpperCase(Locale.ROOT).replace('-', '_');
+        String name = type.equals(BalanceMethod.getDescriptor()) ? BalanceNames.translate(text) : text;
+        String constant = name.toUpperCase(Locale.ROOT).replace('-', '_');
         EnumValueDescriptor byFullName = type.findValueByName(text);
         if (byFullName != null) {
             return byFullName;

@@ -8,15 +8,18 @@ import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Protocol;
+import io.quorumlb.proto.v1.ServiceParts;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.service.InvalidServiceException;
-import io.quorumlb.service.ServiceObjects;
+import io.quorumlb.service.PortMap;
+import io.quorumlb.service.ServiceContinuity;
 import io.quorumlb.service.ServicePort;
 import io.quorumlb.service.ServiceTemplate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /** The inverse of {@link ServiceTemplate#expand}. */
 final class ServiceFolding {
@@ -28,7 +31,39 @@ final class ServiceFolding {
      *
      * @param listeners sorted by port, TCP first
      */
-    static Optional<ServiceTemplate> fold(Pool pool, List<Member> members, List<Listener> listeners) {
+    static Optional<ServiceTemplate> fold(Pool recorded, List<Member> members, List<Listener> listeners) {
+        // The cluster derives the record, except for this setting.
+        Pool pool = recorded.hasService() && !recorded.getService().getCheckPorts() && listeners.size() > 1
+                ? recorded.toBuilder()
+                        .setService(ServiceParts.getDefaultInstance())
+                        .build()
+                : recorded.toBuilder().clearService().build();
+        Site objects = Site.newBuilder()
+                .addPools(pool)
+                .addAllMembers(members)
+                .addAllListeners(listeners)
+                .build();
+        PortMap map = PortMap.of(pool, members, listeners);
+        ServiceTemplate plain = plain(pool, members, listeners);
+        ServiceTemplate mapped = mapped(plain, map);
+        // The map comes first if the members still have the port of an earlier edit.
+        return (map.pool().equals(pool) ? Stream.of(plain, mapped) : Stream.of(mapped, plain))
+                .filter(service -> pool.getFollow().isEmpty() && expandsTo(service, objects))
+                .findFirst();
+    }
+
+    /** Returns a definition whose ports name their targets. */
+    private static ServiceTemplate mapped(ServiceTemplate plain, PortMap map) {
+        Listener listener = plain.listener().toBuilder().clearMemberPort().build();
+        var bare = new ServiceTemplate(listener, map.ports(), plain.protocols(), map.pool(), List.of());
+        IntPredicate implied = port ->
+                port == 0 || (port == bare.defaultMemberPort() && map.ports().size() == 1);
+        return new ServiceTemplate(
+                listener, map.ports(), plain.protocols(), foldPool(bare), foldMembers(bare, map.members(), implied));
+    }
+
+    /** Returns a definition without targets. */
+    private static ServiceTemplate plain(Pool pool, List<Member> members, List<Listener> listeners) {
         List<ServicePort> ports =
                 listeners.stream().map(ServicePort::of).distinct().toList();
         boolean untranslated = ports.size() > 1
@@ -45,21 +80,15 @@ final class ServiceFolding {
         var bare = new ServiceTemplate(listener, ports, protocols, pool, List.of());
         IntPredicate implied = port -> untranslated
                 || (port == bare.defaultMemberPort() && (ports.size() == 1 || listener.getMemberPort() != 0));
-        var service =
-                new ServiceTemplate(listener, ports, protocols, foldPool(bare), foldMembers(bare, members, implied));
-        Site objects = Site.newBuilder()
-                .addPools(pool)
-                .addAllMembers(members)
-                .addAllListeners(listeners)
-                .build();
+        return new ServiceTemplate(listener, ports, protocols, foldPool(bare), foldMembers(bare, members, implied));
+    }
+
+    private static boolean expandsTo(ServiceTemplate service, Site objects) {
         try {
-            Site expanded = service.expand();
-            Site applied = ServiceObjects.keepExisting(expanded, service.defaults(expanded), objects);
-            return Optional.of(service)
-                    .filter(_ -> pool.getFollow().isEmpty()
-                            && ObjectDefaults.remove(applied).equals(ObjectDefaults.remove(objects)));
+            return ObjectDefaults.remove(ServiceContinuity.keep(service.expand(), objects))
+                    .equals(ObjectDefaults.remove(objects));
         } catch (InvalidServiceException _) {
-            return Optional.empty();
+            return false;
         }
     }
 

@@ -15,13 +15,24 @@ final class ServiceKeys {
     static final String PROTOCOL = "protocol";
     static final String PORTS = "ports";
     static final String SEGMENT = "segment";
+    static final String CHECK_PORTS = "checkPorts";
 
     /** The keys that set no single field. */
-    static final List<String> OWN = List.of(MEMBERS, PORTS, PROTOCOL, SEGMENT);
+    static final List<String> OWN = List.of(MEMBERS, PORTS, PROTOCOL, SEGMENT, CHECK_PORTS);
 
-    static final List<ManifestKey> LISTENER = keys(Listener.getDescriptor(), "pool", "protocol");
-    static final List<ManifestKey> POOL =
-            keys(Pool.getDescriptor(), "name", "labels", "follow", "port", "override", "monitor_untried", "upgrade");
+    static final List<ManifestKey> LISTENER = keys(Listener.getDescriptor(), "pool", "protocol", "port_pool");
+    static final List<ManifestKey> POOL = keys(
+            Pool.getDescriptor(),
+            "name",
+            "labels",
+            "follow",
+            "port",
+            "override",
+            "monitor_untried",
+            "upgrade",
+            "service",
+            "port_pool",
+            "further_ports");
     static final List<ManifestKey> MEMBER = keys(Member.getDescriptor(), "pool", "ceiling", "discovery");
 
     /** The fields that also take a list of networks, with the suffix of the prefix list that it defines. */
@@ -39,8 +50,11 @@ final class ServiceKeys {
                     "Required. The name of the pool and the listener. With tcp,udp the second listener is NAME-udp. Further ports get NAME.PORT."),
             Map.entry(
                     "quorumlb.v1.Listener.vip",
-                    "ADDRESS:PORT, ADDRESS:FIRST-LAST, a list such as ADDRESS:80,443, or ADDRESS:all. Required unless the load balancer supplies the address."),
-            Map.entry(PORTS, "Up to 64 ports and ranges, such as [80, 443], if vip has none."),
+                    "ADDRESS:PORT, ADDRESS:FIRST-LAST, a list such as ADDRESS:80,443, or ADDRESS:all. A port may name its target on the members, as in ADDRESS:80:8080,443:8443. Required unless the load balancer supplies the address."),
+            Map.entry(PORTS, "Up to 64 ports and ranges, such as [80, '443:8443'], if vip has none."),
+            Map.entry(
+                    CHECK_PORTS,
+                    "Whether each of several TCP ports is checked. Default: true for a new service; an existing one keeps its setting."),
             Map.entry(PROTOCOL, "tcp, udp, tcp,udp or any. Default: tcp."),
             Map.entry(
                     MEMBERS,
@@ -65,7 +79,7 @@ final class ServiceKeys {
             Map.entry(
                     "quorumlb.v1.Member.address",
                     "Required. HOST[:PORT], where HOST is an address, a node's ID or a name that the client resolves. The port defaults to"
-                            + " memberPort, or else the VIP's."));
+                            + " the VIP port's target, to memberPort, or else to the VIP's."));
 
     private ServiceKeys() {}
 

@@ -33,6 +33,9 @@ final class ServiceReader {
     /** Bounds the members and listeners of all services, which aliases and lists of ports multiply. */
     private static final int OBJECTS_MAX = 1 << 18;
 
+    /** Bounds their size. Only a part of a file may be sent, so this exceeds the limit of a request. */
+    private static final int EXPANDED_BYTES_MAX = 2 * ServiceTemplate.EXPANDED_BYTES_MAX;
+
     private static final Map<String, ManifestKey> LISTENER_SPELLINGS = ManifestKey.bySpelling(ServiceKeys.LISTENER);
     private static final Set<String> LISTENER_KEYS = LISTENER_SPELLINGS.keySet();
     private static final Set<String> POOL_KEYS =
@@ -50,6 +53,7 @@ final class ServiceReader {
     private final MessageReader messages;
     private final ServiceDefaults.Builder derived = ServiceDefaults.newBuilder();
     private long objectCount;
+    private long expandedBytes;
 
     /** A member as written, with its line and those of its fields. */
     private record WrittenMember(Member member, int line, Map<String, Integer> lines) {}
@@ -80,7 +84,17 @@ final class ServiceReader {
         for (int index = 0; index < items.size() && !errors.isFull(); index++) {
             String path = "%s[%d]".formatted(ServiceKeys.SERVICES, index);
             if (items.get(index) instanceof Mapping service) {
-                service(service, path).ifPresent(site::mergeFrom);
+                Site objects = service(service, path).orElseGet(Site::getDefaultInstance);
+                expandedBytes += objects.getSerializedSize();
+                if (expandedBytes > EXPANDED_BYTES_MAX) {
+                    errors.add(
+                            service.line(),
+                            path,
+                            "with their aliases and labels expanded, the services so far take more than %d MiB: split the file, or use fewer labels"
+                                    .formatted(EXPANDED_BYTES_MAX >> 20));
+                    return;
+                }
+                site.mergeFrom(objects);
             } else {
                 errors.add(items.get(index).line(), path, "expected an object with name, vip and members");
             }
@@ -127,8 +141,11 @@ final class ServiceReader {
                     Objects.requireNonNull(LISTENER_SPELLINGS.get(entry.key().value()))
                             .field());
             boolean effective = suffix != null && seen.add(suffix);
-            if (suffix != null && entry.value() instanceof Sequence networks) {
-                named.add(new Entry(entry.key(), new Scalar(service + suffix, false, networks.line()), entry.source()));
+            if (suffix != null && holdsNetworks(entry.value())) {
+                named.add(new Entry(
+                        entry.key(),
+                        new Scalar(service + suffix, false, entry.value().line()),
+                        entry.source()));
                 if (effective) {
                     lists.put(service + suffix, entry);
                 }
@@ -139,6 +156,30 @@ final class ServiceReader {
         return named;
     }
 
+    /** No name of a prefix list has one of these characters. */
+    private static boolean holdsNetworks(YamlNode value) {
+        return value instanceof Sequence
+                || (value instanceof Scalar text && text.value().matches("(?s).*[/:,].*"));
+    }
+
+    /** A list of VIPs would otherwise get the advice for a value of the wrong type. */
+    private List<Entry> withoutVipList(List<Entry> entries, String path) {
+        List<Entry> kept = new ArrayList<>();
+        for (Entry entry : entries) {
+            if (entry.key().value().equals("vip")
+                    && entry.value() instanceof Sequence list
+                    && list.items().size() > 1) {
+                errors.add(
+                        list.line(),
+                        path + ".vip",
+                        "a service has one VIP, got a list: write several ports as '192.0.2.50:80,443', and one service for each further address");
+            } else {
+                kept.add(entry);
+            }
+        }
+        return kept;
+    }
+
     private Optional<Site> service(Mapping mapping, String path) {
         int earlierErrors = errors.count();
         List<Entry> entries = messages.entries(mapping, path);
@@ -146,9 +187,12 @@ final class ServiceReader {
         Listener.Builder listener = Listener.newBuilder();
         Pool.Builder pool = Pool.newBuilder();
         Map<String, Entry> filters = new TreeMap<>();
-        Map<String, Integer> lines =
-                new HashMap<>(messages.fields(listener, nameFilters(only(entries, LISTENER_KEYS), filters), path));
+        Map<String, Integer> lines = new HashMap<>(messages.fields(
+                listener, nameFilters(withoutVipList(only(entries, LISTENER_KEYS), path), filters), path));
         lines.putAll(messages.fields(pool, only(entries, POOL_KEYS), path));
+        messages.entry(entries, ServiceKeys.CHECK_PORTS, path)
+                .filter(entry -> !(entry.value() instanceof Scalar text && text.isNull()))
+                .ifPresent(entry -> messages.fields(pool.getServiceBuilder(), List.of(entry), path));
         only(entries, Set.copyOf(ServiceKeys.OWN))
                 .forEach(entry ->
                         lines.putIfAbsent(entry.key().value(), entry.key().line()));
@@ -185,11 +229,15 @@ final class ServiceReader {
                 PrefixList list = PrefixList.newBuilder()
                         .setName(name)
                         .addAllPrefixes(
-                                texts(entry.value(), path + "." + entry.key().value(), "198.51.100.0/24"))
+                                texts(entry.value(), path + "." + entry.key().value(), "198.51.100.0/24").stream()
+                                        .flatMap(text -> Stream.of(text.split(",", -1)))
+                                        .map(String::strip)
+                                        .toList())
                         .putAllLabels(listener.getLabelsMap())
                         .build();
                 objects.addOfService(list, entry.key().line(), Map.of());
                 site.addPrefixLists(list);
+                derived.addPrefixLists(name);
             });
             return Optional.of(site.build());
         } catch (InvalidServiceException e) {

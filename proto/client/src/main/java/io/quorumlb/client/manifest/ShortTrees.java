@@ -10,6 +10,7 @@ import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Protocol;
+import io.quorumlb.service.PortMap;
 import io.quorumlb.service.ServiceTemplate;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -43,15 +44,12 @@ final class ShortTrees {
                     ServiceKeys.MEMBERS,
                     service.members().stream().map(ShortTrees::serviceMember).toList());
         }
-        tree.putAll(of(service.pool()));
+        tree.putAll(of(service.pool().toBuilder().clearService().build()));
+        if (service.pool().hasService()) {
+            tree.put(ServiceKeys.CHECK_PORTS, service.pool().getService().getCheckPorts());
+        }
         tree.putAll(listener);
-        tree.put(
-                "vip",
-                vip(service.listener())
-                        + service.ports().stream()
-                                .skip(1)
-                                .map(port -> "," + port)
-                                .collect(Collectors.joining()));
+        tree.put("vip", PortMap.vip(service.listener(), service.ports()));
         return tree;
     }
 

@@ -25,6 +25,7 @@ import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
@@ -349,7 +350,14 @@ public final class ProbeScheduler {
                 route.source(),
                 route.vips(),
                 isSilent(step, member.id(), started),
-                StandbyPortCheck.applies(step.log().cluster(), member))));
+                StandbyPortCheck.applies(step.log().cluster(), member),
+                step.log()
+                        .cluster()
+                        .model()
+                        .pools()
+                        .find(member.poolId())
+                        .map(Pool::furtherPorts)
+                        .orElse(List.of()))));
     }
 
     private static Optional<ProbeRoute> route(StepContext step, Member member) {

@@ -54,6 +54,7 @@ public final class ConfigPlanner {
     }
 
     public WritePlan updateService(UpdateServiceRequest request, Origin origin) throws InterruptedException {
+        catchUp(request.getExpectedServiceRevision());
         return plan(origin, request.getDryRun(), context -> ServiceHandler.plan(request, context));
     }
 

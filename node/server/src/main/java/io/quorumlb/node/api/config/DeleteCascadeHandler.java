@@ -79,8 +79,16 @@ final class DeleteCascadeHandler {
                     .filter(listener -> !ids.contains(listener.poolId()))
                     .forEach(listener -> edits.add(new Command.SetWhenEmpty(listener.name(), new EmptyPolicy.Drop())));
             edits.addAll(members(model, pool, _ -> true));
-            edits.add(new Command.DeletePool(pool.name()));
+            if (!pool.portPool() || pool.equals(target)) {
+                edits.add(new Command.DeletePool(pool.name()));
+            }
         }
+        target.service().stream()
+                .flatMap(parts -> parts.prefixLists().stream())
+                .filter(list -> model.listeners().values().stream()
+                        .noneMatch(listener -> !ids.contains(listener.poolId())
+                                && listener.prefixLists().anyMatch(list::equals)))
+                .forEach(list -> edits.add(new Command.DeletePrefixList(list)));
         return edits;
     }
 

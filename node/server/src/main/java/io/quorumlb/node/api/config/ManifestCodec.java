@@ -119,6 +119,14 @@ public final class ManifestCodec {
             cleared.setAlgorithm(WireEnums.HASH_ALGORITHM.toWire(
                     algorithms.getOrDefault(message.getName(), Commands.ALGORITHM_DEFAULT)));
         }
+        if (!message.hasService()) {
+            state.cluster()
+                    .model()
+                    .pool(message.getName())
+                    .map(ModelCodec::toWire)
+                    .filter(stored -> stored.hasService())
+                    .ifPresent(stored -> cleared.setService(stored.getService()));
+        }
         if (message.getSlots() == 0) {
             cleared.setSlots(slots.getOrDefault(message.getName(), RequestDefaults.SLOTS));
         }
@@ -173,7 +181,9 @@ public final class ManifestCodec {
     private CreateListener listener(io.quorumlb.proto.v1.Listener message) {
         String path = "listeners[%s]".formatted(message.getName());
         var cleared = LoadBalancerCommands.withVip(
-                path, message.toBuilder().clearId().clearRevision().build(), vips);
+                path,
+                message.toBuilder().clearId().clearRevision().clearPortPool().build(),
+                vips);
         Listener listener = validated(path, () -> ModelCodec.fromWire(RequestDefaults.fill(cleared)));
         VipCheck.conflict(state, listener.vip()).ifPresent(conflict -> {
             throw ApiErrors.invalidInState(path + ".vip", path + ": " + conflict);

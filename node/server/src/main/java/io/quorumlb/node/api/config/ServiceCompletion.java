@@ -1,6 +1,7 @@
 package io.quorumlb.node.api.config;
 
 import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.net.HostAndPort;
@@ -12,12 +13,17 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
+import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.service.NodeAddresses;
-import io.quorumlb.service.ServiceObjects;
+import io.quorumlb.service.ServiceContinuity;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
-/** Completes expanded services from the cluster's state: the addresses of nodes, and the objects of unchanged ports. */
+/** Completes expanded services from the cluster's state: the addresses of nodes, the objects that stay, and their record. */
 final class ServiceCompletion {
     private ServiceCompletion() {}
 
@@ -26,7 +32,7 @@ final class ServiceCompletion {
         Site site = withNodeAddresses(request.getSite(), state);
         if (request.hasServiceDefaults()) {
             Set<String> services = Set.copyOf(request.getServiceDefaults().getServicesList());
-            site = ServiceObjects.keepExisting(site, request.getServiceDefaults(), objectsOf(services, model));
+            site = withExistingObjects(site, request, state.cluster());
             // The caller did not write a name such as web.443, and may not know that another service has it.
             site.getListenersList().stream()
                     .filter(listener -> !request.getPrune() && services.contains(listener.getPool()))
@@ -51,12 +57,37 @@ final class ServiceCompletion {
                 });
     }
 
-    private static Site objectsOf(Set<String> services, Model model) {
-        Site.Builder site = Site.newBuilder();
-        services.stream().flatMap(name -> model.pool(name).stream()).forEach(pool -> {
-            model.listenersOf(pool.id()).forEach(listener -> site.addListeners(ModelCodec.toWire(listener, model)));
-            model.presentMembersOf(pool.id()).forEach(member -> site.addMembers(ModelCodec.toWire(member, model)));
-        });
+    /** Completes each service separately, and keeps the order of the objects, to which errors refer. */
+    private static Site withExistingObjects(Site given, ApplyRequest request, ClusterState cluster) {
+        Site.Builder site = given.toBuilder();
+        Map<String, List<Listener.Builder>> listeners = site.getListenersBuilderList().stream()
+                .filter(listener -> ServiceNames.isListenerOf(listener.getName(), listener.getPool()))
+                .collect(Collectors.groupingBy(Listener.Builder::getPool));
+        Map<String, List<Member.Builder>> members =
+                site.getMembersBuilderList().stream().collect(Collectors.groupingBy(Member.Builder::getPool));
+        Set<String> services = Set.copyOf(request.getServiceDefaults().getServicesList());
+        var records = new ServiceRecords(cluster, request);
+        for (Pool.Builder pool : site.getPoolsBuilderList()) {
+            if (!services.contains(pool.getName())) {
+                continue;
+            }
+            RoleThreads.throwIfCancelled();
+            List<Listener.Builder> ownListeners = listeners.getOrDefault(pool.getName(), List.of());
+            List<Member.Builder> ownMembers = members.getOrDefault(pool.getName(), List.of());
+            Site.Builder desired = Site.newBuilder().addPools(pool.build());
+            ownListeners.forEach(listener -> desired.addListeners(listener.build()));
+            ownMembers.forEach(member -> desired.addMembers(member.build()));
+            Optional<Site> current = StoredService.of(cluster, pool.getName()).map(StoredService::withOutgoing);
+            Site kept = current.map(objects -> ServiceContinuity.keep(desired.build(), objects))
+                    .orElseGet(desired::build);
+            pool.clear().mergeFrom(records.complete(kept, current));
+            for (int index = 0; index < ownListeners.size(); index++) {
+                ownListeners.get(index).clear().mergeFrom(kept.getListeners(index));
+            }
+            for (int index = 0; index < ownMembers.size(); index++) {
+                ownMembers.get(index).setAddress(kept.getMembers(index).getAddress());
+            }
+        }
         return site.build();
     }
 

@@ -3,7 +3,9 @@ package io.quorumlb.node.api.config;
 import com.google.protobuf.Message;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.ObjectRef;
+import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.Rejections;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.manifest.Manifest;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.net.HostAndPort;
@@ -15,6 +17,8 @@ import io.quorumlb.proto.v1.CreateServiceRequest;
 import io.quorumlb.proto.v1.CreateServiceResponse;
 import io.quorumlb.proto.v1.DeleteServiceRequest;
 import io.quorumlb.proto.v1.DeleteServiceResponse;
+import io.quorumlb.proto.v1.GetServiceRequest;
+import io.quorumlb.proto.v1.GetServiceResponse;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.proto.v1.ObjectChange;
@@ -28,10 +32,36 @@ import io.quorumlb.service.InvalidServiceException;
 import io.quorumlb.service.ServiceObjects;
 import io.quorumlb.service.ServiceTemplate;
 import java.util.List;
+import java.util.TreeSet;
 
-/** Plans CreateService, UpdateService and DeleteService. The first two are an Apply of the expanded service. */
-final class ServiceHandler {
+/** Serves GetService, and plans the writes of services. CreateService and UpdateService are an Apply of the expanded service. */
+public final class ServiceHandler {
     private ServiceHandler() {}
+
+    /** Returns a service's definition and revision. */
+    public static GetServiceResponse get(ClusterState cluster, GetServiceRequest request) {
+        StoredService service = require(cluster, "name", Commands.requireName("name", request.getName()));
+        return GetServiceResponse.newBuilder()
+                .setService(service.config())
+                .setServiceRevision(service.revision())
+                .addAllListeners(
+                        service.listeners().stream().map(Listener::getName).toList())
+                .addAllPrefixLists(service.pool()
+                        .service()
+                        .map(parts -> parts.prefixLists())
+                        .orElseGet(TreeSet::new))
+                .setRevision(cluster.revision())
+                .build();
+    }
+
+    private static StoredService require(ClusterState cluster, String field, String name) {
+        return StoredService.of(cluster, name)
+                .filter(service -> !service.listeners().isEmpty())
+                .orElseThrow(() -> ApiErrors.notFound(
+                        field,
+                        "service '%s' does not exist, or has no listener on a pool of that name: see ListServices"
+                                .formatted(name)));
+    }
 
     static WritePlan plan(CreateServiceRequest request, PlanContext context) {
         ApplyRequest.Builder apply = expand(request.getService());
@@ -39,23 +69,47 @@ final class ServiceHandler {
         if (context.model().pool(name).isPresent()) {
             throw ApiErrors.rejected(Rejections.exists("service.name", ObjectRef.pool(name)));
         }
-        return apply(apply, context, CreateServiceResponse.newBuilder());
+        return apply(complete(apply, context), context, CreateServiceResponse.newBuilder());
     }
 
     static WritePlan plan(UpdateServiceRequest request, PlanContext context) {
-        ApplyRequest.Builder apply = expand(request.getService());
-        String name = request.getService().getName();
-        if (context.model().pool(name).isEmpty()) {
-            throw ApiErrors.notFound("service.name", "service '%s' does not exist: use CreateService".formatted(name));
+        String name = Commands.requireName("service.name", request.getService().getName());
+        ApplyRequest update = request.hasUpdateMask()
+                ? masked(request, context)
+                : complete(expand(request.getService()).addExactServices(name), context);
+        StoredService service = StoredService.of(context.cluster(), name)
+                .orElseThrow(() -> ApiErrors.notFound(
+                        "service.name", "service '%s' does not exist: use CreateService".formatted(name)));
+        long expected = request.getExpectedServiceRevision();
+        if (expected != 0 && expected != service.revision()) {
+            throw ApiErrors.rejected(new Outcome.Rejected(
+                    Outcome.Cause.CHANGED,
+                    "expected_service_revision",
+                    "service '%s' is at revision %d, not %s: read it again with GetService"
+                            .formatted(name, service.revision(), Long.toUnsignedString(expected))));
         }
-        return apply(apply.addExactServices(name), context, UpdateServiceResponse.newBuilder());
+        return apply(update, context, UpdateServiceResponse.newBuilder());
+    }
+
+    private static ApplyRequest masked(UpdateServiceRequest request, PlanContext context) {
+        String name = request.getService().getName();
+        var mask = new ServiceMask(request.getUpdateMask(), request.getService());
+        StoredService current = require(context.cluster(), "service.name", name);
+        ApplyRequest expanded =
+                complete(expand(mask.mergeInto(current.config())).addExactServices(name), context);
+        var update = expanded.toBuilder().setSite(mask.apply(current.objects(), expanded.getSite()));
+        return (mask.changesObjects() ? update : update.clearExactServices()).build();
+    }
+
+    private static ApplyRequest complete(ApplyRequest.Builder request, PlanContext context) {
+        return ServiceCompletion.complete(request.setDryRun(context.dryRun()).build(), context.state());
     }
 
     static WritePlan plan(DeleteServiceRequest request, PlanContext context) {
         String name = Commands.requireName("name", request.getName());
         Model model = context.model();
         Site site = ManifestCodec.toWire(Manifest.of(model));
-        List<Listener> own = ServiceObjects.listeners(site.getListenersList(), name);
+        List<Listener> own = ServiceObjects.listeners(site, name);
         if (own.isEmpty()) {
             throw ApiErrors.notFound("name", "service '%s' does not exist: see ListServices".formatted(name));
         }
@@ -78,9 +132,7 @@ final class ServiceHandler {
         return change.plan(response);
     }
 
-    private static WritePlan apply(ApplyRequest.Builder request, PlanContext context, Message.Builder response) {
-        ApplyRequest completed =
-                ServiceCompletion.complete(request.setDryRun(context.dryRun()).build(), context.state());
+    private static WritePlan apply(ApplyRequest completed, PlanContext context, Message.Builder response) {
         completed
                 .getSite()
                 .getListenersList()
@@ -109,7 +161,7 @@ final class ServiceHandler {
     private static ApplyRequest.Builder expand(ServiceConfig service) {
         String name = Commands.requireName("service.name", service.getName());
         requireUnset("service.listener", service.getListener(), "name", "vip", "protocol", "pool", "labels");
-        requireUnset("service.pool", service.getPool(), "name", "labels", "follow");
+        requireUnset("service.pool", service.getPool(), "name", "labels", "follow", "service");
         if (service.getProtocolsList().contains(Protocol.UNRECOGNIZED)
                 || service.getProtocolsValueList().contains(0)) {
             throw ApiErrors.invalid(
@@ -127,9 +179,19 @@ final class ServiceHandler {
                 .setVip(service.getVip())
                 .putAllLabels(service.getLabelsMap())
                 .build();
+        var pool = service.getPool().toBuilder();
+        if (service.hasCheckPorts()) {
+            pool.getServiceBuilder().setCheckPorts(service.getCheckPorts());
+        }
+        if (service.getMembersCount() > Command.Batch.PARTS_MAX) {
+            throw ApiErrors.invalid(
+                    "service.members",
+                    "service.members has %d entries, but one write has at most %d changes: add the others with CreateMember"
+                            .formatted(service.getMembersCount(), Command.Batch.PARTS_MAX));
+        }
         try {
             ServiceTemplate template = ServiceTemplate.of(
-                    listener, List.of(), service.getProtocolsList(), service.getPool(), service.getMembersList());
+                    listener, List.of(), service.getProtocolsList(), pool.build(), service.getMembersList());
             Site site = template.expand();
             return ApplyRequest.newBuilder().setSite(site).setServiceDefaults(template.defaults(site));
         } catch (InvalidServiceException e) {

@@ -7,7 +7,6 @@ import io.quorumlb.consensus.manifest.ManifestPlan;
 import io.quorumlb.consensus.manifest.PlannedChange;
 import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.Model;
-import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.Commands;
@@ -94,8 +93,7 @@ final class ServiceOmissions {
                         instanceof ManifestPlan.Changes plan) {
             plan.changes().stream()
                     .filter(change -> change.verb() == PlannedChange.Verb.DELETE)
-                    .forEach(change ->
-                            kept.add((change.kind() == ObjectKind.MEMBER ? "member " : "listener ") + change.name()));
+                    .forEach(change -> kept.add(change.kind().displayName() + " " + change.name()));
         }
         Set<String> unweighted = request.getSite().getMembersList().stream()
                 .filter(member -> !member.hasWeight() && compared.hasPool(member.getPool()))

@@ -15,8 +15,10 @@ import java.util.stream.Stream;
  * or one key of it if it is a map.
  */
 public final class UpdateMask {
+    /** The maximum number of paths. */
+    public static final int PATHS_MAX = 128;
+
     private static final String FIELD = "update_mask";
-    private static final int PATHS_MAX = 128;
     private static final FieldMaskUtil.MergeOptions REPLACE = new FieldMaskUtil.MergeOptions()
             .setReplaceMessageFields(true)
             .setReplaceRepeatedFields(true)

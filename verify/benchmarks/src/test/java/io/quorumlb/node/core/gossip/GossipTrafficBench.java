@@ -113,7 +113,8 @@ final class GossipTrafficBench {
                 Ownership.NONE,
                 Handovers.NONE,
                 List.of(),
-                List.of());
+                List.of(),
+                IdMap.empty());
     }
 
     private void send(NodeId from, NodeId to, GossipMessage message) {

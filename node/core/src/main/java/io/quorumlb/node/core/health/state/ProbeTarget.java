@@ -18,6 +18,7 @@ import java.util.List;
  * @param vips the VIPs to probe instead of the member's address, which must all pass; none for most pools
  * @param checksHost true to also test whether the host responds at all, because the member's probes get no response
  * @param checksPort true if a response that fails the check counts as one only while the service port is open
+ * @param furtherPorts the ports that must also accept a TCP connection
  */
 public record ProbeTarget(
         int memberId,
@@ -27,9 +28,24 @@ public record ProbeTarget(
         IpAddress source,
         List<Vip> vips,
         boolean checksHost,
-        boolean checksPort) {
+        boolean checksPort,
+        List<Integer> furtherPorts) {
     public ProbeTarget {
         vips = List.copyOf(vips);
+        furtherPorts = List.copyOf(furtherPorts);
+    }
+
+    /** Creates a probe without further ports. */
+    public ProbeTarget(
+            int memberId,
+            long number,
+            MemberKey key,
+            HealthMonitor monitor,
+            IpAddress source,
+            List<Vip> vips,
+            boolean checksHost,
+            boolean checksPort) {
+        this(memberId, number, key, monitor, source, vips, checksHost, checksPort, List.of());
     }
 
     /** Creates a probe of the member's own address. */
@@ -50,6 +66,11 @@ public record ProbeTarget(
         IpAddress host = ProbeNetwork.host(vip.address().family()).address();
         return new ProbeTarget(
                 memberId, number, new MemberKey(vip.address(), key.port()), monitor, host, List.of(vip), false, false);
+    }
+
+    /** Returns the probe of one of the further ports. */
+    public ProbeTarget connectingTo(int port) {
+        return new ProbeTarget(memberId, number, key, monitor.connectingTo(port), source, vips, false, false);
     }
 
     /** Returns the address that the socket connects to: the destination, or its stand-in if it is a VIP. */

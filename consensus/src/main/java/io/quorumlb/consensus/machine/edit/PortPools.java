@@ -1,0 +1,236 @@
+package io.quorumlb.consensus.machine.edit;
+
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.ObjectRef;
+import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.command.Outcome.Rejected;
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.FollowedPool;
+import io.quorumlb.consensus.model.IdFilter;
+import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.ObjectKind;
+import io.quorumlb.consensus.model.ObjectName;
+import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.ServiceParts;
+import io.quorumlb.feature.Feature;
+import io.quorumlb.net.ServiceNames;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Maintains the port pools of the services that a transaction has changed, as {@link PortLayout} decides. It runs after
+ * the last edit, and before {@link LinkedPools} copies the members. Edits therefore name only a service's source pool.
+ */
+final class PortPools {
+    private static final IdFilter<Pool> SERVICES =
+            new IdFilter<>(pool -> pool.service().isPresent() || pool.portPool());
+
+    private final ConfigTransaction transaction;
+    private final ClusterState before;
+    private final Model edited;
+    private final Pool source;
+
+    /** The service's port pools, and the listeners of the service that each of its pools serves, by pool ID. */
+    private final List<Pool> portPools;
+
+    private final SortedMap<Integer, List<Listener>> served = new TreeMap<>();
+
+    private PortPools(ConfigTransaction transaction, Model edited, Pool source) {
+        this.transaction = transaction;
+        this.before = transaction.before();
+        this.edited = edited;
+        this.source = source;
+        portPools = new ArrayList<>(edited.portPoolsOf(source.name()));
+    }
+
+    /** Rejects an edit that would change a port pool or give it a listener. */
+    static Optional<Rejected> checkEdit(ConfigTransaction transaction, Command.Edit edit) {
+        Optional<String> pool = switch (edit) {
+            case Command.UpdatePool update -> Optional.of(update.pool());
+            case Command.DeletePool(String name) -> Optional.of(name);
+            case Command.CreateListener create -> Optional.of(create.pool());
+            case Command.SetListener set -> Optional.of(set.pool());
+            case Command.SetLabels set when set.kind() == ObjectKind.POOL -> Optional.of(set.name());
+            default -> Optional.empty();
+        };
+        return pool.flatMap(transaction::pool)
+                .filter(Pool::portPool)
+                .map(port -> new Rejected(
+                        Outcome.Cause.IN_USE,
+                        "pool.name",
+                        "pool '%s' serves a port of service '%s' and has its settings: use pool '%s' instead"
+                                .formatted(port.name(), port.configuredName(), port.configuredName())));
+    }
+
+    /** Brings the records, port pools and listeners of the changed services up to date. */
+    static void synchronize(ConfigTransaction transaction) {
+        if (!transaction.before().supports(Feature.SERVICE_RECORDS)) {
+            return;
+        }
+        Model edited = transaction.model();
+        Model before = transaction.before().model();
+        if (SERVICES.values(edited.pools()).isEmpty()
+                && SERVICES.values(before.pools()).isEmpty()) {
+            return;
+        }
+        for (String name : changedSources(before, edited)) {
+            transaction.checkpoint();
+            transaction.setSubject(ObjectRef.pool(name));
+            edited.pool(name)
+                    .ifPresentOrElse(
+                            source -> new PortPools(transaction, edited, source).update(),
+                            () -> edited.portPoolsOf(name).forEach(transaction::remove));
+        }
+    }
+
+    private static SortedSet<String> changedSources(Model before, Model edited) {
+        SortedSet<String> names = new TreeSet<>();
+        boolean lostList = edited.prefixLists().changedSince(before.prefixLists()).stream()
+                .anyMatch(id -> !edited.prefixLists().containsKey(id));
+        for (Model model : List.of(before, edited)) {
+            Stream.of(
+                            edited.pools().changedSince(before.pools()).stream(),
+                            edited.members().changedSince(before.members()).stream()
+                                    .flatMap(id -> model.members().find(id).map(Member::poolId).stream()),
+                            edited.listeners().changedSince(before.listeners()).stream()
+                                    .flatMap(id -> model.listeners().find(id).map(Listener::poolId).stream()),
+                            lostList ? model.pools().keySet().stream() : Stream.<Integer>empty())
+                    .flatMap(ids -> ids)
+                    .flatMap(id -> model.pools().find(id).stream())
+                    .filter(pool -> pool.service().isPresent() || pool.portPool())
+                    .forEach(pool -> names.add(pool.configuredName()));
+        }
+        return names;
+    }
+
+    private void update() {
+        Optional<ServiceParts> parts = source.service().map(this::withoutDeleted);
+        SortedSet<String> names = parts.map(ServiceParts::listeners).orElseGet(TreeSet::new);
+        List<Listener> all = edited.configuredListenersOf(source).stream()
+                .sorted(Comparator.comparing((Listener listener) -> !PortLayout.isTcp(listener))
+                        .thenComparingInt(listener -> listener.traffic().ports().first()))
+                .toList();
+        List<Listener> own =
+                all.stream().filter(listener -> names.contains(listener.name())).toList();
+        var layout = new PortLayout(source.withService(parts), edited.presentMembersOf(source.id()), own);
+
+        all.stream()
+                .filter(listener -> !names.contains(listener.name()))
+                .forEach(listener -> move(listener, source.id()));
+        // The listeners that stay come first, so that new ones can join their pools.
+        List<Listener> added = new ArrayList<>();
+        for (Listener listener : own) {
+            OptionalInt kept = layout.isShared() ? OptionalInt.of(source.id()) : presentPool(listener);
+            kept.ifPresentOrElse(pool -> place(listener, pool), () -> added.add(listener));
+        }
+        added.forEach(listener -> place(listener, poolFor(listener, layout)));
+
+        transaction.put(layout.source(servedBy(source)));
+        for (Pool pool : portPools) {
+            if (servedBy(pool).isEmpty() && !hasConnections(pool)) {
+                transaction.remove(pool);
+            } else {
+                PoolEdits.store(transaction, pool, layout.portPool(pool, servedBy(pool), own));
+                followUpgrade(pool);
+            }
+        }
+    }
+
+    private ServiceParts withoutDeleted(ServiceParts parts) {
+        SortedSet<String> listeners = new TreeSet<>(parts.listeners());
+        listeners.removeIf(name -> edited.listener(name).isEmpty());
+        SortedSet<String> lists = new TreeSet<>(parts.prefixLists());
+        lists.removeIf(name -> edited.prefixList(name).isEmpty());
+        return new ServiceParts(listeners, lists, parts.checkPorts());
+    }
+
+    /** Returns the listener as it was before the transaction, unless it had other ports. */
+    private Optional<Listener> previous(Listener listener) {
+        return before.model()
+                .listeners()
+                .find(listener.id())
+                .filter(old -> old.traffic().ports().equals(listener.traffic().ports()));
+    }
+
+    private OptionalInt presentPool(Listener listener) {
+        return previous(listener).stream()
+                .mapToInt(Listener::poolId)
+                .filter(id -> id == source.id() || portPools.stream().anyMatch(pool -> pool.id() == id))
+                .findFirst();
+    }
+
+    /** Two {@code nat} pools cannot reach the same port of a server, and one check of a port is enough. */
+    private int poolFor(Listener listener, PortLayout layout) {
+        OptionalInt target = layout.target(listener);
+        for (var pool : served.entrySet()) {
+            if (target.isPresent()
+                    && pool.getValue().stream().map(layout::target).anyMatch(target::equals)) {
+                return pool.getKey();
+            }
+        }
+        for (Pool pool : portPools) {
+            if (target.equals(OptionalInt.of(pool.follow().orElseThrow().port()))) {
+                return pool.id();
+            }
+        }
+        String name = source.name()
+                + ServiceNames.PORT_SEPARATOR
+                + listener.traffic().ports().first();
+        // A listener that has clients cannot wait for the first checks of a new pool.
+        if (previous(listener).isPresent()
+                || !layout.deservesPool(listener, portPools.size())
+                || name.length() > ObjectName.LENGTH_MAX
+                || transaction.pool(name).isPresent()
+                || transaction.nextId(ObjectKind.POOL).isEmpty()) {
+            return source.id();
+        }
+        Pool pool = Pool.withDefaults(0, name, source.desiredAlgorithm(), source.desiredSlots(), source.monitor())
+                .withFollow(Optional.of(new FollowedPool(source.name(), target.orElseThrow())))
+                .withPortPool(true);
+        portPools.add(pool.withId(transaction.add(pool)));
+        return portPools.getLast().id();
+    }
+
+    private void place(Listener listener, int pool) {
+        served.computeIfAbsent(pool, _ -> new ArrayList<>()).add(listener);
+        move(listener, pool);
+    }
+
+    private void move(Listener listener, int pool) {
+        if (listener.poolId() != pool) {
+            transaction.put(listener.withPoolId(pool));
+        }
+    }
+
+    private List<Listener> servedBy(Pool pool) {
+        return served.getOrDefault(pool.id(), List.of());
+    }
+
+    /** A listener that has moved to another pool keeps its connections. A later change deletes the pool. */
+    private boolean hasConnections(Pool pool) {
+        return before.listenersReaching(pool.id()).stream()
+                .flatMap(old -> edited.listeners().find(old.id()).stream())
+                .anyMatch(listener -> previous(listener).isPresent());
+    }
+
+    private void followUpgrade(Pool pool) {
+        before.model()
+                .pools()
+                .find(source.id())
+                .filter(old -> old.desiredAlgorithm() != source.desiredAlgorithm()
+                        || old.desiredSlots() != source.desiredSlots())
+                .ifPresent(_ -> PoolEdits.prepareUpgrade(
+                        transaction,
+                        new Command.PreparePoolUpgrade(pool.name(), source.desiredAlgorithm(), source.desiredSlots())));
+    }
+}
