@@ -91,7 +91,7 @@ final class TableGaps {
     /** The switch of a node whose controller was absent can have the only entries of some connections. */
     private static void checkUnmerged(StepContext step) {
         TableState table = step.datapath().table();
-        if (table.unmerged().isEmpty() || table.gap().isPresent() || ownGatewaysHaveMoved(step)) {
+        if (table.unmerged().isEmpty() || table.gap().isPresent()) {
             return;
         }
         var peers = new TablePeers(step);
@@ -103,9 +103,11 @@ final class TableGaps {
                 .ifPresent(returned -> {
                     SortedSet<NodeId> merged = new TreeSet<>(peers.sources());
                     merged.remove(returned);
+                    // A possible gap would become certain, and take the node out of traffic.
+                    Kind kind = ownGatewaysHaveMoved(step) ? Kind.TOLERATED : Kind.POSSIBLE;
                     update(
                             step,
-                            open(step, Kind.POSSIBLE, "it was filled without the table of " + returned)
+                            open(step, kind, "it was filled without the table of " + returned)
                                     .withMerged(merged));
                 });
     }

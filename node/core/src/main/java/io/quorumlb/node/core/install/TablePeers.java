@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -131,6 +132,11 @@ final class TablePeers {
                 .flatMap(view -> view.interfaces().values().stream())
                 .map(InterfaceAddress::mac)
                 .anyMatch(report.datapath().table().receivers()::contains);
+    }
+
+    /** Returns the peers whose controllers are reachable. */
+    Set<NodeId> reachable() {
+        return reports.keySet();
     }
 
     /** Returns the peers that can read their switch's table. */

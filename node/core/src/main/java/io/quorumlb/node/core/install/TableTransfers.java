@@ -159,11 +159,14 @@ public final class TableTransfers {
         }
     }
 
-    /** Returns none with source NAT alone, where a returning controller sends its connections itself. */
+    /**
+     * Returns the forwarders whose tables cannot be read now. With source NAT alone, a returning controller sends its
+     * connections itself, so only those count whose controller runs without its switch.
+     */
     private static SortedSet<NodeId> absentSources(StepContext step, TablePeers peers) {
         boolean needed = step.log().cluster().model().pools().values().stream()
                 .anyMatch(pool -> pool.forwarding() != Forwarding.SOURCE_NAT);
-        SortedSet<NodeId> absent = new TreeSet<>(needed ? step.settings().forwarders() : List.of());
+        SortedSet<NodeId> absent = new TreeSet<>(needed ? step.settings().forwarders() : peers.reachable());
         absent.remove(step.settings().self());
         peers.sources().forEach(absent::remove);
         return absent;
