@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.report;
 
+import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
@@ -14,6 +15,7 @@ import io.quorumlb.node.core.report.VipHealth.State;
 import io.quorumlb.node.core.report.state.Fitness;
 import io.quorumlb.node.core.report.state.NodeFault;
 import io.quorumlb.node.core.report.state.NodeReport;
+import io.quorumlb.node.core.report.state.TableStatus;
 import io.quorumlb.node.core.report.state.VipConflict;
 import io.quorumlb.node.core.report.state.VipReport;
 import io.quorumlb.node.core.state.NodeState;
@@ -181,6 +183,12 @@ public final class VipHealthEvaluator {
                 .isPresent();
     }
 
+    /** Such a node can verify nothing, but its switch has kept its flows: otherwise its table would be incomplete. */
+    private static boolean hasPausedWithoutLeader(NodeReport report) {
+        return report.leadership() instanceof Leadership.Searching
+                && report.datapath().table().status() == TableStatus.UNCONFIRMED;
+    }
+
     /** Covers an owner whose controller is starting, and the moments before and after a planned move. */
     private boolean isForwardedMeanwhile(NodeReport report, IpAddress vip, VipOwner owner) {
         VipReport vips = report.gateways().vips();
@@ -193,7 +201,7 @@ public final class VipHealthEvaluator {
         }
         // A starting controller has not changed the switch yet. It gets no planned move, so an earlier one is no cover.
         return vips.verifiedRevision() == 0
-                ? report.datapath().flowModsSent() == 0
+                ? report.datapath().flowModsSent() == 0 || hasPausedWithoutLeader(report)
                 : owner.previousOwner().isPresent()
                         && report.faults().stream()
                                 .noneMatch(fault -> fault.kind().equals(NodeFault.Kind.ofNode(Fitness.STALE)));
