@@ -196,10 +196,12 @@ final class SourceNatConnection {
                 || sourceNatPools(world.latest()).findAny().isEmpty()
                 || world.timeline.since(
                         Condition.OfHost.SILENT.of(connection.host()), since - FaultRecorder.INSTALLATION.toNanos());
-        // A client cannot respond to the probe of a withdrawn VIP.
+        // A client cannot respond to the probe of a withdrawn VIP. In another mode, a member sends the reset.
         boolean clientDone = clientReset
                 || world.timeline.commitsSince(since - FaultRecorder.INSTALLATION.toNanos()).values().stream()
-                        .anyMatch(connection::isWithdrawn);
+                        .anyMatch(state -> connection.isWithdrawn(state)
+                                || (connection.pool(state).forwarding() != Forwarding.SOURCE_NAT
+                                        && state.empty(connection.pool(state).id())));
         if ((!clientDone || !memberDone) && isSettledSince(since) && script.wasSafe()) {
             throw new InvariantViolation(
                     Invariant.ENDED_CONNECTIONS_ARE_RESET,
