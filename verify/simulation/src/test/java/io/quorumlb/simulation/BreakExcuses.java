@@ -143,12 +143,22 @@ final class BreakExcuses {
         if (!connection.isTcp()) {
             return silence.compareTo(UDP_LEARNING) > 0
                     && (copies.isEmpty() || silence.compareTo(connection.idleTimeout()) > 0)
-                    && !leadsToMember(world.latest());
+                    && !leadsToMember(world.latest())
+                    && !isStillLearned();
         }
         return silence.compareTo(connection.idleTimeout()) > 0
                 && timeline.commitsSince(deliveredAt).values().stream()
                         .anyMatch(state ->
                                 !state.isInHandover(connection.pool(state).id()) && !leadsToMember(state));
+    }
+
+    /** A slot that has moved only just now still takes an unknown flow for an old one. */
+    private boolean isStillLearned() {
+        return copies.isEmpty()
+                && leadsToMember(timeline.commitsSince(world.now() - UDP_LEARNING.toNanos())
+                        .firstEntry()
+                        .getValue())
+                && !timeline.since(Condition.OfCluster.FAULT, deliveredAt);
     }
 
     private Optional<Excuse> riskAt(SimNode node, boolean request) {
@@ -196,11 +206,13 @@ final class BreakExcuses {
                                 == connection.pool(world.latest()).id()
                         && connection.pool(state).forwarding()
                                 == connection.pool(world.latest()).forwarding());
-        if (!sameMapping) {
+        if (!sameMapping && request) {
             return true;
         }
         return connection.hasSourceNat()
-                ? !node.equals(opener) && node.acting()
+                ? !node.equals(opener)
+                        && node.acting()
+                        && (request || !copies.orElseThrow().isAt(node))
                 : request && connection.hasOutlivedItsSlot(node);
     }
 

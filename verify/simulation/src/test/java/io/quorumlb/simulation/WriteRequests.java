@@ -348,7 +348,10 @@ final class WriteRequests {
             case "CreateService" ->
                 CreateServiceRequest.newBuilder().setService(objects.service(dice.pick(RequestObjects.POOLS)));
             case "UpdateService" -> UpdateServiceRequest.newBuilder().setService(objects.service(ownPool));
-            case "DeleteService" -> DeleteServiceRequest.newBuilder().setName(dice.percent(70) ? ownPool : listener);
+            // With a listener goes a pool that has no other, such as the spare pool, which the steps need.
+            case "DeleteService" ->
+                DeleteServiceRequest.newBuilder()
+                        .setName(dice.percent(70) || world.settings.has(Trait.SPARE_POOL) ? ownPool : listener);
             case "Apply" -> apply();
             case "Undo" ->
                 UndoRequest.newBuilder().setRevision(Math.max(setUpRevision + 1, state().revision() - dice.below(4)));
