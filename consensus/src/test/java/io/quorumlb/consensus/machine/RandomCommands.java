@@ -15,14 +15,17 @@ import io.quorumlb.consensus.model.Enrollment;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
+import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer.State;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.consensus.model.Role;
+import io.quorumlb.consensus.model.ServiceParts;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.consensus.ownership.NodeLink;
 import io.quorumlb.consensus.ownership.VipAssignment;
@@ -39,6 +42,9 @@ import io.quorumlb.net.ConnectionReset;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.PortRange;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.net.Traffic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +52,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -63,6 +70,7 @@ public final class RandomCommands {
     private final SplittableRandom tracking;
     private final SplittableRandom running;
     private final SplittableRandom resetting;
+    private final SplittableRandom serving;
     private final RandomObjects updateValues;
     private final RandomObjects objects;
     private final RandomGenerations generations;
@@ -80,6 +88,7 @@ public final class RandomCommands {
         objects = new RandomObjects(random, labelling, new SplittableRandom(seed + 5_000_000));
         owning = new SplittableRandom(seed + 40_000_000);
         resetting = new SplittableRandom(seed + 200_000_000);
+        serving = new SplittableRandom(seed + 299_000_000);
         tracking = new SplittableRandom(seed + 50_000_000);
         running = new SplittableRandom(seed + 270_000_000);
         generations = new RandomGenerations(random, upgrading, objects);
@@ -130,6 +139,9 @@ public final class RandomCommands {
             case Command.UpdateMember(String pool, String member, var _)
             when updating.nextInt(4) == 0 ->
                 new Command.UpdateMember(pool, member, Patch.copying(someOf(MemberFields.ALL), updateValues.member()));
+            case Command.CreateListener(String pool, var listener)
+            when listener.traffic() instanceof Traffic.Ports && serving.nextInt(3) == 0 ->
+                service(state, pool, listener);
             case Command.Timed timed when running.nextInt(3) == 0 -> runStep(state, timed);
             case Command.UpdateMember _ when owning.nextInt(6) == 0 -> ownership(state);
             case Command.UpdateMember _ when resetting.nextInt(8) == 0 -> reset(state);
@@ -139,6 +151,29 @@ public final class RandomCommands {
             when state.connectionTag().isPresent() && tracking.nextInt(4) == 0 -> handover(state, commit);
             default -> command;
         };
+    }
+
+    /** Adds two ports to a pool's service, which usually gives it port pools. */
+    private Command service(ClusterState state, String pool, Listener like) {
+        List<Command.Edit> edits = new ArrayList<>();
+        SortedSet<String> names = new TreeSet<>();
+        for (int port : List.of(serving.nextInt(2_000, 2_003), serving.nextInt(2_003, 2_006))) {
+            names.add(pool + "." + port);
+            edits.add(new Command.CreateListener(
+                    pool,
+                    TestObjects.listener(
+                            0,
+                            pool + "." + port,
+                            like.vip(),
+                            new Traffic.Ports(Protocol.TCP, new PortRange(port, port), OptionalInt.of(port)),
+                            0)));
+        }
+        SortedSet<String> lists = new TreeSet<>(state.model().prefixLists().values().stream()
+                .map(PrefixList::name)
+                .toList());
+        edits.add(new Command.UpdatePool(
+                pool, PoolFields.SERVICE.to(Optional.of(new ServiceParts(names, lists, serving.nextInt(4) != 0)))));
+        return new Command.Batch(edits);
     }
 
     /** Mostly continues a run that has a claim, so that histories reach the later phases. */

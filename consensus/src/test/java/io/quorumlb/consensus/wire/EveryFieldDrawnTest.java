@@ -76,8 +76,7 @@ class EveryFieldDrawnTest {
                                         member,
                                         name(model.pools(), member.poolId()),
                                         name(model.segments(), member.segmentId()))),
-                        model.listeners().values().stream()
-                                .map(listener -> ModelCodec.toWire(listener, name(model.pools(), listener.poolId()))),
+                        model.listeners().values().stream().map(listener -> ModelCodec.toWire(listener, model)),
                         model.loadBalancers().values().stream().map(LoadBalancerCodec::toWire),
                         model.prefixLists().values().stream().map(PrefixListCodec::toWire))
                 .flatMap(objects -> objects);

@@ -79,6 +79,7 @@ final class ClientConnection {
 
     final Tuple tuple;
     private final World world;
+    private final int vipPort;
 
     private final Deque<Sent> recent = new ArrayDeque<>();
     private Optional<Socket> socket = Optional.empty();
@@ -92,8 +93,12 @@ final class ClientConnection {
     private boolean passedConnectionTable;
 
     ClientConnection(World world, Tuple tuple) {
-        this.world = world;
+        this(world, tuple, world.topology.vipPort());
+    }
 
+    ClientConnection(World world, Tuple tuple, int vipPort) {
+        this.world = world;
+        this.vipPort = vipPort;
         this.tuple = tuple;
         this.sequence = Long.hashCode(world.now());
     }
@@ -257,7 +262,7 @@ final class ClientConnection {
 
     io.quorumlb.ovs.hash.Tuple requestTuple() {
         return new io.quorumlb.ovs.hash.Tuple(
-                tuple.client, tuple.vip, tuple.protocol.number(), tuple.clientPort, world.topology.vipPort());
+                tuple.client, tuple.vip, tuple.protocol.number(), tuple.clientPort, vipPort);
     }
 
     io.quorumlb.ovs.hash.Tuple replyTuple() {
@@ -405,7 +410,7 @@ final class ClientConnection {
                 tuple.client,
                 tuple.clientPort,
                 tuple.vip,
-                world.topology.vipPort(),
+                vipPort,
                 new TcpHeader(clientSequence(), memberSequence(), flags));
     }
 

@@ -4,11 +4,13 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.health.state.ProbeResult;
+import io.quorumlb.node.core.health.state.ProbeTarget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The hosts of the members, as each node's probes find them. Faults may start and end in any order. */
 final class MemberHosts {
@@ -44,6 +46,7 @@ final class MemberHosts {
     private final int[] macs = new int[WorldSettings.HOSTS_MAX + 1];
 
     private final int nodeHosts;
+    private ClosedPorts closed = (_, _) -> false;
 
     MemberHosts(SeededRandom dice, int nodeHosts) {
         this.nodeHosts = nodeHosts;
@@ -58,10 +61,25 @@ final class MemberHosts {
         impairments.remove(impairment);
     }
 
-    Answer probe(NodeId from, int host, HealthMonitor monitor) {
+    /** A port on which a host's server does not listen. */
+    @FunctionalInterface
+    interface ClosedPorts {
+        boolean contains(int host, int port);
+    }
+
+    void close(ClosedPorts ports) {
+        closed = ports;
+    }
+
+    Answer probe(NodeId from, int host, ProbeTarget target) {
+        Stream<Answer> refusals = Stream.concat(Stream.of(target.destination().port()), target.furtherPorts().stream())
+                .filter(port -> closed.contains(host, port))
+                .map(_ -> refused());
         // The worst of several faults decides.
-        return impairments.stream()
-                .flatMap(impairment -> impairment.spoils(from, host, monitor).stream())
+        return Stream.concat(
+                        refusals,
+                        impairments.stream()
+                                .flatMap(impairment -> impairment.spoils(from, host, target.monitor()).stream()))
                 .min(Comparator.comparing(Answer::hostResponded).thenComparing(Answer::success))
                 .orElseGet(() -> new Answer(dice.millis(1, 5), true, "200", true));
     }

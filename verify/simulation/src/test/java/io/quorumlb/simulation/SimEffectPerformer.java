@@ -205,7 +205,7 @@ final class SimEffectPerformer {
                 ? node.isWitness() || node.ovs.carriesOwnTraffic(world.topology.segmentOf(host))
                 : vips.reachesMember();
         MemberHosts.Answer found = carried && (!world.topology.isRouted(host) || world.lan.reachesRouter(node.id))
-                ? world.hosts.probe(node.id, host, target.monitor())
+                ? world.hosts.probe(node.id, host, target)
                 : MemberHosts.timeout(target.monitor());
         later(
                 found.after(),

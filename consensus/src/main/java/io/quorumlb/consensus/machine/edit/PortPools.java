@@ -137,7 +137,7 @@ final class PortPools {
 
         transaction.put(layout.source(servedBy(source)));
         for (Pool pool : portPools) {
-            if (servedBy(pool).isEmpty() && !hasConnections(pool)) {
+            if (servedBy(pool).isEmpty() && (source.singlePrimary() || !hasConnections(pool))) {
                 transaction.remove(pool);
             } else {
                 PoolEdits.store(transaction, pool, layout.portPool(pool, servedBy(pool), own));

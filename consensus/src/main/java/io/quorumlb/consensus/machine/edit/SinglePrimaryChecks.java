@@ -174,7 +174,14 @@ final class SinglePrimaryChecks {
         boolean to = next.isSinglePrimary(listener.poolId());
         boolean replaced =
                 !next.pools().containsKey(old.poolId()) && !before.pools().containsKey(listener.poolId());
-        if ((!from && !to) || (from && to && replaced)) {
+        // The fence of a pool's conversion also covers its port pools, which end with it.
+        boolean converted = before.pools()
+                        .find(old.poolId())
+                        .filter(Pool::portPool)
+                        .isPresent()
+                && name(next, listener.poolId())
+                        .equals(before.pools().find(old.poolId()).orElseThrow().configuredName());
+        if ((!from && !to) || (from && to && replaced) || converted) {
             return Optional.empty();
         }
         return reject(

@@ -51,7 +51,8 @@ final class DevProber {
                         LOOPBACK,
                         List.of(),
                         false,
-                        target.checksPort()))
+                        target.checksPort(),
+                        target.furtherPorts()))
                 : new ProbeAttempt.Sent<>(new ProbeResult(true, "simulated"));
     }
 
@@ -59,8 +60,10 @@ final class DevProber {
         Model now = model.get();
         Optional<Member> member = now.members().find(memberId);
         return member.flatMap(it -> now.pools().find(it.poolId()))
-                .filter(pool ->
-                        faults.failsProbe(self, pool.name(), member.get().name()))
+                .filter(pool -> faults.failsProbe(
+                                self, pool.name(), member.get().name())
+                        || faults.failsProbe(
+                                self, pool.configuredName(), member.get().name()))
                 .isPresent();
     }
 

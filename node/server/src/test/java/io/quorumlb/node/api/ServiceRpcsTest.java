@@ -5,23 +5,35 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.quorumlb.proto.v1.GetServiceResponse;
+import io.quorumlb.proto.v1.ListMembersResponse;
+import io.quorumlb.proto.v1.ListPoolsResponse;
+import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.ObjectChange;
+import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.UpdateServiceResponse;
 import io.quorumlb.testing.Prerequisites;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** CreateService, UpdateService and DeleteService. */
+/** CreateService, GetService, UpdateService and DeleteService. */
 @Tag("slow")
 class ServiceRpcsTest {
     private static final String MEMBER = "members {name: 'a' address: '10.20.0.2'}";
@@ -73,16 +85,227 @@ class ServiceRpcsTest {
     @Test
     void remainingPortsKeepTheirListenersAndMembers() {
         call("CreateService", web("443,8443", MEMBER));
-        assertEquals(List.of("web.80"), update("80,443,8443"));
+        assertEquals(List.of("web", "web.80"), update("80,443,8443"));
         assertEquals(List.of(), update("8443,443,80"));
         assertEquals(List.of("web.8443"), update("80,443"));
         assertTrue(update("80").contains("web"));
         assertEquals(List.of("web.80:80"), listeners());
-        assertEquals("10.20.0.2:80", cluster.exported().getMembers(0).getAddress());
+        assertEquals("10.20.0.2:443", cluster.exported().getMembers(0).getAddress());
+        assertEquals("10.20.0.2:80", get().getService().getMembers(0).getAddress());
         call("DeleteService", "name: 'web'");
         assertEquals(0, cluster.exported().getPoolsCount());
         call("Undo", "revision: " + cluster.revision());
         assertEquals(List.of("web.80:80"), listeners());
+    }
+
+    private GetServiceResponse get() {
+        return (GetServiceResponse) call("GetService", "name: 'web'");
+    }
+
+    private List<Pool> pools() {
+        return ((ListPoolsResponse) call("ListPools", "")).getPoolsList();
+    }
+
+    private List<String> masked(String fields, String... paths) {
+        String mask = Stream.of(paths).map("paths: '%s'"::formatted).collect(Collectors.joining(" "));
+        return ((UpdateServiceResponse)
+                        call("UpdateService", "service {name: 'web' %s} update_mask {%s}".formatted(fields, mask)))
+                .getChangesList().stream()
+                        .map(change ->
+                                change.getKind().name().substring("OBJECT_KIND_".length()) + " " + change.getName())
+                        .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"80", "80,443", "80:8080,443:8443", "80:8080,443", "80,8000-8100", "8000-8100"})
+    void serviceReadsBackAsWrittenAndItsDefinitionChangesNothing(String ports) {
+        call(
+                "CreateService",
+                web(ports, MEMBER + " labels {key: 'team' value: 'shop'} pool {on_failure: ON_FAILURE_RESET}"));
+        GetServiceResponse read = get();
+        assertEquals("10.20.0.50:" + ports, read.getService().getVip());
+        assertEquals(cluster.revision(), read.getServiceRevision());
+        var same = (UpdateServiceResponse) call(
+                "UpdateService", "service {%s}".formatted(TextFormat.printer().printToString(read.getService())));
+        assertEquals(List.of(), same.getChangesList());
+    }
+
+    @Test
+    void portPoolFollowsTheServiceAndStaysOutOfManifests() {
+        call("CreateService", web("80:8080,443:8443", MEMBER + " pool {monitor {path: '/health'}}"));
+        Pool port = pools().getLast();
+        assertEquals(
+                List.of("web.443", 8443, 8080, List.of(8443)),
+                List.of(port.getName(), port.getPort(), port.getMonitor().getPort(), port.getFurtherPortsList()));
+        assertEquals(1, cluster.exported().getPoolsCount());
+        assertEquals(
+                List.of("web", "web"),
+                cluster.exported().getListenersList().stream()
+                        .map(Listener::getPool)
+                        .toList());
+        assertFails(Code.FAILED_PRECONDITION, "use pool 'web' instead", "DeletePool", "name: 'web.443'");
+
+        call(
+                "UpdatePool",
+                "pool {name: 'web' tcp_idle_timeout_millis: 20000} update_mask {paths: 'tcp_idle_timeout_millis'}");
+        assertEquals(20_000, pools().getLast().getTcpIdleTimeoutMillis());
+        call("DeleteListener", "name: 'web.443'");
+        assertEquals(1, pools().size());
+        call("Undo", "revision: " + cluster.revision());
+        assertEquals(
+                List.of("web", "web.443"), pools().stream().map(Pool::getName).toList());
+    }
+
+    @Test
+    void portsShareOnePoolIfClientsMustStayOnOneServer() {
+        call("CreateService", web("80,443", MEMBER + " pool {affinity_timeout_millis: 60000}"));
+        assertEquals(
+                List.of(List.of(443)),
+                pools().stream().map(Pool::getFurtherPortsList).toList());
+        masked("check_ports: false", "check_ports");
+        assertEquals(
+                List.of(List.of()),
+                pools().stream().map(Pool::getFurtherPortsList).toList());
+    }
+
+    @Test
+    void singlePrimaryEndsThePortPools() {
+        call("CreateService", web("80,443", MEMBER));
+        masked("pool {single_primary: true}", "pool.single_primary", "pool.on_failure");
+        assertEquals(
+                List.of(List.of(443)),
+                pools().stream().map(Pool::getFurtherPortsList).toList());
+    }
+
+    @Test
+    void holdCoversAllPortsAlsoLaterOnes() {
+        call("CreateService", web("80,443", MEMBER));
+        call("HoldMember", "pool: 'web' member: 'a' held_as: HELD_AS_DOWN duration_millis: 600000");
+        long held = cluster.revision();
+        assertEquals(List.of(true, true), holds());
+        call("Undo", "revision: " + held);
+        assertEquals(List.of(false, false), holds());
+        call("HoldMember", "pool: 'web' member: 'a' held_as: HELD_AS_DOWN duration_millis: 600000");
+        update("25,80,443");
+        assertEquals(List.of(true, true, true), holds());
+        call("ReleaseMember", "pool: 'web' member: 'a'");
+        assertEquals(List.of(false, false, false), holds());
+    }
+
+    private List<Boolean> holds() {
+        return ((ListMembersResponse) call("ListMembers", ""))
+                .getMembersList().stream()
+                        .map(member -> member.getTimers().hasHold())
+                        .toList();
+    }
+
+    @Test
+    void maskChangesOnlyTheNamedFields() {
+        call(
+                "CreateService",
+                web("5432,6432", MEMBER + " pool {single_primary: true} labels {key: 'team' value: 'db'}"));
+        call(
+                "Apply",
+                "site {listeners {name: 'web.6432' pool: 'web' vip: '10.20.0.50' port: 6432 member_port: 6432 max_new_connections_per_second: 7 labels {key: 'team' value: 'db'}}}");
+        assertEquals(List.of("MEMBER web/b"), masked(MEMBER + " members {name: 'b' address: '10.20.0.3'}", "members"));
+        assertEquals(List.of("POOL web"), masked("pool {monitor {rise: 5}}", "pool.monitor.rise"));
+        assertEquals(
+                List.of("LISTENER web", "LISTENER web.6432"),
+                masked("listener {fragments: true}", "listener.fragments"));
+        assertEquals(List.of("POOL web", "LISTENER web.25"), masked("vip: '10.20.0.50:25,5432,6432'", "vip"));
+        assertEquals(
+                6, masked("labels {key: 'env' value: 'prod'}", "labels.env").size());
+        assertTrue(pools().getFirst().getSinglePrimary());
+        assertEquals(Map.of("team", "db", "env", "prod"), pools().getFirst().getLabelsMap());
+        assertEquals(
+                List.of(0, 0, 7),
+                cluster.exported().getListenersList().stream()
+                        .map(Listener::getMaxNewConnectionsPerSecond)
+                        .toList());
+        for (String path : List.of("name", "pool", "pool.follow", "pool.colour", "listener.vip")) {
+            assertFails(
+                    Code.INVALID_ARGUMENT,
+                    "update_mask",
+                    "UpdateService",
+                    "service {name: 'web'} update_mask {paths: '%s'}".formatted(path));
+        }
+    }
+
+    @Test
+    void serviceRevisionFollowsOnlyItsOwnObjects() {
+        call("CreateService", web("80,443", MEMBER + " members {name: 'b' address: '10.20.0.3'}"));
+        long created = get().getServiceRevision();
+        call("CreateService", "service {name: 'mail' vip: '10.20.0.51:25'}");
+        assertEquals(created, get().getServiceRevision());
+        call("DeleteMember", "pool: 'web' member: 'b'");
+        assertEquals(cluster.revision(), get().getServiceRevision());
+        assertFails(
+                Code.ABORTED,
+                "GetService",
+                "UpdateService",
+                web("80", MEMBER) + " expected_service_revision: " + created);
+        call("UpdateService", web("80", MEMBER) + " expected_service_revision: " + cluster.revision());
+    }
+
+    @Test
+    void listenerThatOnlyHasTheNameOfAPortIsNoPart() {
+        call("CreateService", web("80", MEMBER));
+        call("CreateListener", "listener {name: 'web.8443' pool: 'web' vip: '10.20.0.50' port: 8443}");
+        assertEquals(List.of(), update("80"));
+        call("DeleteService", "name: 'web'");
+        assertEquals(List.of("web.8443:8443"), listeners());
+    }
+
+    @Test
+    void serviceWithoutARecordStaysAsItIsUntilItGetsAPort() {
+        call(
+                "CreatePool",
+                "pool {name: 'web' forwarding: FORWARDING_SOURCE_NAT on_failure: ON_FAILURE_DRAIN monitor {type: MONITOR_TYPE_TCP}}");
+        call("CreateMember", "member {pool: 'web' name: 'a' address: '10.20.0.2:80'}");
+        call("CreateListener", "listener {name: 'web' pool: 'web' vip: '10.20.0.50' port: 80 member_port: 80}");
+        call("CreateListener", "listener {name: 'web.443' pool: 'web' vip: '10.20.0.50' port: 443 member_port: 443}");
+        assertEquals(List.of(), update("80,443"));
+        assertEquals(List.of("web", "web"), update("443"));
+        assertEquals("10.20.0.2:80", cluster.exported().getMembers(0).getAddress());
+        assertEquals(443, pools().getFirst().getMonitor().getPort());
+        update("25,443");
+        assertEquals(List.of("web", "web.443"), pools().getFirst().getService().getListenersList());
+        assertEquals(1, pools().size());
+    }
+
+    private String withInlineList(String name, String vip) {
+        return """
+                site {
+                  pools {name: '%1$s' forwarding: FORWARDING_SOURCE_NAT monitor {type: MONITOR_TYPE_TCP}}
+                  listeners {name: '%1$s' pool: '%1$s' vip: '%2$s' port: 80 allow_list: '%1$s-allow'}
+                  prefix_lists {name: '%1$s-allow' prefixes: '198.51.100.0/24'}
+                }
+                service_defaults {services: '%1$s' prefix_lists: '%1$s-allow'}
+                """.formatted(name, vip);
+    }
+
+    @Test
+    void inlineListEndsWithItsServiceAndOverwritesNoOther() {
+        call("Apply", withInlineList("web", "10.20.0.50"));
+        update("80");
+        assertEquals(0, cluster.exported().getPrefixListsCount());
+        call("Apply", withInlineList("web", "10.20.0.50"));
+        call("DeleteService", "name: 'web'");
+        assertEquals(0, cluster.exported().getPrefixListsCount());
+
+        call("CreatePrefixList", "prefix_list {name: 'web-allow' prefixes: '203.0.113.0/24'}");
+        call("CreateService", "service {name: 'mail' vip: '10.20.0.51:25' listener {allow_list: 'web-allow'}}");
+        assertFails(Code.ALREADY_EXISTS, "listener 'mail' uses", "Apply", withInlineList("web", "10.20.0.50"));
+    }
+
+    @Test
+    void hugeServiceIsRejectedBeforeItIsExpanded() {
+        String labels = IntStream.range(0, 16)
+                .mapToObj(key -> "labels {key: '%063d' value: '%063d'}".formatted(key, key))
+                .collect(Collectors.joining());
+        String member = "members {address: '10.20.0.2'}";
+        assertFails(Code.INVALID_ARGUMENT, "at most 4 MiB", "CreateService", web("80", labels + member.repeat(5_000)));
+        assertFails(Code.INVALID_ARGUMENT, "at most 20000", "CreateService", web("80", member.repeat(20_001)));
     }
 
     @Test

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,6 +65,22 @@ class ProberTest {
         try (LoopbackServer server = LoopbackServer.answering(answer)) {
             ProbeResult result = probe(http(server.port(), PATIENT_MILLIS));
             assertTrue(result.success() && result.detail().startsWith("204 in "), result.detail());
+        }
+    }
+
+    @Test
+    void everyFurtherPortMustAccept() throws IOException {
+        try (LoopbackServer server = LoopbackServer.answering("HTTP/1.1 200 OK\r\n\r\n");
+                var open = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var closed = new Socket()) {
+            closed.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            ProbeTarget http = http(server.port(), PATIENT_MILLIS);
+            Function<List<Integer>, ProbeResult> with = ports ->
+                    probe(new ProbeTarget(1, 1, http.key(), http.monitor(), SOURCE, List.of(), false, false, ports));
+            assertTrue(with.apply(List.of(open.getLocalPort())).detail().startsWith("200 in "));
+            assertEquals(
+                    new ProbeResult(false, "port %d: connection refused".formatted(closed.getLocalPort())),
+                    with.apply(List.of(open.getLocalPort(), closed.getLocalPort())));
         }
     }
 

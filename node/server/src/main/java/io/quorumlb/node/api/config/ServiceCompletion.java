@@ -47,13 +47,13 @@ final class ServiceCompletion {
     static void requireOwnName(Listener listener, Model model) {
         model.listener(listener.getName())
                 .flatMap(existing -> model.pools().find(existing.poolId()))
-                .filter(pool -> !pool.name().equals(listener.getPool()))
+                .filter(pool -> !pool.configuredName().equals(listener.getPool()))
                 .ifPresent(pool -> {
                     throw ApiErrors.rejected(new Outcome.Rejected(
                             Outcome.Cause.ALREADY_EXISTS,
                             "listeners[%s].name".formatted(listener.getName()),
                             "service '%s' needs the listener name '%s', which pool '%s' uses: rename the service, or move or delete that listener"
-                                    .formatted(listener.getPool(), listener.getName(), pool.name())));
+                                    .formatted(listener.getPool(), listener.getName(), pool.configuredName())));
                 });
     }
 
