@@ -158,12 +158,12 @@ public final class RandomCommands {
         List<Command.Edit> edits = new ArrayList<>();
         SortedSet<String> names = new TreeSet<>();
         for (int port : List.of(serving.nextInt(2_000, 2_003), serving.nextInt(2_003, 2_006))) {
-            names.add(pool + "." + port);
+            names.add(pool + "-" + port);
             edits.add(new Command.CreateListener(
                     pool,
                     TestObjects.listener(
                             0,
-                            pool + "." + port,
+                            pool + "-" + port,
                             like.vip(),
                             new Traffic.Ports(Protocol.TCP, new PortRange(port, port), OptionalInt.of(port)),
                             0)));

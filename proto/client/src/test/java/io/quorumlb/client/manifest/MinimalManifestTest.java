@@ -142,6 +142,22 @@ class MinimalManifestTest {
         assertEquals(text, minimal(export(apply(EMPTY, ManifestReader.read("f", text)))));
     }
 
+    @Test
+    void portTargetsAndUncheckedPortsAreExportedAsWritten() {
+        String text = """
+                segments:
+                - {name: lan, prefix: 192.0.2.0/24, gateways: [n1=192.0.2.251]}
+                services:
+                - name: web
+                  vip: 192.0.2.50:80:8080,443:8443,993
+                  members: [192.0.2.21]
+                """;
+        Site.Builder site = ManifestReader.read("f", text).toBuilder();
+        assertTrue(minimal(export(apply(EMPTY, site.build()))).endsWith(text.substring(text.indexOf("services:"))));
+        site.getPoolsBuilder(0).getServiceBuilder().addAllListeners(List.of("web", "web.443", "web.993"));
+        assertTrue(minimal(export(apply(EMPTY, site.build()))).contains("  checkPorts: false\n"));
+    }
+
     /** EveryFieldDrawnTest ensures that the random configurations use every field. */
     @Test
     @Tag("slow")
@@ -151,7 +167,10 @@ class MinimalManifestTest {
         int secrets = 0;
         for (long seed = 0; seed < Long.getLong("seeds", 50); seed++) {
             ClusterState cluster = withServices(upgraded(RandomCommands.state(seed, 200)), new Random(seed));
-            Site export = export(cluster);
+            // A node completes a service's names and record, which this test bypasses.
+            Site.Builder unrecorded = export(cluster).toBuilder();
+            unrecorded.getPoolsBuilderList().forEach(pool -> pool.clearService());
+            Site export = unrecorded.build();
             String text = minimal(export);
             String context = "seed %d:%n%s".formatted(seed, text);
             Site read = ManifestReader.read(context, text);

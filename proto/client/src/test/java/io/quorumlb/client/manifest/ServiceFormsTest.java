@@ -56,6 +56,8 @@ class ServiceFormsTest {
             vip: [2001:db8::50]:80, 443~members: [n1]             | web 80>80, web.443 443>443
             vip: 192.0.2.50~ports: [80, 90-99]~members: []        | web 80>80, web.90-99 90>0
             vip: 192.0.2.50:80,443~members: [n1:8080]             | web 80>0, web.443 443>0
+            vip: 192.0.2.50:80:8080, 443~members: [n1]            | web 80>8080, web.443 443>443
+            vip: 192.0.2.50~ports: [80:81, 443:444]~members: [n1] | web 80>81, web.443 443>444
             vip: 192.0.2.50:1,2~protocol: tcp,udp~members: [n1]   | web 1>1, web-udp 1>1, web.2 2>2, web.2-udp 2>2
             """)
     void portsExpandToListenersAndFoldAgain(String service, String expected) {
@@ -72,6 +74,11 @@ class ServiceFormsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            vip: 192.0.2.50:80-90:8080~members: []              | a range is not translated
+            vip: 192.0.2.50:80:0~members: []                    | the target must be one port in 1..65535
+            vip: 192.0.2.50:80:81:82~members: []                | the target must be one port in 1..65535
+            vip: [192.0.2.50:80, 192.0.2.51:80]~members: []     | a service has one VIP
+            vip: 192.0.2.50:80~members: []~balance: roundrobin  | omit it: the default, hash
             vip: 192.0.2.50:80,70-90~members: []                | ports 70-90 and 80 overlap
             vip: 192.0.2.50:80,~members: []                     | is not a port
             vip: 192.0.2.50:80~ports: [443]~members: []         | in one place
@@ -119,5 +126,29 @@ class ServiceFormsTest {
         assertRejected(
                 WEB + "monitor: {headers: {Authorization: {env: BIG, format: '" + "{}".repeat(20_000) + "'}}}",
                 "exceed 16 MiB");
+    }
+
+    @Test
+    void networksOnOneLineDefineAnInlineList() {
+        String service = WEB + "vip: 192.0.2.50:80~members: []~";
+        assertEquals(read(service + "denyList: [203.0.113.0/24]"), read(service + "denyList: 203.0.113.0/24"));
+        assertEquals(read(service + "denyList: [10.0.0.1, 10.0.0.2]"), read(service + "denyList: 10.0.0.1, 10.0.0.2"));
+        assertEquals(0, read(service + "denyList: office").getPrefixListsCount());
+        assertEquals(read(service + "balance: least-connections"), read(service + "balance: leastconn"));
+    }
+
+    @Test
+    void aliasedMembersWithLongLabelsAreRejectedBeforeTheyFillTheHeap() {
+        String labels = IntStream.range(0, 16)
+                .mapToObj(key -> "k%062d: v%062d".formatted(key, key))
+                .collect(Collectors.joining(", "));
+        String members = IntStream.range(0, 600)
+                .mapToObj(host -> "10.0.%d.%d".formatted(host / 200, 1 + host % 200))
+                .collect(Collectors.joining(", "));
+        String services = IntStream.range(0, 100)
+                .mapToObj("- {name: s%1$d, vip: '192.0.2.50:1%1$d', members: *m, labels: *l}\n"::formatted)
+                .collect(Collectors.joining());
+        assertRejected(
+                "x-l: &l {%s}\nx-m: &m [%s]\nservices:\n%s".formatted(labels, members, services), "more than 8 MiB");
     }
 }
