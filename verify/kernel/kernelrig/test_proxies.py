@@ -34,7 +34,7 @@ listen edge
   server be1 {MEMBERS[0].v4}:{members.PORT}
 """
 HOST_STATE = ("ip -brief address show dev lo; sysctl net.ipv4.conf.all.arp_ignore net.ipv4.conf.all.arp_announce; "
-              "tc filter show dev eth0 ingress | grep -c 'pref 739'; ls /var/lib/quorumlb | grep -c vips; true")
+              "ip rule; ip -6 rule; tc filter show dev eth0 ingress | grep -c 'pref 739'; ls /var/lib/quorumlb | grep -c vips; true")
 
 
 def proxy(response: Response) -> Node:
@@ -193,7 +193,7 @@ class NodeServers(Scenario):
         manifest = [
             "services:", *(f"- {{name: {name}, vip: '{vip}:80,443', members: [n2], forwarding: direct, "
                            f"whenEmpty: pool={name}-standby, guards: {{maxMoved: 100%}}}}" for name, vip, _ in vips),
-            "pools:", *(f"- {{name: {name}-standby, forwarding: direct, monitor: tcp}}" for name, _, _ in vips),
+            "pools:", *(f"- {{name: {name}-standby, forwarding: direct, monitor: tcp, onFailure: drain}}" for name, _, _ in vips),
             "members:", *(f"- {{name: n3, pool: {name}-standby, address: '{address}:80'}}" for name, _, address in vips)]
         lbctl("apply -f - --wait committed", "\n".join(manifest))
         self.start_proxies()

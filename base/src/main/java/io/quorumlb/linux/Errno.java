@@ -18,6 +18,7 @@ public final class Errno {
     public static final int ENFILE = 23;
     public static final int EPROTO = 71;
     public static final int EOPNOTSUPP = 95;
+    public static final int EAFNOSUPPORT = 97;
     public static final int EADDRINUSE = 98;
     public static final int EADDRNOTAVAIL = 99;
     public static final int ENOBUFS = 105;
@@ -42,7 +43,7 @@ public final class Errno {
             case EPROTO -> "EPROTO, malformed response";
             case 93 -> "EPROTONOSUPPORT, protocol not supported";
             case EOPNOTSUPP -> "EOPNOTSUPP, operation not supported";
-            case 97 -> "EAFNOSUPPORT, address family not supported";
+            case EAFNOSUPPORT -> "EAFNOSUPPORT, address family not supported";
             case 100 -> "ENETDOWN, the interface is down";
             case EADDRNOTAVAIL -> "EADDRNOTAVAIL, the host lacks the address";
             case 101 -> "ENETUNREACH, no route";

@@ -11,6 +11,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 
 /** Constants and sockets of netlink(7) and rtnetlink(7). */
 public final class Netlink {
@@ -43,6 +44,8 @@ public final class Netlink {
     private static final int NETLINK_NETFILTER = 12;
     private static final int NETLINK_GENERIC = 16;
     private static final int SOL_SOCKET = 1;
+    private static final int SOL_NETLINK = 270;
+    private static final int NETLINK_GET_STRICT_CHK = 12;
     private static final int SO_SNDBUF = 7;
     private static final int SO_RCVBUF = 8;
     private static final int SO_RCVTIMEO = 20;
@@ -57,6 +60,17 @@ public final class Netlink {
     /** Opens a routing socket with a receive timeout of one second. */
     public static int open() throws LinuxException {
         return open(NETLINK_ROUTE);
+    }
+
+    /** Opens a routing socket on which the attributes of a dump request select the objects. */
+    public static int openFiltering() throws LinuxException {
+        int socket = open();
+        try (Arena arena = Arena.ofConfined()) {
+            Libc.setsockopt(socket, SOL_NETLINK, NETLINK_GET_STRICT_CHK, arena.allocateFrom(ValueLayout.JAVA_INT, 1));
+        } catch (LinuxException _) {
+            // Before Linux 4.20, a dump has all objects.
+        }
+        return socket;
     }
 
     /** Opens a netfilter socket with a receive timeout of one second. */

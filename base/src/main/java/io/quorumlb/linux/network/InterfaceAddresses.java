@@ -65,8 +65,9 @@ public final class InterfaceAddresses {
      * An address in the kernel.
      *
      * @param metric the metric of its prefix route; 0 if it is not set
+     * @param scope an {@code RT_SCOPE} constant
      */
-    public record Entry(int index, IpAddress address, int length, int metric) {
+    public record Entry(int index, IpAddress address, int length, int metric, int scope) {
         public boolean multicast() {
             return address instanceof Ipv6Address(long high, long _) && high >>> 56 == MULTICAST;
         }
@@ -98,7 +99,8 @@ public final class InterfaceAddresses {
                         message.get(JAVA_INT_UNALIGNED, Netlink.HEADER_BYTES + 4L),
                         address,
                         Byte.toUnsignedInt(message.get(JAVA_BYTE, Netlink.HEADER_BYTES + 1L)),
-                        attributes.number(IFA_RT_PRIORITY)))
+                        attributes.number(IFA_RT_PRIORITY),
+                        Byte.toUnsignedInt(message.get(JAVA_BYTE, Netlink.HEADER_BYTES + 3L))))
                 .filter(entry -> entry.length() <= Byte.SIZE * entry.address().bytes().length);
     }
 

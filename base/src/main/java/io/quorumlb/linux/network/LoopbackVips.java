@@ -5,8 +5,10 @@ import io.quorumlb.linux.netlink.Netlink;
 import io.quorumlb.linux.netlink.NetlinkBatch;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Collection;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -58,6 +60,13 @@ public final class LoopbackVips {
                             InterfaceAddresses.IFA_F_NODAD | InterfaceAddresses.IFA_F_NOPREFIXROUTE);
         }
         request.execute("adding VIP %s to %s".formatted(vip, LOOPBACK));
+    }
+
+    /** Returns false if an operator has put one of these IPv4 VIPs on {@code lo} with a wider scope, which it keeps. */
+    public static boolean haveHostScope(Collection<IpAddress> vips) throws LinuxException {
+        return InterfaceAddresses.entries(LOOPBACK).stream()
+                .filter(entry -> entry.address().family() == IpFamily.IPV4 && vips.contains(entry.address()))
+                .allMatch(entry -> entry.scope() == RT_SCOPE_HOST);
     }
 
     /** Removes a VIP, if it is there. */

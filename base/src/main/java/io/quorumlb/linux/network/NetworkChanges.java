@@ -38,8 +38,10 @@ public final class NetworkChanges implements AutoCloseable {
     private static final int RTNLGRP_TC = 4;
     private static final int RTNLGRP_IPV4_IFADDR = 5;
     private static final int RTNLGRP_IPV4_ROUTE = 7;
+    private static final int RTNLGRP_IPV4_RULE = 8;
     private static final int RTNLGRP_IPV6_IFADDR = 9;
     private static final int RTNLGRP_IPV6_ROUTE = 11;
+    private static final int RTNLGRP_IPV6_RULE = 19;
     private static final int RTNLGRP_NEXTHOP = 32;
 
     private static final int RTM_NEWROUTE = 24;
@@ -68,7 +70,7 @@ public final class NetworkChanges implements AutoCloseable {
         INTERFACES,
         /** The addresses of all of the host's interfaces, except IPv6 link-local ones. */
         HOST_ADDRESSES,
-        /** The routes through the interfaces. */
+        /** The routes through the interfaces, and the routing rules. */
         ROUTES,
         /** The neighbours on the interfaces. */
         NEIGHBOURS,
@@ -171,7 +173,9 @@ public final class NetworkChanges implements AutoCloseable {
         return switch (part) {
             case INTERFACES, HOST_ADDRESSES ->
                 ChangeSubscription.toRouting(RTNLGRP_LINK, RTNLGRP_IPV4_IFADDR, RTNLGRP_IPV6_IFADDR);
-            case ROUTES -> ChangeSubscription.toRouting(RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV6_ROUTE, RTNLGRP_NEXTHOP);
+            case ROUTES ->
+                ChangeSubscription.toRouting(
+                        RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV6_ROUTE, RTNLGRP_NEXTHOP, RTNLGRP_IPV4_RULE, RTNLGRP_IPV6_RULE);
             case NEIGHBOURS -> ChangeSubscription.toRouting(RTNLGRP_NEIGH);
             case FILTERS -> ChangeSubscription.toRouting(RTNLGRP_TC);
             case INGRESS_RULES -> ChangeSubscription.toRuleset();

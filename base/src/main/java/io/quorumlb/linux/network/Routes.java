@@ -72,7 +72,10 @@ public final class Routes {
         List<Route> found = new ArrayList<>();
         for (String row : new String(table, StandardCharsets.UTF_8).lines().toList()) {
             try {
-                format.apply(BLANKS.split(row.strip(), -1)).ifPresent(found::add);
+                format.apply(BLANKS.split(row.strip(), -1))
+                        // The file for IPv6 lists every table, also those of the VIPs.
+                        .filter(route -> route.metric() != InterfaceAddresses.OWN_METRIC)
+                        .ifPresent(found::add);
             } catch (IllegalArgumentException _) {
                 // Linux allows IPv4-mapped destinations and gateways. Such a route must not hide all others.
             }

@@ -1,7 +1,9 @@
 package io.quorumlb.consensus.pool;
 
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.IpAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalInt;
 
 /**
@@ -20,6 +22,7 @@ import java.util.OptionalInt;
  * @param hostUnreachable true if the member is down and its host has stopped responding to anything
  * @param reportedWeight the weight that the member reported to the last successful probe
  * @param timedOut true if the member is down, and every probe since the last successful one has timed out
+ * @param failedVips the VIPs of its pool at which the member has never passed, although it is up
  */
 public record Observation(
         NodeId observer,
@@ -30,10 +33,38 @@ public record Observation(
         String detail,
         boolean hostUnreachable,
         OptionalInt reportedWeight,
-        boolean timedOut) {
+        boolean timedOut,
+        List<IpAddress> failedVips) {
+    public Observation {
+        failedVips = List.copyOf(failedVips);
+    }
+
+    /** Creates an observation without failed VIPs. */
+    public Observation(
+            NodeId observer,
+            int memberId,
+            Health health,
+            Suspicion suspicion,
+            Duration age,
+            String detail,
+            boolean hostUnreachable,
+            OptionalInt reportedWeight,
+            boolean timedOut) {
+        this(observer, memberId, health, suspicion, age, detail, hostUnreachable, reportedWeight, timedOut, List.of());
+    }
+
     /** Returns a copy with the given age. */
     public Observation withAge(Duration other) {
         return new Observation(
-                observer, memberId, health, suspicion, other, detail, hostUnreachable, reportedWeight, timedOut);
+                observer,
+                memberId,
+                health,
+                suspicion,
+                other,
+                detail,
+                hostUnreachable,
+                reportedWeight,
+                timedOut,
+                failedVips);
     }
 }

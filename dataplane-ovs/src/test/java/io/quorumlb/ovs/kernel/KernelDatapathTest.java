@@ -12,6 +12,7 @@ import io.quorumlb.ovs.pipeline.affinity.AffinityPacketsTest;
 import io.quorumlb.ovs.pipeline.affinity.ClientLeasePacketsTest;
 import io.quorumlb.ovs.pipeline.claim.OwnedVipPacketsTest;
 import io.quorumlb.ovs.pipeline.direct.DirectPacketsTest;
+import io.quorumlb.ovs.pipeline.direct.LocalVipPacketsTest;
 import io.quorumlb.ovs.pipeline.direct.NodeMemberPacketsTest;
 import io.quorumlb.ovs.pipeline.filter.SourceFilterPacketsTest;
 import io.quorumlb.ovs.pipeline.fragment.FragmentPacketsTest;
@@ -65,6 +66,7 @@ class KernelDatapathTest {
                 OwnedVipPacketsTest.class,
                 DirectPacketsTest.class,
                 NodeMemberPacketsTest.class,
+                LocalVipPacketsTest.class,
                 ConnectionRatePacketsTest.class,
                 SegmentClientPacketsTest.class),
         HANDOVER(ConnectionTablePacketsTest.class, SweepPacketsTest.class),

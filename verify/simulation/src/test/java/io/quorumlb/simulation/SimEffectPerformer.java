@@ -9,7 +9,10 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
+import io.quorumlb.node.core.health.state.ProbeAttempt;
+import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
+import io.quorumlb.node.core.health.state.VipResults;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.network.state.NetworkView;
@@ -201,18 +204,34 @@ final class SimEffectPerformer {
                     new NodeEvent.ProbeNotSent(target.memberId(), target.number(), "the switch does not forward"));
             return;
         }
+        List<ProbeTarget.Vip> reached =
+                target.vips().stream().filter(vips::reachesMember).toList();
         boolean carried = target.vips().isEmpty()
                 ? node.isWitness() || node.ovs.carriesOwnTraffic(world.topology.segmentOf(host))
-                : vips.reachesMember();
+                : !reached.isEmpty();
         MemberHosts.Answer found = carried && (!world.topology.isRouted(host) || world.lan.reachesRouter(node.id))
                 ? world.hosts.probe(node.id, host, target.monitor())
                 : MemberHosts.timeout(target.monitor());
+        ProbeResult result = found.result().withReportedWeight(world.weights.read(node.id, host, target.monitor()));
+        MemberHosts.Answer silence = MemberHosts.timeout(target.monitor());
         later(
-                found.after(),
+                reached.size() == target.vips().size() ? found.after() : silence.after(),
                 new NodeEvent.ProbeFinished(
                         target.memberId(),
                         target.number(),
-                        found.result().withReportedWeight(world.weights.read(node.id, host, target.monitor()))));
+                        reached.isEmpty()
+                                ? result
+                                : combine(target, vip -> reached.contains(vip) ? result : silence.result())));
+    }
+
+    private static ProbeResult combine(ProbeTarget target, Function<ProbeTarget.Vip, ProbeResult> atVip) {
+        List<ProbeAttempt<ProbeResult>> attempts = target.vips().stream()
+                .<ProbeAttempt<ProbeResult>>map(vip -> new ProbeAttempt.Sent<>(atVip.apply(vip)))
+                .toList();
+        if (VipResults.combine(target.vips(), attempts) instanceof ProbeAttempt.Sent<ProbeResult>(var result)) {
+            return result;
+        }
+        throw new AssertionError("every probe was sent");
     }
 
     /** Stations answer at once, if the switch lets the question and the answer through. */

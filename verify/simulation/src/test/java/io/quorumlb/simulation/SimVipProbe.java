@@ -54,12 +54,8 @@ final class SimVipProbe {
         return send(node, datagram).filter(back -> back.port() == PORT.number()).isPresent();
     }
 
-    /** Returns true if the probe of every VIP reaches the member, and its reply returns to the prober's socket. */
-    boolean reachesMember() {
-        return target.vips().stream().allMatch(this::reachesMember);
-    }
-
-    private boolean reachesMember(ProbeTarget.Vip vip) {
+    /** Returns true if the probe of a VIP reaches the member, and its reply returns to the prober's socket. */
+    boolean reachesMember(ProbeTarget.Vip vip) {
         IpAddress host = target.at(vip).source();
         int port = target.destination().port();
         return send(node, Packet.tcp(PORT.number(), PORT.mac(), PORT.mac(), host, SOURCE_PORT, vip.standIn(), port))

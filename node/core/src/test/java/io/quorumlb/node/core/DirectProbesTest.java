@@ -10,6 +10,7 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.monitor.ProbeAddress;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.maglev.SlotFunction;
+import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
@@ -18,6 +19,8 @@ import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.health.state.ProbeTarget;
+import io.quorumlb.node.core.report.ServiceHealth;
+import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.ovs.flow.Field;
@@ -31,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -111,6 +115,87 @@ class DirectProbesTest {
                 "web", PoolFields.MONITOR.to(ClusterFixture.MONITOR.withAddress(ProbeAddress.MEMBER))));
         assertEquals(Set.of(List.of()), nextProbedVips());
         assertTrue(n1.ovs.flows.values().stream().noneMatch(flow -> Cookie.isKind(flow.cookie(), Cookie.Kind.PROBE)));
+    }
+
+    private void unbind(IpAddress vip, int... members) {
+        cluster.nodes().forEach(node -> {
+            node.unboundVips.clear();
+            IntStream.of(members).forEach(member -> node.unboundVips.put(member, Set.of(vip)));
+        });
+    }
+
+    private List<Integer> eligible() {
+        return cluster.log.state().generation(1).stream()
+                .flatMap(generation -> generation.eligible().stream())
+                .map(TableMember::id)
+                .sorted()
+                .toList();
+    }
+
+    private List<ServiceHealth.State> states() {
+        return ServiceHealthEvaluator.of(n1.state(), n1.state().steppedAt()).stream()
+                .map(ServiceHealth::state)
+                .toList();
+    }
+
+    private void addVipThatNoMemberBinds() {
+        listen("first", ClusterFixture.VIP);
+        converge();
+        cluster.until(() -> states().equals(List.of(ServiceHealth.State.SERVING)), Duration.ofSeconds(30));
+        unbind(SECOND_VIP, 1, 2, 3, 4);
+        listen("second", SECOND_VIP);
+        cluster.until(
+                () -> {
+                    assertFalse(states().stream().skip(1).anyMatch(ServiceHealth.State.SERVING::equals));
+                    return n1.state().probes().values().stream()
+                            .allMatch(probe -> !probe.vips().failed().isEmpty());
+                },
+                SOON);
+    }
+
+    @Test
+    void aNewVipTakesNoMemberFromTheOthersUntilTheMemberHasPassedThere() {
+        addVipThatNoMemberBinds();
+        long generation = cluster.log.state().generationNumber(1);
+        cluster.run(SOON);
+        assertEquals(List.of(ServiceHealth.State.SERVING, ServiceHealth.State.DOWN), states());
+
+        unbind(SECOND_VIP, 2, 3, 4);
+        cluster.run(SOON);
+        assertEquals(List.of(ServiceHealth.State.SERVING, ServiceHealth.State.DEGRADED), states());
+
+        cluster.restartControllers(ClusterFixture.N2, ClusterFixture.N3);
+        unbind(SECOND_VIP, 2, 3, 4);
+        cluster.run(SOON);
+        assertEquals(generation, cluster.log.state().generationNumber(1));
+
+        unbind(SECOND_VIP);
+        cluster.until(() -> states().stream().allMatch(ServiceHealth.State.SERVING::equals), Duration.ofSeconds(30));
+        cluster.run(Duration.ofSeconds(2));
+        unbind(SECOND_VIP, 2);
+        cluster.until(() -> eligible().equals(List.of(1, 3, 4)), SOON);
+    }
+
+    @Test
+    void aMemberFailsAndRecoversWhileANewVipWorksNowhere() {
+        addVipThatNoMemberBinds();
+
+        cluster.answers(ClusterFixture.BE1, false);
+        cluster.until(() -> eligible().equals(List.of(2, 3, 4)), SOON);
+        cluster.answers(ClusterFixture.BE1, true);
+        cluster.until(() -> eligible().equals(List.of(1, 2, 3, 4)), SOON);
+    }
+
+    @Test
+    void aMemberDoesNotJoinWithoutAVipThatOthersServe() {
+        listen("first", ClusterFixture.VIP);
+        listen("second", SECOND_VIP);
+        unbind(SECOND_VIP, 1);
+        cluster.log.elect(ClusterFixture.N1);
+
+        cluster.until(() -> !eligible().isEmpty(), SOON);
+        cluster.run(SOON);
+        assertEquals(List.of(2, 3, 4), eligible());
     }
 
     @Test

@@ -9,8 +9,10 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
+import io.quorumlb.node.core.health.state.ProbeAttempt;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
+import io.quorumlb.node.core.health.state.VipResults;
 import io.quorumlb.node.core.install.RebuildAudit;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.network.state.NetworkView;
@@ -74,6 +76,10 @@ public final class NodeDriver {
 
     /** Members whose host responds while their check times out. */
     final SortedSet<Integer> stalled = new TreeSet<>();
+
+    /** The VIPs at which a member refuses this node's probes. */
+    final SortedMap<Integer, Set<IpAddress>> unboundVips = new TreeMap<>();
+
     /** The weights that members report to this node's probes. */
     final SortedMap<Integer, OptionalInt> weights = new TreeMap<>();
 
@@ -303,6 +309,18 @@ public final class NodeDriver {
         }
     }
 
+    private ProbeResult atVips(ProbeTarget target, ProbeResult success) {
+        Set<IpAddress> unbound = unboundVips.getOrDefault(target.memberId(), Set.of());
+        List<ProbeAttempt<ProbeResult>> attempts = target.vips().stream()
+                .<ProbeAttempt<ProbeResult>>map(vip -> new ProbeAttempt.Sent<>(
+                        unbound.contains(vip.address()) ? new ProbeResult(false, "connection refused") : success))
+                .toList();
+        if (VipResults.combine(target.vips(), attempts) instanceof ProbeAttempt.Sent<ProbeResult>(var result)) {
+            return result;
+        }
+        throw new AssertionError("every probe was sent");
+    }
+
     private void probe(ProbeTarget target, MonotonicTime now) {
         int member = target.memberId();
         if (error.isPresent()) {
@@ -320,6 +338,9 @@ public final class NodeDriver {
                                         silent.contains(member) ? "timeout" : "probe",
                                         !silent.contains(member))
                                 .withReportedWeight(weights.getOrDefault(member, OptionalInt.empty())));
+        if (answers && !target.vips().isEmpty()) {
+            event = new NodeEvent.ProbeFinished(member, target.number(), atVips(target, event.result()));
+        }
         Duration takes =
                 silent.contains(member) ? target.monitor().timeout() : latency.getOrDefault(member, Duration.ZERO);
         if (takes.isZero()) {

@@ -26,6 +26,7 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.net.Protocol;
+import io.quorumlb.net.VipRouting;
 import io.quorumlb.node.core.network.SharedLinkCheck;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.HostRoutes;
@@ -54,6 +55,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -339,6 +341,47 @@ class SharedLinkTest {
 
         log.operator(new Command.DeleteListener("edge"));
         until(() -> local().equals(LocalDelivery.NONE));
+    }
+
+    /** Returns the input interface and the ports of each rule that sends new connections to the VIP's owner. */
+    private List<String> balancedPorts() {
+        return local().routing().rules().stream()
+                .filter(rule -> rule.table() == VipRouting.Table.BALANCED)
+                .flatMap(rule -> rule.ports().map(ports -> (rule.inputInterface() + " " + ports).strip()).stream())
+                .toList();
+    }
+
+    @Test
+    void hostIsAClientOfEachListenerThatItDoesNotServe() {
+        ovs.ports.put(ProbeNetwork.INTERFACE, new SwitchPort(99, ProbeNetwork.INTERFACE, new MacAddress(99)));
+        serveFromHost();
+        log.operator(new Command.CreateListener("web", TestObjects.listener(0, "db", SECOND, Protocol.TCP, 5432, 0)));
+        until(() -> balancedPorts().equals(List.of("5432")));
+
+        node.answering.remove(2);
+        until(() -> balancedPorts().equals(List.of("lo 80", "5432")));
+        node.answering.add(2);
+        until(() -> balancedPorts().equals(List.of("5432")));
+
+        log.operator(new Command.CreateMember(
+                "edge", "lan", new Member(0, 0, 0, "other", new MemberKey(MEMBER, 80), 1, AdminState.ENABLED)));
+        run(5);
+        log.operator(new Command.DrainMember("edge", "n1", OptionalLong.empty()));
+        until(() -> balancedPorts().equals(List.of("lo 80", "5432")));
+        assertEquals(set(SECOND), local().vips());
+    }
+
+    @Test
+    void repliesFromAVipFallBackToTheNextHop() {
+        node = driver(1, true);
+        serveFromHost();
+
+        assertEquals(
+                List.of(Optional.of(ROUTER)),
+                local().routing().routes().stream()
+                        .filter(route -> route.table() == VipRouting.Table.FALLBACK)
+                        .map(VipRouting.Route::gateway)
+                        .toList());
     }
 
     @Test

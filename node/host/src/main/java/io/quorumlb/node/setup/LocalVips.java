@@ -4,17 +4,16 @@ import io.quorumlb.disk.DamagedFileException;
 import io.quorumlb.disk.DurableFiles;
 import io.quorumlb.disk.FileChecksum;
 import io.quorumlb.linux.LinuxException;
-import io.quorumlb.linux.datapath.ConntrackSysctl;
 import io.quorumlb.linux.network.LoopbackVips;
-import io.quorumlb.linux.system.Sysctls;
+import io.quorumlb.linux.network.PolicyRouting;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.VipRouting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
@@ -28,42 +27,6 @@ import java.util.TreeSet;
  * data directory lists the VIPs for the next boot, and the former values of the sysctls. Not thread-safe.
  */
 public final class LocalVips {
-    /** IPv6 needs no such settings: neighbour discovery uses only the addresses of its own interface. */
-    private enum ArpSetting {
-        /** The host answers only for the addresses of the receiving interface. */
-        IGNORE("net.ipv4.conf.all.arp_ignore", 1),
-        /** A reply from the VIP causes no ARP request from the VIP, which would attract its traffic. */
-        ANNOUNCE("net.ipv4.conf.all.arp_announce", 2);
-
-        private static final int STRICTEST = 2;
-
-        final String key;
-        final int required;
-
-        ArpSetting(String key, int required) {
-            this.key = key;
-            this.required = required;
-        }
-
-        long read() throws IOException {
-            return Sysctls.read(ConntrackSysctl.ROOT, key);
-        }
-
-        boolean holds() throws IOException {
-            long value = read();
-            return value >= required && value <= STRICTEST;
-        }
-
-        void write(long value) throws IOException {
-            try {
-                Sysctls.write(ConntrackSysctl.ROOT, key, value);
-            } catch (IOException e) {
-                throw new IOException(
-                        "cannot set %s=%d (%s); set it yourself".formatted(key, value, e.getMessage()), e);
-            }
-        }
-    }
-
     /** The file's content: one line per VIP, and {@code KEY=VALUE} for each sysctl that the node has changed. */
     private record Saved(SortedSet<IpAddress> vips, Map<ArpSetting, Long> former) {}
 
@@ -74,16 +37,32 @@ public final class LocalVips {
         this.file = data.resolve("local-vips");
     }
 
-    /** Returns true if the host would use one of these local VIPs in ARP. */
+    /** Returns true if a sysctl has been reset, so that the host would use one of these VIPs in ARP. This is cheap. */
     public static boolean leaksArp(Collection<IpAddress> vips) throws IOException {
-        return !missingSettings(vips).isEmpty();
+        for (ArpSetting setting : ArpSetting.values()) {
+            if (hasIpv4(vips) && !setting.hides(setting.read())) {
+                return true;
+            }
+        }
+        return false;
     }
 
-    /** Makes the host hold exactly these VIPs, now and after a boot. The last IPv4 VIP takes the sysctls with it. */
-    public void set(SortedSet<IpAddress> vips) throws IOException, LinuxException {
+    /** Returns true if the sysctls suit these VIPs and the host's interfaces. */
+    public static boolean hasArpSettings(Collection<IpAddress> vips) throws IOException, LinuxException {
+        return missingSettings(vips).isEmpty();
+    }
+
+    /**
+     * Makes the host hold exactly these VIPs, now and after a boot. The last IPv4 VIP takes the sysctls with it. A VIP is
+     * local only while its routing is in place, or the host would reset its own connections to the VIP.
+     */
+    public void set(SortedSet<IpAddress> vips, VipRouting routing) throws IOException, LinuxException {
         Map<ArpSetting, Long> former = load().former();
-        for (ArpSetting setting : missingSettings(vips)) {
-            former.put(setting, setting.read());
+        for (ArpSetting setting : missingSettings(vips).keySet()) {
+            long present = setting.read();
+            if (!setting.isOwn(present) || !former.containsKey(setting)) {
+                former.put(setting, present);
+            }
         }
         save(new Saved(vips, former));
         for (IpAddress vip : LoopbackVips.read()) {
@@ -91,10 +70,16 @@ public final class LocalVips {
                 LoopbackVips.remove(vip);
             }
         }
-        add(vips);
+        hide(vips);
+        try {
+            PolicyRouting.set(routing);
+        } finally {
+            // The servers need their VIPs even if the host cannot be a client.
+            add(vips);
+        }
         if (!hasIpv4(vips)) {
             for (var setting : former.entrySet()) {
-                if (setting.getKey().read() == setting.getKey().required) {
+                if (setting.getKey().isOwn(setting.getKey().read())) {
                     setting.getKey().write(setting.getValue());
                 }
             }
@@ -114,7 +99,9 @@ public final class LocalVips {
     /** Adds the {@link #saved} VIPs. */
     public void restore() throws IOException {
         try {
-            add(saved());
+            SortedSet<IpAddress> vips = saved();
+            hide(vips);
+            add(vips);
         } catch (LinuxException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -124,17 +111,20 @@ public final class LocalVips {
     public boolean remove() throws IOException {
         try {
             boolean present = Files.exists(file) || !LoopbackVips.read().isEmpty();
-            set(new TreeSet<>());
+            set(new TreeSet<>(), VipRouting.NONE);
             return present;
         } catch (LinuxException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
-    private static void add(SortedSet<IpAddress> vips) throws IOException, LinuxException {
-        for (ArpSetting setting : missingSettings(vips)) {
-            setting.write(setting.required);
+    private static void hide(SortedSet<IpAddress> vips) throws IOException, LinuxException {
+        for (var setting : missingSettings(vips).entrySet()) {
+            setting.getKey().write(setting.getValue());
         }
+    }
+
+    private static void add(SortedSet<IpAddress> vips) throws LinuxException {
         SortedSet<IpAddress> present = LoopbackVips.read();
         for (IpAddress vip : vips) {
             if (!present.contains(vip)) {
@@ -143,11 +133,14 @@ public final class LocalVips {
         }
     }
 
-    private static List<ArpSetting> missingSettings(Collection<IpAddress> vips) throws IOException {
-        List<ArpSetting> missing = new ArrayList<>();
-        for (ArpSetting setting : ArpSetting.values()) {
-            if (hasIpv4(vips) && !setting.holds()) {
-                missing.add(setting);
+    private static Map<ArpSetting, Long> missingSettings(Collection<IpAddress> vips)
+            throws IOException, LinuxException {
+        Map<ArpSetting, Long> missing = new EnumMap<>(ArpSetting.class);
+        for (ArpSetting setting : hasIpv4(vips) ? List.of(ArpSetting.values()) : List.<ArpSetting>of()) {
+            long present = setting.read();
+            long required = setting.required(present, vips);
+            if (required != present) {
+                missing.put(setting, required);
             }
         }
         return missing;

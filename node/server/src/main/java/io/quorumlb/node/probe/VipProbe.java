@@ -1,12 +1,12 @@
 package io.quorumlb.node.probe;
 
-import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.PlainText;
 import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.node.core.health.state.ProbeAttempt;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
+import io.quorumlb.node.core.health.state.VipResults;
 import io.quorumlb.node.worker.Workers;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -14,7 +14,6 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -26,7 +25,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Probes a member of a direct or tunnel pool at all its VIPs concurrently. The member passes if every VIP does.
+ * Probes a member of a direct or tunnel pool at all its VIPs concurrently. {@link VipResults} combines the results.
  *
  * <p>Silence has three possible causes: the member is dead, it lacks the VIP, or this node's switch does not forward. A
  * probe that has no result after half its timeout therefore tests the switch, the member's own address and the VIP.
@@ -53,7 +52,6 @@ final class VipProbe {
         this.check = check;
     }
 
-    /** Returns the first failure, or else the first local error, or else the success with the least evidence or weight. */
     ProbeAttempt<ProbeResult> run() {
         List<CompletableFuture<ProbeAttempt<ProbeResult>>> others = target.vips().stream()
                 .skip(1)
@@ -61,18 +59,10 @@ final class VipProbe {
                 .toList();
         ProbeAttempt<ProbeResult> first =
                 probe(target.at(target.vips().iterator().next()));
-        return Stream.concat(Stream.of(first), others.stream().map(CompletableFuture::join))
-                .min(Comparator.comparingInt(VipProbe::rank))
-                .orElseThrow();
-    }
-
-    private static int rank(ProbeAttempt<ProbeResult> attempt) {
-        return switch (attempt) {
-            case ProbeAttempt.Sent<ProbeResult>(var result) when !result.success() -> 0;
-            case ProbeAttempt.NotSent<ProbeResult> _ -> 1;
-            case ProbeAttempt.Sent<ProbeResult>(var result) ->
-                result.weak() ? 2 : 3 + result.reportedWeight().orElse(TableMember.WEIGHT_MAX + 1);
-        };
+        return VipResults.combine(
+                target.vips(),
+                Stream.concat(Stream.of(first), others.stream().map(CompletableFuture::join))
+                        .toList());
     }
 
     private ProbeAttempt<ProbeResult> probe(ProbeTarget atVip) {

@@ -179,7 +179,9 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>>, AutoClosea
         if (changed.contains(Part.FILTERS)) {
             filters.forget();
         }
-        return changed.contains(Part.FILTERS) || changed.contains(Part.HOST_ADDRESSES)
+        return changed.contains(Part.FILTERS)
+                        || changed.contains(Part.HOST_ADDRESSES)
+                        || (changed.contains(Part.ROUTES) && localVips.hasVips())
                 ? filters.read()
                 : last.sharedLinks();
     }

@@ -2,7 +2,9 @@ package io.quorumlb.node.runtime;
 
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.network.LoopbackVips;
+import io.quorumlb.linux.network.PolicyRouting;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.VipRouting;
 import io.quorumlb.node.setup.LocalVips;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,12 +21,13 @@ final class LocalVipKeeper {
      * The result of a read.
      *
      * @param vips the VIPs that the host has, or would have after a boot
+     * @param routing the routing for them
      * @param problem the reason why they need a repair; empty if there is none
      */
-    record State(SortedSet<IpAddress> vips, String problem) {}
+    record State(SortedSet<IpAddress> vips, VipRouting routing, String problem) {}
 
     private final LocalVips host;
-    private State last = new State(new TreeSet<>(), "");
+    private State last = new State(new TreeSet<>(), VipRouting.NONE, "");
     private String error = "";
 
     LocalVipKeeper(Path data) {
@@ -36,14 +39,24 @@ final class LocalVipKeeper {
         String drift;
         try {
             SortedSet<IpAddress> saved = host.saved();
-            drift = saved.equals(vips) && !LocalVips.leaksArp(vips) ? "" : "its addresses or ARP sysctls have changed";
+            drift = saved.equals(vips) && LocalVips.hasArpSettings(vips)
+                    ? ""
+                    : "its addresses or ARP sysctls have changed";
             vips.addAll(saved);
         } catch (IOException e) {
             drift = e.toString();
         }
         String cause = error.isEmpty() ? drift : error;
-        last = new State(vips, cause.isEmpty() ? "" : "this host is not ready for its direct pools: " + cause);
+        last = new State(
+                vips,
+                PolicyRouting.read(),
+                cause.isEmpty() ? "" : "this host is not ready for its direct pools: " + cause);
         return last;
+    }
+
+    /** Returns true if the host had VIPs at the last read or change. */
+    synchronized boolean hasVips() {
+        return !last.vips().isEmpty();
     }
 
     /** Returns true if the ARP sysctls may have been reset, of which the kernel sends no notification. */
@@ -56,14 +69,16 @@ final class LocalVipKeeper {
     }
 
     /** Changes or repairs the VIPs. The next {@link #read} reports an error. */
-    synchronized void set(SortedSet<IpAddress> vips) {
-        var desired = new State(vips, "");
+    synchronized void set(SortedSet<IpAddress> vips, VipRouting routing) {
+        var desired = new State(vips, routing, "");
         if (desired.equals(last) && error.isEmpty()) {
             return;
         }
         try {
-            host.set(vips);
-            LOG.info("the VIPs for servers on this host are {}", vips);
+            host.set(vips, routing);
+            if (!vips.equals(last.vips()) || !last.problem().isEmpty()) {
+                LOG.info("the VIPs for servers on this host are {}", vips);
+            }
             last = desired;
             error = "";
         } catch (IOException | LinuxException e) {

@@ -88,7 +88,7 @@ final class SharedLinkFilters {
                             found.problem(),
                             errors.getOrDefault(device.name(), ""),
                             hostAddresses(),
-                            new LocalDelivery(local.vips(), filters.senders()),
+                            new LocalDelivery(local.vips(), filters.senders(), local.routing()),
                             local.problem()));
         }
         return views;
@@ -110,7 +110,7 @@ final class SharedLinkFilters {
         for (SharedInterface device : devices) {
             if (device.name().equals(desired.interfaceName())) {
                 expected.remove(device.name());
-                localVips.set(desired.local().vips());
+                localVips.set(desired.local().vips(), desired.local().routing());
                 try {
                     AddressFilters filters = known.remove(device.name());
                     if (filters == null

@@ -6,6 +6,7 @@ import io.quorumlb.consensus.pool.Suspicion;
 import io.quorumlb.consensus.wire.WireEnum;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.maglev.TableMember;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.gossip.state.EntryContent;
 import io.quorumlb.proto.v1.ObservationRecord;
 import java.time.Duration;
@@ -32,6 +33,9 @@ public final class ObservationCodec {
                 .setSuspicion(SUSPICION.toWire(entry.seen().suspicion()))
                 .setHostUnreachable(entry.seen().hostUnreachable())
                 .setTimedOut(entry.seen().timedOut())
+                .addAllFailedVips(entry.seen().failedVips().stream()
+                        .map(IpAddress::toString)
+                        .toList())
                 .setIntervalMillis(WireField.millis(entry.interval()))
                 .build();
     }
@@ -52,7 +56,10 @@ public final class ObservationCodec {
                         ? OptionalInt.of(WireField.number(
                                 "observation.reported_weight", message.getReportedWeight(), 0, TableMember.WEIGHT_MAX))
                         : OptionalInt.empty(),
-                message.getTimedOut());
+                message.getTimedOut(),
+                message.getFailedVipsList().stream()
+                        .map(text -> WireField.parse("observation.failed_vips", text, IpAddress::parse))
+                        .toList());
         return new EntryContent.OfMember(observation, WireField.duration(message.getIntervalMillis()));
     }
 

@@ -150,6 +150,22 @@ class ForwardingApiTest {
     }
 
     @Test
+    void listenerOnTheVipOfADirectPoolWarnsThatItsServersCannotCallIt() {
+        Site.Builder site = FLAT.toBuilder();
+        site.getPoolsBuilder(0).setForwarding(Forwarding.FORWARDING_DIRECT);
+        var _ = cluster.apply(site.build());
+
+        site.addPools(FLAT.getPools(0).toBuilder().setName("db"));
+        site.addListeners(listener("db", "10.20.0.50").getListener().toBuilder()
+                .setPool("db")
+                .setPort(5432));
+        assertWarns(cluster.apply(site.build()).getWarningsList(), "so they cannot call listener db");
+
+        site.getMembersBuilder(0).setWeight(7);
+        assertEquals(List.of(), cluster.apply(site.build()).getWarningsList());
+    }
+
+    @Test
     void manifestWarnsWheneverMembersOfADirectPoolNeedASetup() {
         Site.Builder site = FLAT.toBuilder();
         // Probes of the members' own addresses cannot detect a missing VIP.

@@ -78,7 +78,7 @@ class VipProbeTest {
 
     private static final List<Process> PROCESSES = new ArrayList<>();
 
-    /** Runs in the node's namespace. Reads one probe per line: type, port, timeout, source, member, then VIP=STAND_IN. */
+    /** Runs in the node's namespace. Reads one probe per line: type, port, timeout, source, member, then VIP=STAND_IN[=trial]. */
     static final class Runner {
         private Runner() {}
 
@@ -109,7 +109,8 @@ class VipProbeTest {
                         words.stream()
                                 .skip(5)
                                 .map(pair -> pair.split("=", -1))
-                                .map(pair -> new ProbeTarget.Vip(IpAddress.parse(pair[0]), IpAddress.parse(pair[1])))
+                                .map(pair -> new ProbeTarget.Vip(
+                                        IpAddress.parse(pair[0]), IpAddress.parse(pair[1]), pair.length > 2))
                                 .toList(),
                         false,
                         false);
@@ -229,6 +230,15 @@ class VipProbeTest {
                         .formatted(FlatFixture.vip(family, 1), FlatFixture.member(family, 2)),
                 type,
                 family);
+    }
+
+    @Test
+    void memberWithoutAVipOnTrialIsUp() throws IOException, DatapathException {
+        String result = "";
+        for (int millis = 300; millis < 50_000 && !result.equals("up"); millis *= 2) {
+            result = probe(request("tcp", ECHO_PORT, Duration.ofMillis(millis), IpFamily.IPV4, 2) + "=trial");
+        }
+        assertEquals("up", result);
     }
 
     @Test

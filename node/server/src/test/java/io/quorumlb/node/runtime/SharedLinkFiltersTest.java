@@ -8,7 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.linux.redirect.SharedInterface;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.net.LocalVip;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.net.Traffic;
+import io.quorumlb.net.VipRouting;
 import io.quorumlb.node.contest.ContestedSettings;
 import io.quorumlb.node.core.network.state.LocalDelivery;
 import io.quorumlb.node.core.network.state.NetworkView;
@@ -18,6 +22,7 @@ import io.quorumlb.node.setup.SharedLink;
 import io.quorumlb.testing.Namespace;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -74,21 +79,37 @@ class SharedLinkFiltersTest {
     private void deliver(long... senders) {
         SortedSet<IpAddress> vips = new TreeSet<>(List.of(IpAddress.parse("192.0.2.50")));
         var local = new LocalDelivery(
-                vips, LongStream.of(senders).mapToObj(MacAddress::new).collect(Collectors.toCollection(TreeSet::new)));
+                vips,
+                LongStream.of(senders).mapToObj(MacAddress::new).collect(Collectors.toCollection(TreeSet::new)),
+                VipRouting.of(List.of(new LocalVip(
+                        vips.first(),
+                        "eth0",
+                        IpAddress.parse("192.0.2.11"),
+                        Optional.empty(),
+                        List.of(new LocalVip.Listener(Traffic.port(Protocol.TCP, 5432), LocalVip.Role.CLIENT)),
+                        List.of("eth0"),
+                        Optional.of(new LocalVip.NextHop("eth0", IpAddress.parse("192.0.2.1")))))));
         var _ = host.call(() -> {
             kernel.redirect(new NodeEffect.RedirectAddresses("eth0", vips, local));
             return local;
         });
-        assertEquals(new SharedLinkView(vips, true, "", "", new TreeSet<>(), local, ""), read());
+        assertEquals(
+                new SharedLinkView(
+                        vips, true, "", "", new TreeSet<>(List.of(IpAddress.parse("192.0.2.11"))), local, ""),
+                read());
     }
 
     @Test
     void hostOfADirectMemberIsPreparedRepairedAndRestored() {
+        host.ip("link", "set", "lo", "up");
+        host.ip("address", "add", "192.0.2.11/24", "dev", "eth0");
         deliver(0x0200_0000_0001L, 0xfe00_0000_ff02L);
         deliver(0xfe00_0000_ff02L, 0x0200_0000_0003L, 0x0200_0000_0004L);
         for (String damage : List.of(
                 "sysctl -w net.ipv4.conf.all.arp_ignore=0",
                 "ip address delete 192.0.2.50/32 dev lo",
+                "ip rule delete table 7400",
+                "ip route flush table 7402",
                 "tc filter delete dev eth0 ingress pref 7398")) {
             SharedLinkView before = read();
             host.run("sh", "-c", damage);

@@ -128,7 +128,8 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
                     ? inTunnel(step, snapshot, new Tunnels.Probe(member.id(), vip, source.get()))
                     : VipProbeFlows.installedStandIn(
                             snapshot, port.get(), new VipProbes.Path(segment.name(), mac, vip, source.get()));
-            installed.ifPresent(standIn -> found.add(new ProbeTarget.Vip(vip, standIn)));
+            installed.ifPresent(standIn -> found.add(
+                    new ProbeTarget.Vip(vip, standIn, vips.size() > 1 && VipTrial.applies(step, member, vip))));
         }
         return found.size() == vips.size() ? Optional.of(found) : Optional.empty();
     }

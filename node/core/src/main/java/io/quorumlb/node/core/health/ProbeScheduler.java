@@ -145,6 +145,8 @@ public final class ProbeScheduler {
             }
         }
         step.markDirtyIf(before.timedOut() && !after.timedOut());
+        step.markDirtyIf(
+                after.up() && !after.vips().failed().equals(before.vips().failed()));
         // Other changes of the weight travel with the next heartbeat.
         step.markDirtyIf(after.drains() != before.drains());
         return begins ? after.withRecheck(after.recheck().immediately(step.now)) : after;

@@ -61,11 +61,13 @@ final class LocalMembers {
                         }
                     }));
         }
-        return new LocalDelivery(vips, senders);
+        // The routing of the previous controller process may be newer than this node's log.
+        return new LocalDelivery(
+                vips, senders, step.log().caughtUp() ? LocalRouting.desired(step, own, vips) : current.routing());
     }
 
     /** Includes the deleted members that still have slots or connections. */
-    private static Stream<IpAddress> memberAddresses(StepContext step, Pool pool) {
+    static Stream<IpAddress> memberAddresses(StepContext step, Pool pool) {
         return Stream.concat(
                 OutgoingMembers.andPresent(step.log().cluster(), pool.id()).stream()
                         .map(member -> member.key().address()),
@@ -74,7 +76,7 @@ final class LocalMembers {
                         .map(ServedMember::address));
     }
 
-    private static Optional<InterfaceAddress> interfaceOf(StepContext step, Attachment attachment) {
+    static Optional<InterfaceAddress> interfaceOf(StepContext step, Attachment attachment) {
         return step.network().view().map(view -> view.interfaces().get(attachment.interfaceName()));
     }
 }

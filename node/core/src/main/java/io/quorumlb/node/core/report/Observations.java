@@ -63,6 +63,7 @@ public final class Observations {
                         probe.detail() + (probe.hostUnreachable() ? " (host unreachable)" : ""),
                         probe.hostUnreachable(),
                         probe.reportedWeight(),
-                        probe.timedOut()));
+                        probe.timedOut(),
+                        probe.up() ? List.copyOf(probe.vips().failed()) : List.of()));
     }
 }

@@ -43,6 +43,7 @@ public final class ServiceHealthEvaluator {
     private final ClusterState cluster;
     private final Observations observations;
     private final UnobservedMembers unobserved;
+    private final UntriedVips untriedVips;
     private final ForwardingNodes forwarding;
     private final VipHealthEvaluator vips;
     private final SortedMap<Integer, PoolSummary> pools = new TreeMap<>();
@@ -69,6 +70,7 @@ public final class ServiceHealthEvaluator {
         this.cluster = state.cluster();
         this.observations = new Observations(state, now);
         this.unobserved = new UnobservedMembers(state, now);
+        this.untriedVips = new UntriedVips(state, now);
         this.forwarding = ForwardingNodes.of(state, now);
         this.vips = new VipHealthEvaluator(state, now);
     }
@@ -97,6 +99,12 @@ public final class ServiceHealthEvaluator {
         forwarding.withoutLease(listener).ifPresent(reasons::add);
         List<String> notes = new ArrayList<>();
         State found = evaluate(listener, pool, nodes, reasons, notes);
+        Optional<UntriedVips.Finding> untried =
+                found == State.SERVING || found == State.DEGRADED ? untriedVips.of(listener) : Optional.empty();
+        if (untried.isPresent()) {
+            reasons.addFirst(untried.get().reason());
+            found = untried.get().failsEverywhere() ? State.DOWN : State.DEGRADED;
+        }
         notes.addAll(pool.excluded);
         // The last members keep serving, so this does not change the state. It can explain a missing member.
         DiscoveryProblems.of(cluster, listener.poolId()).ifPresent(found == State.SERVING ? notes::add : reasons::add);

@@ -22,6 +22,7 @@ import io.quorumlb.node.core.health.state.MemberRecheck;
 import io.quorumlb.node.core.health.state.ProbeHistory;
 import io.quorumlb.node.core.health.state.ProbeQueue;
 import io.quorumlb.node.core.health.state.RiseFall;
+import io.quorumlb.node.core.health.state.VipResults;
 import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeSettings;
@@ -255,7 +256,8 @@ final class GossipCluster {
                 Optional.empty(),
                 false,
                 OptionalInt.empty(),
-                false);
+                false,
+                VipResults.NONE);
     }
 
     private void send(NodeId from, NodeId to, GossipMessage message) {

@@ -55,6 +55,7 @@ public final class ForwardingWarnings {
         found.findListenerChanges();
         found.warnings.addAll(FormerPoolWarnings.between(state.cluster(), after));
         found.findUnpreparedMembers();
+        found.warnings.addAll(SharedVipWarnings.between(state, found.after));
         found.findRemovedSources();
         int more = found.warnings.size() - LISTED_MAX;
         return more <= 0
@@ -181,7 +182,7 @@ public final class ForwardingWarnings {
                     .ifPresent(pool -> {
                         setupReported.add(id);
                         warnings.add(
-                                "pool %s now probes its members at %s too: a member without that address goes down for all listeners of the pool; see 'lbctl pool member-setup %s'"
+                                "pool %s now probes its members at %s too: a member without that address gets its share of the clients and fails them; see 'lbctl pool member-setup %s'"
                                         .formatted(pool.name(), list(vips), pool.name()));
                     });
         });

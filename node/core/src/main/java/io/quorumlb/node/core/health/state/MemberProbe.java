@@ -24,6 +24,7 @@ import java.util.OptionalInt;
  * @param slow true while the member is up and probed too rarely for a fresh observation
  * @param reportedWeight the weight that the member reported to the last successful probe
  * @param wrongResponse true if a probe since that one has failed otherwise than by a timeout
+ * @param vips the results at the pool's VIPs since this node's start
  */
 @RecordBuilder
 public record MemberProbe(
@@ -37,7 +38,8 @@ public record MemberProbe(
         Optional<HostSilence> silence,
         boolean slow,
         OptionalInt reportedWeight,
-        boolean wrongResponse)
+        boolean wrongResponse,
+        VipResults vips)
         implements MemberProbeBuilder.With {
     /** The members that this node sees down. */
     public static final IdFilter<MemberProbe> DOWN =
@@ -55,7 +57,8 @@ public record MemberProbe(
                 Optional.empty(),
                 false,
                 OptionalInt.empty(),
-                false);
+                false,
+                VipResults.NONE);
     }
 
     public Optional<Health> health() {
@@ -139,6 +142,7 @@ public record MemberProbe(
                 .wrongResponse(!end.result().success()
                         && (wrongResponse || !end.result().timedOut()))
                 .detail(end.result().text())
+                .vips(vips.after(end.result().vips()))
                 .history(history.with(end, !after.health().equals(riseFall.health())))
                 .build();
     }

@@ -14,6 +14,7 @@ import java.util.OptionalLong;
  * @param reportedWeight the weight that the member reported, 0..1000
  * @param timedOut true for a failure without a response to the check, which says nothing about the member's role
  * @param response the kind of response that failed the check, such as an HTTP status; empty if there was none
+ * @param vips the results at the pool's VIPs
  */
 public record ProbeResult(
         boolean success,
@@ -23,10 +24,20 @@ public record ProbeResult(
         boolean weak,
         OptionalInt reportedWeight,
         boolean timedOut,
-        String response) {
+        String response,
+        VipResults vips) {
     /** Creates a result without a latency or a reported weight. */
     public ProbeResult(boolean success, String text, boolean hostResponded) {
-        this(success, text, OptionalLong.empty(), hostResponded, false, OptionalInt.empty(), false, "");
+        this(
+                success,
+                text,
+                OptionalLong.empty(),
+                hostResponded,
+                false,
+                OptionalInt.empty(),
+                false,
+                "",
+                VipResults.NONE);
     }
 
     /** Creates a result that is not a silent failure. */
@@ -36,34 +47,58 @@ public record ProbeResult(
 
     /** Returns a success that rests only on the absence of a response. */
     public static ProbeResult weakSuccess(String text) {
-        return new ProbeResult(true, "weak: " + text, OptionalLong.empty(), true, true, OptionalInt.empty(), false, "");
+        return new ProbeResult(
+                true,
+                "weak: " + text,
+                OptionalLong.empty(),
+                true,
+                true,
+                OptionalInt.empty(),
+                false,
+                "",
+                VipResults.NONE);
     }
 
     /** Returns a failure in which the check got no response in time. */
     public static ProbeResult timeout(String text, boolean hostResponded) {
-        return new ProbeResult(false, text, OptionalLong.empty(), hostResponded, false, OptionalInt.empty(), true, "");
+        return new ProbeResult(
+                false,
+                text,
+                OptionalLong.empty(),
+                hostResponded,
+                false,
+                OptionalInt.empty(),
+                true,
+                "",
+                VipResults.NONE);
     }
 
     /** Returns this result with a response time. */
     public ProbeResult withLatency(long millis) {
         return new ProbeResult(
-                success, text, OptionalLong.of(millis), hostResponded, weak, reportedWeight, timedOut, response);
+                success, text, OptionalLong.of(millis), hostResponded, weak, reportedWeight, timedOut, response, vips);
     }
 
     /** Returns this result with the weight that the member reported. */
     public ProbeResult withReportedWeight(OptionalInt weight) {
-        return new ProbeResult(success, text, latencyMillis, hostResponded, weak, weight, timedOut, response);
+        return new ProbeResult(success, text, latencyMillis, hostResponded, weak, weight, timedOut, response, vips);
     }
 
     /** Returns this result with the kind of the server's response, which only a failure records. */
     public ProbeResult withResponse(String kind) {
         return new ProbeResult(
-                success, text, latencyMillis, hostResponded, weak, reportedWeight, timedOut, success ? "" : kind);
+                success, text, latencyMillis, hostResponded, weak, reportedWeight, timedOut, success ? "" : kind, vips);
     }
 
     /** Returns this result with another description. */
     public ProbeResult withText(String other) {
-        return new ProbeResult(success, other, latencyMillis, hostResponded, weak, reportedWeight, timedOut, response);
+        return new ProbeResult(
+                success, other, latencyMillis, hostResponded, weak, reportedWeight, timedOut, response, vips);
+    }
+
+    ProbeResult withVips(VipResults results) {
+        return new ProbeResult(
+                success, text, latencyMillis, hostResponded, weak, reportedWeight, timedOut, response, results);
     }
 
     /** Returns the text with the latency, for example {@code 200 in 2 ms}. */

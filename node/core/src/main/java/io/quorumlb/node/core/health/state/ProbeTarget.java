@@ -15,7 +15,7 @@ import java.util.List;
  * @param key the member's address and service port
  * @param monitor the check to run and its timeout
  * @param source the node's local address in the member's segment
- * @param vips the VIPs to probe instead of the member's address, which must all pass; none for most pools
+ * @param vips the VIPs to probe instead of the member's address; none for most pools
  * @param checksHost true to also test whether the host responds at all, because the member's probes get no response
  * @param checksPort true if a response that fails the check counts as one only while the service port is open
  */
@@ -42,8 +42,9 @@ public record ProbeTarget(
      *
      * @param address the VIP
      * @param standIn the address on the {@link ProbeNetwork} that the switch translates to the VIP and the member's MAC address
+     * @param onTrial true if the member may fail at this VIP while it passes at another
      */
-    public record Vip(IpAddress address, IpAddress standIn) {}
+    public record Vip(IpAddress address, IpAddress standIn, boolean onTrial) {}
 
     /** Returns the probe of one VIP. Its destination is the VIP, which names the server in HTTP requests. */
     public ProbeTarget at(Vip vip) {
