@@ -15,7 +15,6 @@ import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.pipeline.TestIntents;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
-import io.quorumlb.ovs.testbed.Conditions;
 import io.quorumlb.ovs.testbed.FlatFixture;
 import io.quorumlb.ovs.testbed.FlatHost;
 import io.quorumlb.ovs.testbed.FlatHost.Greeting;
@@ -183,7 +182,8 @@ public class LocalVipPacketsTest {
         route(family, LocalVip.Role.IDLE);
         var _ = host().connect(vip, PROXY);
 
-        // For a local address, the kernel ignores announcements during the first second of an entry. Owners repeat them.
+        // For a local address, the kernel ignores announcements during the first second of an entry. Owners repeat
+        // them.
         while (!host().namespace()
                 .ip("neighbour", "show", vip.toString())
                 .contains(FlatFixture.nodeMac(2).toString())) {
