@@ -13,7 +13,7 @@ from kernel.network import through_forwarder
 from kernel.system import BenchError, check_clock, print_table, run
 from kernel.traffic import Traffic
 
-CLUSTER_MEASUREMENTS = ("shared-link", "fill", "ports")
+CLUSTER_MEASUREMENTS = ("shared-link", "connection-log", "fill", "ports")
 TITLES = {
     "cost": "Instructions",
     "profile": "Instructions per request by kernel function",
@@ -98,6 +98,8 @@ def main() -> int:
     of_cluster = arguments.measure or ([] if arguments.only else ["shared-link"])
     if "shared-link" in of_cluster:
         shared_link.report(generator)
+    if "connection-log" in of_cluster:
+        shared_link.report_connection_log(generator)
     if "fill" in of_cluster:
         fill.report(fill.SIZES)
     if "ports" in of_cluster:

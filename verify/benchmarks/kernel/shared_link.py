@@ -127,9 +127,13 @@ def quorumlb() -> Iterator[Cluster]:
         for controller in cluster.controllers:
             controller.call("synchronise")
         hosts[0].enter()
-        # The JIT compiler takes a method after about 200 calls, and a controller runs most of them once per batch.
-        _connect(_traffic(cluster, LONG), LONG, [range(number, number + 1) for number in COMPILING])
+        _compile(cluster, LONG)
         yield cluster
+
+
+def _compile(cluster: Cluster, workload: Workload) -> None:
+    """The JIT compiler takes a method after about 200 calls, and a controller runs most of them once per batch."""
+    _connect(_traffic(cluster, workload), workload, [range(number, number + 1) for number in COMPILING])
 
 
 @contextlib.contextmanager
@@ -243,6 +247,33 @@ def measure(cluster: Cluster, workload: Workload, generator: float) -> tuple[Row
                   "Periodic work, per connection": periodic / (WARM_UP + MEASURED),
                   "Idle switches, per second": idle[0], "Idle controllers, per second": idle[1]}
     return cost, other
+
+
+def report_connection_log(generator: float) -> None:
+    """Measures short connections without the connection log, and then with it on the same controllers."""
+    costs, others = {}, {}
+    with quorumlb() as cluster:
+        print("measuring short TCP without the log", file=sys.stderr)
+        costs["off"], others["off"] = measure(cluster, SHORT, generator)
+        opener = cluster.controllers[0]
+        if unexpected := opener.call("logged"):
+            raise BenchError(f"the log is off, but has {unexpected:,} records")
+        print("measuring short TCP with the log", file=sys.stderr)
+        for controller in cluster.controllers:
+            controller.call("log on")
+        cluster.settle()
+        _compile(cluster, SHORT)
+        cluster.settle()
+        before, lost_before = opener.call("logged"), opener.call("log-lost")
+        costs["on"], others["on"] = measure(cluster, SHORT, generator)
+        logged, lost = opener.call("logged") - before, opener.call("log-lost") - lost_before
+        # A connection of the warm-up that lasts has a second record.
+        if logged < WARM_UP + MEASURED or lost:
+            raise BenchError(f"the log has {logged:,} records and has lost {lost:,}; expected {WARM_UP + MEASURED:,} and 0")
+    print_table("Instructions per short connection, by connection log", costs)
+    print_table(f"In {MEASURED:,} connections", others)
+    added = costs["on"]["Total"] - costs["off"]["Total"]
+    print(f"\nThe log adds {added:,.0f} instructions, or {added / costs['off']['Total']:.1%}.")
 
 
 def report(generator: float) -> None:

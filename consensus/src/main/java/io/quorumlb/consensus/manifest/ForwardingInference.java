@@ -129,6 +129,9 @@ public final class ForwardingInference {
         if (pool.singlePrimary()) {
             return Optional.of("it is a single-primary pool");
         }
+        if (pool.logConnections()) {
+            return Optional.of("it logs its connections");
+        }
         List<CreateListener> listeners = objects.listenersReaching(pool.name());
         SortedSet<String> checked = new TreeSet<>();
         for (CreateMember member : objects.membersOf(pool)) {

@@ -85,6 +85,9 @@ public record Pool(
     /** Selects the single-primary pools. */
     public static final IdFilter<Pool> SINGLE_PRIMARY = new IdFilter<>(Pool::singlePrimary);
 
+    /** Selects the pools whose connections are logged. */
+    public static final IdFilter<Pool> LOGGED = new IdFilter<>(Pool::logConnections);
+
     /** Validates the name, the slot count, the timeouts and the member counts. */
     public Pool {
         ObjectName.require("pool name", name);

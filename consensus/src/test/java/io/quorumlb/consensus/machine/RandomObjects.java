@@ -165,6 +165,7 @@ final class RandomObjects {
                                 ? BalanceMethod.LEAST_CONNECTIONS
                                 : BalanceMethod.HASH)
                 .memberMaxConnections(forwarding == Forwarding.SOURCE_NAT ? (int) (interval.toMillis() % 3) * 500 : 0)
+                .logConnections(forwarding == Forwarding.SOURCE_NAT && interval.toMillis() % 5 == 0)
                 .onFailure(forwarding == Forwarding.DIRECT ? OnFailure.DRAIN : OnFailure.RESET)
                 .tcpIdleTimeout(
                         forwarding == Forwarding.NAT

@@ -19,7 +19,7 @@ public record NatStatus(
         long unprotected, Optional<Unknown> unknown, SortedMap<String, Peer> peers, EntryCounts counts, Totals totals) {
     /** The state of a node that is known to have no connection and no peer. */
     public static final NatStatus NONE =
-            new NatStatus(0, Optional.empty(), new TreeMap<>(), EntryCounts.NONE, new Totals(0, 0, 0, 0));
+            new NatStatus(0, Optional.empty(), new TreeMap<>(), EntryCounts.NONE, new Totals(0, 0, 0, 0, 0, 0));
 
     /** The reasons why a controller does not know all of its connections. */
     public enum Unknown {
@@ -56,8 +56,10 @@ public record NatStatus(
      * @param received the copies from peers
      * @param resynchronisations the times that events or queued copies were lost
      * @param resets the TCP connections whose client this node has reset
+     * @param logged the records that the connection log has written
+     * @param logLost the records that it has lost
      */
-    public record Totals(long sent, long received, long resynchronisations, long resets) {}
+    public record Totals(long sent, long received, long resynchronisations, long resets, long logged, long logLost) {}
 
     public NatStatus {
         peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));

@@ -15,6 +15,7 @@ import io.quorumlb.ovs.pipeline.SourceNatRules;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.sourcenat.context.NatContext;
 import io.quorumlb.ovs.sourcenat.context.NatScope;
+import io.quorumlb.ovs.sourcenat.log.ConnectionLog;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.sourcenat.peer.NatPeers;
 import io.quorumlb.ovs.sourcenat.peer.TableFullException;
@@ -79,6 +80,7 @@ public final class NatReplicator implements AutoCloseable {
     private final LongSupplier nanoTime;
     private final Runnable wakeUp;
     private final NatContext context;
+    private final ConnectionLog log;
     private final BlockingQueue<NeighbourScan.Move> moves = new LinkedBlockingQueue<>(NeighbourScan.PENDING_MAX);
     private final ReentrantLock lock = new ReentrantLock(true);
     private @Nullable NatScope scope;
@@ -101,10 +103,12 @@ public final class NatReplicator implements AutoCloseable {
             NatSwitch bridge,
             ConntrackSockets sockets,
             NatPeers peers,
+            ConnectionLog log,
             LongSupplier nanoTime,
             InstantSource wallClock,
             Runnable wakeUp) {
         this.sockets = sockets;
+        this.log = log;
         this.nanoTime = nanoTime;
         this.wakeUp = wakeUp;
         context = new NatContext(bridge, peers, nanoTime, wallClock, wakeUp);
@@ -145,14 +149,14 @@ public final class NatReplicator implements AutoCloseable {
             return IDLE_DELAY;
         }
         if (open == null) {
-            open = new NatSession(context, openTable(rules.intent()), moves);
+            open = new NatSession(context, openTable(rules.intent()), moves, log);
             session = open;
         }
         long start = nanoTime.getAsLong();
         Optional<Duration> pause = open.step();
         counts = open.open();
         // A session that only repeats resets has nothing to protect, and its peers may have closed theirs.
-        status = active ? open.status() : NatStatus.closed(Unknown.STARTING, context.totals());
+        status = active ? open.status(totals()) : NatStatus.closed(Unknown.STARTING, totals());
         steppedAt = start;
         Duration delay = open.isWaiting() ? WAITING_DELAY : POLL_DELAY;
         return pause.filter(time -> time.compareTo(delay) < 0)
@@ -348,6 +352,10 @@ public final class NatReplicator implements AutoCloseable {
         return isStalled() ? Optional.empty() : counts;
     }
 
+    private NatStatus.Totals totals() {
+        return context.totals(log.written(), log.lost());
+    }
+
     private boolean isStalled() {
         return nanoTime.getAsLong() - steppedAt > STALL;
     }
@@ -358,7 +366,7 @@ public final class NatReplicator implements AutoCloseable {
             session = null;
         }
         counts = Optional.empty();
-        status = NatStatus.closed(reason, context.totals());
+        status = NatStatus.closed(reason, totals());
     }
 
     /** Closes the sockets. The entries stay, and the next step starts again. */

@@ -19,6 +19,8 @@ import io.quorumlb.ovs.sourcenat.copy.PeerQueue;
 import io.quorumlb.ovs.sourcenat.copy.ReusedSourcePorts;
 import io.quorumlb.ovs.sourcenat.count.ConnectionCounts;
 import io.quorumlb.ovs.sourcenat.count.CountingTable;
+import io.quorumlb.ovs.sourcenat.log.ConnectionLog;
+import io.quorumlb.ovs.sourcenat.log.ConnectionRecorder;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.sourcenat.peer.NatPeers;
 import io.quorumlb.ovs.sourcenat.probe.SocketProbes;
@@ -72,6 +74,7 @@ final class NatSession implements AutoCloseable {
     private final ResetScan operatorResets;
     private final ConnectionCounts counts;
     private final ConnectionQueries queries;
+    private final ConnectionRecorder recorder;
 
     /** The listings pause for as long as they have worked. */
     private long listAt;
@@ -79,12 +82,13 @@ final class NatSession implements AutoCloseable {
     /** The time since which each read has left packet-ins queued; empty if the last one has left none. */
     private OptionalLong unreadSince = OptionalLong.empty();
 
-    NatSession(NatContext context, NatTable opened, BlockingQueue<NeighbourScan.Move> moves) {
+    NatSession(NatContext context, NatTable opened, BlockingQueue<NeighbourScan.Move> moves, ConnectionLog log) {
         this.context = context;
         counts = new ConnectionCounts(context);
         announcer = new Announcer(context, this::sendToAll);
         probes = new SocketProbes(context, announcer, this::sendToAll, counts);
-        table = new CountingTable(opened, counts, probes::onCreated);
+        recorder = new ConnectionRecorder(context, opened, log);
+        table = new CountingTable(opened, counts, recorder, probes::onCreated);
         context.use(table);
         resets = new Resets(context, this::sendToAll);
         unknown = new UnknownPackets(context, resets);
@@ -92,7 +96,7 @@ final class NatSession implements AutoCloseable {
         activity = new ActivityScan(context, clients, announcer);
         backlog = new BacklogScan(context, announcer);
         recovery = new RecoveryScan(context, announcer, this::onRecovered);
-        refresh = new RefreshScan(context, announcer, peers, counts);
+        refresh = new RefreshScan(context, announcer, peers, counts, recorder);
         operatorResets = new ResetScan(context, resets);
         queries = new ConnectionQueries(context, announcer);
         evictions = new EvictionScan(context, resets);
@@ -106,6 +110,7 @@ final class NatSession implements AutoCloseable {
         evictions.onChange(before);
         operatorResets.onChange(before);
         counts.onChange();
+        recorder.onChange(before);
         clients.onChange();
         updatePeers();
     }
@@ -174,6 +179,7 @@ final class NatSession implements AutoCloseable {
             listed |= peer.getValue()
                     .step(Objects.requireNonNull(context.scope().rules().peers().get(peer.getKey())), mayList);
         }
+        more |= recorder.step();
         if (listed) {
             listAt = 2 * context.now() - start;
         }
@@ -309,7 +315,7 @@ final class NatSession implements AutoCloseable {
         return counts.open(announcer);
     }
 
-    NatStatus status() {
+    NatStatus status(NatStatus.Totals totals) {
         SortedMap<String, NatStatus.Peer> states = new TreeMap<>();
         long uncopied = announcer.backlog() + backlog.unqueued();
         peers.forEach((name, peer) -> states.put(name, peer.status(uncopied, announcer.waiting() > 0)));
@@ -318,7 +324,7 @@ final class NatSession implements AutoCloseable {
                 .mapToLong(peer -> peer.getValue().missing())
                 .max()
                 .orElse(refresh.own() + uncopied);
-        return new NatStatus(unprotected, reasonUnknown(), states, refresh.counts(), context.totals());
+        return new NatStatus(unprotected, reasonUnknown(), states, refresh.counts(), totals);
     }
 
     private Optional<NatStatus.Unknown> reasonUnknown() {
@@ -335,6 +341,7 @@ final class NatSession implements AutoCloseable {
     public void close() {
         scans().forEach(Scan::close);
         queries.close();
+        recorder.flush();
         peers.values().forEach(PeerQueue::close);
         table.close();
     }

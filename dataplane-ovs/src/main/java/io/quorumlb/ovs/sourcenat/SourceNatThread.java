@@ -5,6 +5,7 @@ import io.quorumlb.linux.system.BootTime;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.NatSwitch;
 import io.quorumlb.ovs.pipeline.SourceNatRules;
+import io.quorumlb.ovs.sourcenat.log.ConnectionLog;
 import io.quorumlb.ovs.sourcenat.peer.NatPeers;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -38,11 +39,12 @@ public final class SourceNatThread implements AutoCloseable {
             NatSwitch bridge,
             ConntrackSockets sockets,
             NatPeers peers,
+            ConnectionLog log,
             Supplier<Optional<SourceNatRules>> rules,
             LongSupplier nanoTime,
             InstantSource wallClock) {
         this.rules = rules;
-        replicator = new NatReplicator(bridge, sockets, peers, nanoTime, wallClock, this::wakeUp);
+        replicator = new NatReplicator(bridge, sockets, peers, log, nanoTime, wallClock, this::wakeUp);
     }
 
     /**
@@ -51,8 +53,12 @@ public final class SourceNatThread implements AutoCloseable {
      * @param rules supplies the current rules before each step; empty while the node has none
      */
     public static SourceNatThread start(
-            NatSwitch bridge, ConntrackSockets sockets, NatPeers peers, Supplier<Optional<SourceNatRules>> rules) {
-        return start(bridge, sockets, peers, rules, BootTime::nanos, InstantSource.system());
+            NatSwitch bridge,
+            ConntrackSockets sockets,
+            NatPeers peers,
+            ConnectionLog log,
+            Supplier<Optional<SourceNatRules>> rules) {
+        return start(bridge, sockets, peers, log, rules, BootTime::nanos, InstantSource.system());
     }
 
     /** Starts the thread with other clocks than the host's. */
@@ -60,10 +66,11 @@ public final class SourceNatThread implements AutoCloseable {
             NatSwitch bridge,
             ConntrackSockets sockets,
             NatPeers peers,
+            ConnectionLog log,
             Supplier<Optional<SourceNatRules>> rules,
             LongSupplier nanoTime,
             InstantSource wallClock) {
-        var started = new SourceNatThread(bridge, sockets, peers, rules, nanoTime, wallClock);
+        var started = new SourceNatThread(bridge, sockets, peers, log, rules, nanoTime, wallClock);
         started.thread.start();
         return started;
     }

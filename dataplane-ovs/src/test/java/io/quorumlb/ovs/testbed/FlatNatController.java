@@ -10,6 +10,7 @@ import io.quorumlb.ovs.pipeline.SourceNatRules;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.sourcenat.NatReplicator;
 import io.quorumlb.ovs.sourcenat.SourceNatThread;
+import io.quorumlb.ovs.sourcenat.log.ConnectionLog;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.sourcenat.peer.NatPeers;
 import io.quorumlb.ovs.sourcenat.peer.TableFullException;
@@ -38,6 +39,7 @@ public final class FlatNatController {
     private final List<ConnectionReset> resets = new CopyOnWriteArrayList<>();
     private final AtomicLong skipped = new AtomicLong();
     private final AtomicLong skipping = new AtomicLong();
+    private volatile ConnectionLog log = ConnectionLog.OFF;
     private volatile boolean failed;
     private volatile boolean mute;
 
@@ -51,9 +53,15 @@ public final class FlatNatController {
                 datapath.sourceNat(),
                 sockets(),
                 this::send,
+                log,
                 this::rules,
                 () -> System.nanoTime() + skipped.get(),
                 () -> Instant.now().plusNanos(skipped.get())));
+    }
+
+    /** Sets the connection log for the next start of the controller. */
+    public void logTo(ConnectionLog next) {
+        log = next;
     }
 
     void stop() {

@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl.pool;
 
 import io.quorumlb.lbctl.option.BalanceOptions;
+import io.quorumlb.lbctl.option.ConnectionLogOptions;
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.option.DnsOptions;
 import io.quorumlb.lbctl.option.GuardOptions;
@@ -85,6 +86,9 @@ final class PoolOptions {
     private final TunnelOptions tunnel = new TunnelOptions();
 
     @Mixin
+    private final ConnectionLogOptions log = new ConnectionLogOptions();
+
+    @Mixin
     private final MonitorOptions monitor = new MonitorOptions();
 
     @Mixin
@@ -111,6 +115,7 @@ final class PoolOptions {
         balance.applyTo(desired);
         timeouts.applyTo(desired);
         tunnel.applyTo(desired);
+        log.applyTo(desired);
         minEligible.ifPresent(desired::setMinEligible);
         expectedHealthy.ifPresent(desired::setExpectedHealthy);
         desired.setMonitor(desired.hasMonitor() ? monitor.applyTo(desired.getMonitor()) : monitor.newMonitor());

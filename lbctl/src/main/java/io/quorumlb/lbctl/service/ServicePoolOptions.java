@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl.service;
 
 import io.quorumlb.lbctl.option.BalanceOptions;
+import io.quorumlb.lbctl.option.ConnectionLogOptions;
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.option.MonitorOptions;
 import io.quorumlb.lbctl.option.PrimaryOptions;
@@ -51,6 +52,9 @@ final class ServicePoolOptions {
     private final TunnelOptions tunnel = new TunnelOptions();
 
     @Mixin
+    private final ConnectionLogOptions log = new ConnectionLogOptions();
+
+    @Mixin
     private final MonitorOptions monitor = new MonitorOptions();
 
     /** Applies the options that are given. */
@@ -63,5 +67,6 @@ final class ServicePoolOptions {
         primary.applyTo(pool);
         timeouts.applyTo(pool);
         tunnel.applyTo(pool);
+        log.applyTo(pool);
     }
 }

@@ -8,6 +8,7 @@ import io.quorumlb.ovs.connection.OpenConnections;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.pipeline.SourceNatRules;
 import io.quorumlb.ovs.sourcenat.NatReplicator;
+import io.quorumlb.ovs.sourcenat.log.ConnectionLog;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.sourcenat.peer.NatPeers;
 import io.quorumlb.ovs.sourcenat.peer.TableFullException;
@@ -51,6 +52,7 @@ final class SimSourceNat {
                     throw new IllegalStateException("the simulation has no kernel datapath");
                 },
                 (peer, request, result) -> new Call(world.find(new NodeId(peer)), request, result).start(),
+                ConnectionLog.OFF,
                 () -> node.now().nanos(),
                 node::wallClock,
                 () -> plan(WAKE_UP));

@@ -62,6 +62,7 @@ final class ConfigValidator {
                 .or(() -> DiscoveryEdits.validate(transaction, next))
                 .or(() -> AddressChecks.validate(transaction, next))
                 .or(() -> SinglePrimaryChecks.validate(transaction, next))
+                .or(() -> ConnectionLogChecks.validate(transaction.before().model(), next))
                 .or(() -> ForwardingChecks.validate(transaction, next))
                 .or(() -> BalanceChecks.validate(validator.before, next))
                 .or(() -> MemberChecks.validate(transaction, next))

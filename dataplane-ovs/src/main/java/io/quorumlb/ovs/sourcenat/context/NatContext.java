@@ -49,6 +49,11 @@ public final class NatContext {
         return stamps.now();
     }
 
+    /** Returns the age of a stamp. */
+    public long nanosSince(int stamp) {
+        return stamps.nanosSince(stamp);
+    }
+
     public void observeStamp(int stamp) {
         stamps.observe(stamp);
     }
@@ -119,7 +124,8 @@ public final class NatContext {
         resets++;
     }
 
-    public NatStatus.Totals totals() {
-        return new NatStatus.Totals(sent, received, resynchronisations, resets);
+    /** Returns the counters, with those of the connection log. */
+    public NatStatus.Totals totals(long logged, long logLost) {
+        return new NatStatus.Totals(sent, received, resynchronisations, resets, logged, logLost);
     }
 }

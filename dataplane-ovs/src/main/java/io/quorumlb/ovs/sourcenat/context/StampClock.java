@@ -39,6 +39,11 @@ final class StampClock {
         return stamp;
     }
 
+    /** Returns the age of a stamp. It is too high if the clock has jumped since. */
+    long nanosSince(int stamp) {
+        return Math.max(0, now() - stamp) * NANOS_PER_STAMP;
+    }
+
     /** Makes the clock skip the stamps that these resets cover, so that they end no later connection. */
     void avoid(List<ConnectionReset> oldestFirst) {
         resets = oldestFirst;

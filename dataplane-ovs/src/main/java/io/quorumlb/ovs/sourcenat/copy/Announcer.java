@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 /** Turns the reports of the flows into copies. A TCP connection gets its first one only if it lasts. */
 public final class Announcer {
     /** The time after the handshake at which an open connection is copied. */
-    static final long DELAY = TimeUnit.MILLISECONDS.toNanos(500);
+    public static final long DELAY = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** The age at which a connection without a copy counts as unprotected. */
     public static final long UNPROTECTED_AFTER = TimeUnit.SECONDS.toNanos(1);

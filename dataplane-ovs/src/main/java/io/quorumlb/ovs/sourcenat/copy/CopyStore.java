@@ -124,7 +124,7 @@ public final class CopyStore {
                                     .toList());
         }
         table.update(changes);
-        table.delete(deletions);
+        table.displace(deletions);
         return table.create(creations).stream()
                 .map(NatConnection::client)
                 .filter(client -> !client.state().isClosed())

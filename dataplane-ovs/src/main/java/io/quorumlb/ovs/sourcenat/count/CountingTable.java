@@ -3,6 +3,7 @@ package io.quorumlb.ovs.sourcenat.count;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.openflow.IncomingFrame;
+import io.quorumlb.ovs.sourcenat.log.ConnectionRecorder;
 import io.quorumlb.ovs.sourcenat.table.ClientSide;
 import io.quorumlb.ovs.sourcenat.table.ConnectionState;
 import io.quorumlb.ovs.sourcenat.table.NatConnection;
@@ -12,17 +13,25 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** A table that shows {@link ConnectionCounts} every copied connection that is read, written or reported as closed. */
-public record CountingTable(NatTable table, ConnectionCounts counts, Consumer<NatConnection> onCreated)
+/**
+ * A table that shows {@link ConnectionCounts} every copied connection that is read, written or reported as closed, and the
+ * {@link ConnectionRecorder} every report and write.
+ */
+public record CountingTable(
+        NatTable table, ConnectionCounts counts, ConnectionRecorder recorder, Consumer<NatConnection> onCreated)
         implements NatTable {
     @Override
     public boolean poll(Consumer<ClientSide> changed) throws DatapathException {
-        return table.poll(client -> {
+        recorder.startPoll();
+        boolean complete = table.poll(client -> {
             if (client.state() == ConnectionState.CLOSED) {
                 counts.onGone(client.request());
             }
+            recorder.onReport(client);
             changed.accept(client);
         });
+        recorder.finishPoll(complete);
+        return complete;
     }
 
     @Override
@@ -44,6 +53,7 @@ public record CountingTable(NatTable table, ConnectionCounts counts, Consumer<Na
         List<NatConnection> rejected = table.create(connections);
         connections.forEach(counts::onSeen);
         connections.forEach(onCreated);
+        recorder.onCreated(connections, rejected);
         rejected.forEach(connection -> counts.onGone(connection.client().request()));
         return rejected;
     }
@@ -51,6 +61,7 @@ public record CountingTable(NatTable table, ConnectionCounts counts, Consumer<Na
     @Override
     public void update(List<Change> changes) throws DatapathException {
         table.update(changes);
+        recorder.onUpdated(changes);
         changes.stream()
                 .map(Change::after)
                 .filter(client -> client.state().isClosed())
@@ -59,6 +70,17 @@ public record CountingTable(NatTable table, ConnectionCounts counts, Consumer<Na
 
     @Override
     public void delete(List<ClientSide> clients) throws DatapathException {
+        remove(clients);
+        recorder.onDeleted(clients);
+    }
+
+    @Override
+    public void displace(List<ClientSide> clients) throws DatapathException {
+        remove(clients);
+        recorder.onDisplaced(clients);
+    }
+
+    private void remove(List<ClientSide> clients) throws DatapathException {
         table.delete(clients);
         clients.forEach(client -> counts.onGone(client.request()));
     }

@@ -63,6 +63,11 @@ public interface NatTable extends AutoCloseable {
     /** Returns the connections of these client sides. One that has found no source port has none. */
     List<Optional<NatConnection>> complete(List<ClientSide> clients) throws DatapathException;
 
+    /** Like {@link #complete}, for reports of the last {@link #poll}. It also finds the connections that have closed since. */
+    default List<Optional<NatConnection>> completeReported(List<ClientSide> reports) throws DatapathException {
+        return complete(reports);
+    }
+
     /** Returns the connections that have these replies. */
     List<Optional<NatConnection>> byReply(List<Tuple> replies) throws DatapathException;
 
@@ -98,6 +103,11 @@ public interface NatTable extends AutoCloseable {
 
     /** Deletes both entries of connections. */
     void delete(List<ClientSide> clients) throws DatapathException;
+
+    /** Deletes connections whose ports belong to newer ones. */
+    default void displace(List<ClientSide> clients) throws DatapathException {
+        delete(clients);
+    }
 
     /** Lists the connections whose marks have the given value in the bits of the mask. */
     Listing list(int value, int mask) throws DatapathException;

@@ -26,6 +26,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -84,7 +85,10 @@ public final class UserspaceNatTable implements NatTable {
     private final ConnectionIndex index;
     private final ZoneRoom room;
     private final List<PacketInResponse> repairs = new ArrayList<>();
-    private final List<ClientSide> changed = new ArrayList<>();
+    private List<NatConnection> changed = new ArrayList<>();
+
+    /** The connections that the last poll has passed on. */
+    private List<NatConnection> polled = List.of();
 
     /** The latest connections that have closed without a copy, for an operator's lookup. */
     private final ArrayDeque<Closed> closed = new ArrayDeque<>();
@@ -252,7 +256,8 @@ public final class UserspaceNatTable implements NatTable {
     }
 
     private void onPacket(Known known, ReportedPacket packet) {
-        ClientSide before = index.read(known).client();
+        NatConnection connection = index.read(known);
+        ClientSide before = connection.client();
         if (opens(packet) && !packet.isReply()) {
             return;
         }
@@ -263,7 +268,7 @@ public final class UserspaceNatTable implements NatTable {
                 .sentBy(seen.sender(), seen.port())
                 .expiringIn(known.isClosedInConntrack() ? CLOSED_POLICY_SECONDS : seen.secondsLeft());
         if (after.state() == ConnectionState.CLOSED_YOUNG) {
-            closed.add(new Closed(index.read(known).with(after), seconds.getAsLong() + CLOSED_POLICY_SECONDS));
+            closed.add(new Closed(connection.with(after), seconds.getAsLong() + CLOSED_POLICY_SECONDS));
             if (closed.size() > CLOSED_MAX) {
                 closed.remove();
             }
@@ -273,12 +278,12 @@ public final class UserspaceNatTable implements NatTable {
             } else {
                 index.remove(known);
             }
-            changed.add(after);
+            changed.add(connection.with(after));
             return;
         }
         index.set(known, after);
-        if (after.state().isCopied()) {
-            changed.add(after);
+        if (after.state().isCopied() || after.fins() != before.fins()) {
+            changed.add(connection.with(after));
         }
     }
 
@@ -320,12 +325,10 @@ public final class UserspaceNatTable implements NatTable {
                     .filter(known -> known.entries() == Entries.INHERITED
                             || index.read(known).client().fins() != Fins.NONE)
                     .isPresent();
-            index.put(
-                    new NatConnection(
-                            client, (memberSide ? packet : other).tuple().reversed()),
-                    reused ? Entries.INHERITED : Entries.OWN,
-                    client.fins());
-            changed.add(client);
+            var connection = new NatConnection(
+                    client, (memberSide ? packet : other).tuple().reversed());
+            index.put(connection, reused ? Entries.INHERITED : Entries.OWN, client.fins());
+            changed.add(connection);
         }
     }
 
@@ -340,8 +343,9 @@ public final class UserspaceNatTable implements NatTable {
     public boolean poll(Consumer<ClientSide> consumer) throws DatapathException {
         execute(List.copyOf(repairs));
         repairs.clear();
-        changed.forEach(consumer);
-        changed.clear();
+        polled = changed;
+        changed = new ArrayList<>();
+        polled.forEach(connection -> consumer.accept(connection.client()));
         if (bridge.session() == session && !hasLostReports()) {
             return true;
         }
@@ -384,6 +388,15 @@ public final class UserspaceNatTable implements NatTable {
         return clients.stream()
                 .map(client ->
                         index.byRequest(client.request()).map(index::read).map(found -> found.with(client)))
+                .toList();
+    }
+
+    @Override
+    public List<Optional<NatConnection>> completeReported(List<ClientSide> reports) {
+        IdentityHashMap<ClientSide, NatConnection> byReport = new IdentityHashMap<>();
+        polled.forEach(connection -> byReport.put(connection.client(), connection));
+        return reports.stream()
+                .map(report -> Optional.ofNullable(byReport.get(report)))
                 .toList();
     }
 

@@ -15,6 +15,7 @@ import io.quorumlb.ovs.sourcenat.context.Scan;
 import io.quorumlb.ovs.sourcenat.copy.Announcer;
 import io.quorumlb.ovs.sourcenat.copy.PeerQueue;
 import io.quorumlb.ovs.sourcenat.count.ConnectionCounts;
+import io.quorumlb.ovs.sourcenat.log.ConnectionRecorder;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.sourcenat.table.ClientSide;
 import io.quorumlb.ovs.sourcenat.table.NatTable;
@@ -48,6 +49,7 @@ public final class RefreshScan extends Scan {
     private final Announcer announcer;
     private final Map<String, PeerQueue> peers;
     private final ConnectionCounts open;
+    private final ConnectionRecorder recorder;
     private final SortedMap<EntryCounts.Key, Long> counting = new TreeMap<>();
     private EntryCounts counts = EntryCounts.NONE;
     private long ownCounting;
@@ -61,9 +63,15 @@ public final class RefreshScan extends Scan {
     private long tcpAt;
     private long resumeAt;
 
-    public RefreshScan(NatContext context, Announcer announcer, Map<String, PeerQueue> peers, ConnectionCounts open) {
+    public RefreshScan(
+            NatContext context,
+            Announcer announcer,
+            Map<String, PeerQueue> peers,
+            ConnectionCounts open,
+            ConnectionRecorder recorder) {
         super(context);
         this.open = open;
+        this.recorder = recorder;
         this.announcer = announcer;
         this.peers = peers;
         startedAt = context.now();
@@ -103,6 +111,7 @@ public final class RefreshScan extends Scan {
         counting.replaceAll((_, _) -> 0L);
         peers.values().forEach(PeerQueue::startRecount);
         open.startListing();
+        recorder.startListing();
         return Optional.of(context.table().list(COPIED, COPIED));
     }
 
@@ -131,6 +140,7 @@ public final class RefreshScan extends Scan {
                 }
             }
         }
+        recorder.onListed(batch);
         context.table().update(changes);
         resumeAt = context.now() + changes.size() * NANOS_PER_REFRESH;
     }
@@ -149,6 +159,7 @@ public final class RefreshScan extends Scan {
         counts = new EntryCounts(listed, counting);
         own = ownCounting;
         open.finishListing();
+        recorder.finishListing();
         peers.values().forEach(PeerQueue::finishRecount);
         if (refreshesTcp) {
             tcpAt = startedAt + TCP_PERIOD;

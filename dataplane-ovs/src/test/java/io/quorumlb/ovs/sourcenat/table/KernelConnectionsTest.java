@@ -32,6 +32,7 @@ import io.quorumlb.ovs.pipeline.SourceNatRules;
 import io.quorumlb.ovs.pipeline.TestIntents;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.sourcenat.NatReplicator;
+import io.quorumlb.ovs.sourcenat.log.ConnectionLog;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.sourcenat.peer.NatPeers;
 import io.quorumlb.ovs.sourcenat.peer.TableFullException;
@@ -207,7 +208,13 @@ class KernelConnectionsTest {
 
         replicator.close();
         replicator = new NatReplicator(
-                new IdleSwitch(), () -> -1, (_, _, _) -> {}, () -> now, () -> Instant.EPOCH, () -> {});
+                new IdleSwitch(),
+                () -> -1,
+                (_, _, _) -> {},
+                ConnectionLog.OFF,
+                () -> now,
+                () -> Instant.EPOCH,
+                () -> {});
         assertEquals(Optional.of(Unknown.STARTING), replicator.status().unknown());
         assertThrows(DatapathException.class, () -> run(Duration.ofSeconds(1)));
         assertEquals(Optional.of(Unknown.FAILED), replicator.status().unknown());
@@ -263,7 +270,13 @@ class KernelConnectionsTest {
 
     private NatReplicator start() {
         return new NatReplicator(
-                new IdleSwitch(), this::socket, (_, _, _) -> {}, () -> now, () -> Instant.EPOCH, () -> {});
+                new IdleSwitch(),
+                this::socket,
+                (_, _, _) -> {},
+                ConnectionLog.OFF,
+                () -> now,
+                () -> Instant.EPOCH,
+                () -> {});
     }
 
     /** Each listing opens a socket. */

@@ -36,6 +36,7 @@ import io.quorumlb.node.tls.RenewalStore;
 import io.quorumlb.node.traffic.LocalTraffic;
 import io.quorumlb.node.webui.WebUi;
 import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
+import io.quorumlb.ovs.sourcenat.log.ConnectionLog;
 import io.quorumlb.proto.v1.DevServiceGrpc;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -117,7 +118,7 @@ final class DevController implements AutoCloseable {
                 controller.peerStatistics(),
                 System::nanoTime));
         SourceNatController sourceNat =
-                opened(new SourceNatController(controller, node.devSwitch().openSourceNat(), links));
+                opened(new SourceNatController(controller, node.devSwitch().openSourceNat(), links, ConnectionLog.OFF));
         EffectPerformer performer = opened(controller.performer(ports(log, links, sourceNat.table())));
         NodeMeters meters = opened(controller.meters(Path.of(System.getProperty("java.io.tmpdir")), NO_COUNTERS));
         if (node.hasTraffic()) {

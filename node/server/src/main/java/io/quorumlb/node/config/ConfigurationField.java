@@ -199,6 +199,18 @@ record ConfigurationField<T>(String path, ValueType<T> type, Presence presence, 
             ValueType.PATH,
             "/etc/quorumlb/probe-certificates",
             "directory of the client certificates that health checks may present");
+    static final ConfigurationField<Optional<Path>> CONNECTION_LOG_DESTINATION = withDefault(
+            "connectionLog.destination",
+            ValueType.FILE_OR_JOURNAL,
+            "/var/log/quorumlb/connections.jsonl",
+            "file for the pools with logConnections, or journal");
+    static final ConfigurationField<Integer> CONNECTION_LOG_MEBIBYTES = withDefault(
+            "connectionLog.fileMebibytes", ValueType.number(1, 100_000), "100", "size at which the file is rotated");
+    static final ConfigurationField<Integer> CONNECTION_LOG_FILES = withDefault(
+            "connectionLog.files",
+            ValueType.number(2, 1000),
+            "10",
+            "number of files to keep, including the current one");
     static final ConfigurationField<SortedSet<String>> HOST_NAMES = optional(
             "hostNames",
             ValueType.HOST_NAMES,

@@ -7,6 +7,9 @@ import static io.quorumlb.node.config.ConfigurationField.ACCESS_OPEN;
 import static io.quorumlb.node.config.ConfigurationField.ACCESS_TOKENS;
 import static io.quorumlb.node.config.ConfigurationField.BIRD_SOCKET;
 import static io.quorumlb.node.config.ConfigurationField.CLUSTER_ID;
+import static io.quorumlb.node.config.ConfigurationField.CONNECTION_LOG_DESTINATION;
+import static io.quorumlb.node.config.ConfigurationField.CONNECTION_LOG_FILES;
+import static io.quorumlb.node.config.ConfigurationField.CONNECTION_LOG_MEBIBYTES;
 import static io.quorumlb.node.config.ConfigurationField.CONNTRACK_ZONES;
 import static io.quorumlb.node.config.ConfigurationField.DATA;
 import static io.quorumlb.node.config.ConfigurationField.DATAPATH_TYPE;
@@ -110,6 +113,7 @@ final class ConfigurationReader {
                         ports.get(PORTS_HTTP)),
                 root.get(DATA),
                 root.get(PROBE_CERTIFICATES),
+                connectionLog(root.section("connectionLog")),
                 witness
                         ? NodeConfiguration.Ovs.NONE
                         : new NodeConfiguration.Ovs(ovs.get(OVS_BRIDGE), ovs.get(OVS_RUNDIR)),
@@ -249,6 +253,13 @@ final class ConfigurationReader {
                         access.get(ACCESS_CLIENT_CA),
                         access.find(ACCESS_TOKENS))
                 : root.find(ACCESS_OPEN).orElseGet(AccessSettings.Loopback::new);
+    }
+
+    private static NodeConfiguration.ConnectionLogSettings connectionLog(YamlSection log) {
+        return new NodeConfiguration.ConnectionLogSettings(
+                log.get(CONNECTION_LOG_DESTINATION),
+                (long) log.get(CONNECTION_LOG_MEBIBYTES) << 20,
+                log.get(CONNECTION_LOG_FILES));
     }
 
     private static PeerSettings peers(YamlSection peers) {

@@ -10,7 +10,8 @@ import tools.jackson.databind.JsonNode;
 /** Checks the structure and the single values of a parsed node.yaml against the {@link ConfigurationField} table. */
 final class ConfigurationValidator {
     /** The sections that only a node with a switch has. */
-    static final List<String> SWITCH_SECTIONS = List.of("ovs", "dataplane", "uplink", "links", "segments", "announce");
+    static final List<String> SWITCH_SECTIONS =
+            List.of("ovs", "dataplane", "uplink", "links", "segments", "announce", "connectionLog");
 
     /** The sections that every file must have, unless it is a witness's and they belong to the switch. */
     static final List<String> REQUIRED_SECTIONS = List.of("cluster", "ovs", "uplink");

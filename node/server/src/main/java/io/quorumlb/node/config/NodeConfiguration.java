@@ -43,6 +43,7 @@ import java.util.TreeSet;
  * @param ports TCP ports, the same on all nodes
  * @param data the data directory, which holds the Raft log
  * @param probeCertificates the directory of the probes' client certificates
+ * @param connectionLog the destination of the logged connections
  * @param ovs the Open vSwitch bridge
  * @param dataplane the expected datapath and port types
  * @param uplink the network towards clients
@@ -65,6 +66,7 @@ public record NodeConfiguration(
         Ports ports,
         Path data,
         Path probeCertificates,
+        ConnectionLogSettings connectionLog,
         Ovs ovs,
         Dataplane dataplane,
         Uplink uplink,
@@ -138,6 +140,15 @@ public record NodeConfiguration(
             vips = Collections.unmodifiableSortedMap(new TreeMap<>(vips));
         }
     }
+
+    /**
+     * The destination of the connection log.
+     *
+     * @param file empty for the journal
+     * @param fileBytes the size at which the file is rotated
+     * @param files the number of files to keep, including the current one
+     */
+    public record ConnectionLogSettings(Optional<Path> file, long fileBytes, int files) {}
 
     /** The election timeout, drawn at random between min and max each time. */
     public record Election(Duration min, Duration max) {}
@@ -218,6 +229,7 @@ public record NodeConfiguration(
                 ports,
                 data,
                 probeCertificates,
+                connectionLog,
                 ovs,
                 dataplane,
                 uplink,

@@ -76,11 +76,16 @@ public final class ValueParsers {
 
     /** Parses a TCP port. */
     static int port(String text) {
-        int port = NUMBER.matcher(text).matches() ? Integer.parseInt(text) : 0;
-        if (port < 1 || port > PORT_MAX) {
-            throw new IllegalArgumentException("'%s' is not a TCP port: expected 1..%d".formatted(text, PORT_MAX));
+        return number(text, "a TCP port", 1, PORT_MAX);
+    }
+
+    /** Parses a whole number within limits that are not negative. The error says that the text is not of a kind. */
+    static int number(String text, String kind, int min, int max) {
+        int number = NUMBER.matcher(text).matches() ? Integer.parseInt(text) : -1;
+        if (number < min || number > max) {
+            throw new IllegalArgumentException("'%s' is not %s: expected %d..%d".formatted(text, kind, min, max));
         }
-        return port;
+        return number;
     }
 
     /** Parses an absolute path. */

@@ -65,6 +65,8 @@ record ValueType<T>(String name, String limits, Function<String, T> parser, bool
             text -> BooleanText.parse(text).equals(Optional.of(false))
                     ? Optional.empty()
                     : Optional.of(ValueParsers.socketPath(text)));
+    static final ValueType<Optional<Path>> FILE_OR_JOURNAL =
+            of("path", "absolute; or `journal`", ValueType::fileOrJournal);
     static final ValueType<Duration> ELECTION_TIMEOUT = of(
             "duration",
             "%dms..%ds, in `ms` or `s`".formatted(ELECTION_MIN.toMillis(), ELECTION_MAX.toSeconds()),
@@ -91,6 +93,21 @@ record ValueType<T>(String name, String limits, Function<String, T> parser, bool
                 .map(constant -> "`" + constant.name().toLowerCase(Locale.ROOT) + "`")
                 .collect(Collectors.joining(", "));
         return of("keyword", keywords, text -> ValueParsers.oneOf(type, text));
+    }
+
+    static ValueType<Integer> number(int min, int max) {
+        return of("number", min + ".." + max, text -> ValueParsers.number(text, "valid", min, max));
+    }
+
+    private static Optional<Path> fileOrJournal(String text) {
+        if (text.equalsIgnoreCase("journal")) {
+            return Optional.empty();
+        }
+        if (!text.startsWith("/") || text.endsWith("/")) {
+            throw new IllegalArgumentException(
+                    "'%s' is invalid: expected the absolute path of a file, or 'journal'".formatted(text));
+        }
+        return Optional.of(ValueParsers.path(text));
     }
 
     private static PeerTls peerTls(String text) {

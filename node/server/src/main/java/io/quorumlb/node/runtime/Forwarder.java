@@ -138,7 +138,10 @@ final class Forwarder {
                                 database -> controller.deliver(new NodeEvent.DatabaseRead(database)),
                                 reason -> controller.deliver(new NodeEvent.DatabaseFailed(reason))));
                 var sweep = SweepThread.start(datapath.connections(), controller::state);
-                var sourceNat = new SourceNatController(controller, datapath.sourceNat(), cluster.links);
+                var connectionLog = LoggedPools.open(
+                        configuration, () -> controller.state().cluster().model());
+                var sourceNat =
+                        new SourceNatController(controller, datapath.sourceNat(), cluster.links, connectionLog);
                 var ports = SourcePortThread.start(
                         datapath.sourcePorts(),
                         () -> NodeSourceNatRules.of(controller.state()),

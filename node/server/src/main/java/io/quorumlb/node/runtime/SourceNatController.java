@@ -13,6 +13,7 @@ import io.quorumlb.ovs.install.NatSwitch;
 import io.quorumlb.ovs.neighbour.NeighbourMove;
 import io.quorumlb.ovs.pipeline.SourceNatRules;
 import io.quorumlb.ovs.sourcenat.SourceNatThread;
+import io.quorumlb.ovs.sourcenat.log.ConnectionLog;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -29,13 +30,14 @@ public final class SourceNatController implements AutoCloseable {
     private MonotonicTime nextStatusAt;
 
     /** Starts the thread. */
-    public SourceNatController(Controller controller, NatSwitch bridge, PeerLinks links) {
+    public SourceNatController(Controller controller, NatSwitch bridge, PeerLinks links, ConnectionLog log) {
         this.controller = controller;
         nextStatusAt = controller.now();
         thread = SourceNatThread.start(
                 bridge,
                 ConntrackSockets.LOCAL,
                 (peer, request, result) -> links.copy(new NodeId(peer), request, result),
+                log,
                 () -> NodeSourceNatRules.of(controller.state()));
     }
 

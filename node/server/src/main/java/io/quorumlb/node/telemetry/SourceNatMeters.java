@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.Tags;
 import io.quorumlb.ovs.connection.NatStatus;
 import java.util.Optional;
 
-/** Meters for the copies of source NAT connections. A node without a source NAT listener has none. */
+/** Meters for the copies and the log of source NAT connections. A node without a source NAT listener has none. */
 final class SourceNatMeters {
     private final ObjectMeters meters;
 
@@ -49,5 +49,15 @@ final class SourceNatMeters {
                 "Source NAT connections whose client this node has reset, because they were ended or unknown",
                 Tags.empty(),
                 status.totals().resets());
+        meters.counter(
+                "quorumlb.connection.log.records",
+                "Records of connections that this node has written to its connection log",
+                Tags.empty(),
+                status.totals().logged());
+        meters.counter(
+                "quorumlb.connection.log.lost.records",
+                "Records that are missing from this node's connection log. Each loss of conntrack events counts as one",
+                Tags.empty(),
+                status.totals().logLost());
     }
 }

@@ -312,12 +312,13 @@ final class PackageTable {
         sourceNat("context", "table", "peer");
         sourceNat("affinity", "context", "table", "peer", "copy");
         sourceNat("copy", "context", "table", "peer");
-        sourceNat("count", "context", "table", "copy");
+        sourceNat("log", "context", "table", "peer", "copy");
+        sourceNat("count", "context", "table", "copy", "log");
         sourceNat("port", "context", "table");
         sourceNat("probe", "context", "table", "peer", "copy", "count");
         sourceNat("query", "context", "table", "copy");
         sourceNat("reset", "context", "table", "peer", "copy", "query");
-        sourceNat("upkeep", "context", "table", "peer", "copy", "count");
+        sourceNat("upkeep", "context", "table", "peer", "copy", "count", "log");
         shell("ovs.sourcenat", with(new String[] {"ovs.sourcenat"}, OUTSIDE_SOURCE_NAT))
                 .with(SLF4J);
         shell("simulated.log", "consensus.log", "consensus.machine", "consensus.model", "consensus.wire", "proto.v1");

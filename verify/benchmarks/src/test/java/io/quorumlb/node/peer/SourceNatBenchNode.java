@@ -34,6 +34,9 @@ import io.quorumlb.ovs.pipeline.SourceNatRules;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.sourcenat.NatReplicator;
 import io.quorumlb.ovs.sourcenat.SourceNatThread;
+import io.quorumlb.ovs.sourcenat.log.ConnectionLog;
+import io.quorumlb.ovs.sourcenat.log.LoggedServices;
+import io.quorumlb.ovs.sourcenat.log.RotatedFile;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.sourcenat.peer.NatPeers;
 import io.quorumlb.proto.v1.Examination;
@@ -50,7 +53,10 @@ import java.lang.management.MemoryUsage;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -78,11 +84,20 @@ public final class SourceNatBenchNode {
             PoolTimeout.UDP_IDLE_DEFAULT.plus(Sweep.UDP_REFRESH),
             ConntrackTimeouts.MEMBER_TIME_WAIT);
 
+    /** Like a node, it finds the names of a connection in a map. */
+    private static final Map<Long, Optional<LoggedServices.Names>> NAMES = new HashMap<>();
+
+    private static final LoggedServices LOGGED = (listener, member) -> NAMES.computeIfAbsent(
+            (long) listener << Integer.SIZE | member,
+            _ -> Optional.of(new LoggedServices.Names("web", "web/be" + member)));
+
     private final SwitchIntent intent;
     private final PeerLinks links;
     private final NatReplicator replicator;
     private final SourceNatTable table;
     private final AtomicLong peakHeap = new AtomicLong();
+    private final ConnectionLog log;
+    private volatile Optional<LoggedServices> logged = Optional.empty();
     private int opened;
 
     private SourceNatBenchNode(Path certificates, int number, DatapathType datapath, SourceNatRules.Peer peerState)
@@ -107,10 +122,19 @@ public final class SourceNatBenchNode {
         links = new PeerLinks(settings, addresses, access::channelCredentials, statistics, System::nanoTime);
         intent = KernelBenchIntent.onSharedLink(number).withDatapath(datapath);
         var rules = Optional.of(new SourceNatRules(intent, TIMEOUTS, peers, true));
+        // Only the emulated machine turns the log on, and its /tmp is in memory.
+        Path file = Path.of("/tmp", "connections-%s.jsonl".formatted(self.value()));
+        log = new ConnectionLog(
+                self.value(),
+                () -> logged,
+                new RotatedFile(file, 100 << 20, 2),
+                ConnectionLog.QUEUE_MAX,
+                InstantSource.system());
         replicator = SourceNatThread.start(
                         new SilentSwitch(),
                         ConntrackSockets.LOCAL,
                         (peer, request, result) -> links.copy(new NodeId(peer), request, result),
+                        log,
                         () -> rules)
                 .replicator();
         table = SourceNatTable.of(replicator, () -> true);
@@ -177,6 +201,13 @@ public final class SourceNatBenchNode {
                 await(
                         "the peers respond",
                         () -> replicator.status().peers().values().stream().noneMatch(peer -> peer.behind()));
+            case "log" -> logged = Optional.of(LOGGED).filter(_ -> command[1].equals("on"));
+            case "logged" -> {
+                return log.written();
+            }
+            case "log-lost" -> {
+                return log.lost();
+            }
             case "watch-heap" -> watchHeap();
             case "open" -> {
                 return open(Integer.parseInt(command[1]));

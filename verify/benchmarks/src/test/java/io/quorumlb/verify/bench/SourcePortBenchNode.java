@@ -22,6 +22,7 @@ import io.quorumlb.ovs.pipeline.TestIntents;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.sourcenat.SourceNatThread;
+import io.quorumlb.ovs.sourcenat.log.ConnectionLog;
 import io.quorumlb.ovs.sourcenat.port.PortSupply;
 import io.quorumlb.ovs.sourcenat.port.SourcePortThread;
 import java.io.BufferedReader;
@@ -103,8 +104,8 @@ public final class SourcePortBenchNode {
         datapath.install(FlowDelta.between(
                 datapath.readBack().ownFlows(),
                 TestIntents.withSourcePorts(Pipeline.flows(intent), FIRST_PORT, FIRST_PORT + count - 1)));
-        copies = Optional.of(
-                SourceNatThread.start(datapath.sourceNat(), ConntrackSockets.LOCAL, (_, _, _) -> {}, () -> rules));
+        copies = Optional.of(SourceNatThread.start(
+                datapath.sourceNat(), ConntrackSockets.LOCAL, (_, _, _) -> {}, ConnectionLog.OFF, () -> rules));
     }
 
     private void reuse(int count) {
