@@ -122,6 +122,22 @@ tests:
               summary: "Node n1 has source NAT connections that another node lacks: a failover can break them. Run lbctl doctor."
               runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbconnectionsunprotected
 
+  - name: lost records of the connection log raise an alert until ten minutes after the last one
+    external_url: http://prometheus.example.com:9090
+    interval: 15s
+    input_series:
+      - {series: 'quorumlb_connection_log_lost_records_total{job="quorumlb",instance="a"}', values: "0 0 7+0x62"}
+      - {series: 'quorumlb_connection_log_lost_records_total{job="quorumlb",instance="b"}', values: "7+0x64"}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: QuorumlbConnectionLogIncomplete
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlb, instance: a}
+            exp_annotations:
+              summary: The connection log of a is losing records. Check its destination.
+              runbook_url: http://prometheus.example.com:9090/user/operations/alerts.md#quorumlbconnectionlogincomplete
+      - {eval_time: 13m, alertname: QuorumlbConnectionLogIncomplete}
+
   - name: a lost or blind witness has its own alerts
     external_url: http://prometheus.example.com:9090
     interval: 1m

@@ -203,6 +203,14 @@ groups:
             Node {{ $labels.node }} has source NAT connections that another node lacks: a failover can break them. Run lbctl doctor.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbconnectionsunprotected'
 
+      - alert: QuorumlbConnectionLogIncomplete
+        expr: increase(quorumlb_connection_log_lost_records_total[10m]) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The connection log of {{ $labels.instance }} is losing records. Check its destination.
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbconnectionlogincomplete'
+
       # Also fires while another session still exports the VIPs, a case that no other alert covers.
       - alert: QuorumlbBgpSessionDown
         expr: |

@@ -61,6 +61,21 @@ class ServiceCommandsTest {
     }
 
     @Test
+    void connectionLogIsASettingOfSourceNatServices() {
+        ok("service create audited 198.51.100.117:80 a=198.51.100.118 --log-connections");
+        assertShows(eventually("pool show audited"), "log_connections +(true|yes)");
+        cluster.run("pool set audited --forwarding direct")
+                .endsWith(ExitCode.FAILURE)
+                .prints("turn log_connections off");
+
+        ok("service set audited --no-log-connections");
+        cluster.runUntil("pool show audited", shown -> !shown.out().matches("(?s).*log_connections +(true|yes).*"));
+        ok("service delete audited");
+        ok("pool create audited --log-connections").prints("it logs its connections");
+        ok("pool delete audited");
+    }
+
+    @Test
     void aSinglePrimaryServiceServesWithOneMemberAndSwitchesByHand() {
         ok("service create ledger 198.51.100.90:5432 a=198.51.100.91 b=198.51.100.92 --single-primary --healthy-standbys")
                 .prints("stops forwarding while the cluster has no quorum");

@@ -19,6 +19,7 @@ import io.quorumlb.ovs.pipeline.fragment.SharedPathMtuPacketsTest;
 import io.quorumlb.ovs.pipeline.limit.ClientLimitPacketsTest;
 import io.quorumlb.ovs.pipeline.sharedport.ReplyEntryPacketsTest;
 import io.quorumlb.ovs.pipeline.slot.SlotMarkPacketsTest;
+import io.quorumlb.ovs.pipeline.sourcenat.ConnectionLogPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.LowPortPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.PortReusePacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.ProbedHostsPacketsTest;
@@ -75,6 +76,7 @@ class KernelDatapathTest {
                 SourceNatResetPacketsTest.class),
         SOURCE_PORTS(LowPortPacketsTest.class, PortReusePacketsTest.class),
         SOCKETS(SourceNatSocketsPacketsTest.class),
+        CONNECTION_LOG(ConnectionLogPacketsTest.class),
         RANDOM_SOCKETS(RandomSocketsPacketsTest.class),
         HOSTS(ProbedHostsPacketsTest.class, RandomHostsPacketsTest.class),
         NFTABLES(KernelSlotMarksTest.class, SlotMarkPacketsTest.class, LeaseGateTest.class),

@@ -74,7 +74,8 @@ record ObjectRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner configPlanne
         Command.CreatePool command = Commands.of(request);
         if (command.pool().follow().isEmpty()
                 && command.pool().dns().isEmpty()
-                && !command.pool().singlePrimary()) {
+                && !command.pool().singlePrimary()
+                && !command.pool().logConnections()) {
             return WritePlan.of(command);
         }
         NodeState state = rpcs.applied();

@@ -104,6 +104,30 @@ public class ConfigurationFileTest {
     }
 
     @Test
+    void connectionLogGoesToARotatedFileOrTheJournal() throws Exception {
+        assertEquals(
+                new NodeConfiguration.ConnectionLogSettings(
+                        Optional.of(Path.of("/var/log/quorumlb/connections.jsonl")), 100 << 20, 10),
+                ConfigurationFile.parse("node.yaml", GOOD).connectionLog());
+        assertEquals(
+                new NodeConfiguration.ConnectionLogSettings(Optional.empty(), 4L << 30, 2),
+                ConfigurationFile.parse(
+                                "node.yaml",
+                                GOOD + "connectionLog: {destination: journal, fileMebibytes: 4096, files: 2}")
+                        .connectionLog());
+        for (String invalid :
+                List.of("destination: syslog", "destination: /var/log/", "fileMebibytes: 0", "files: 1")) {
+            Exception rejected = assertThrows(
+                    Exception.class,
+                    () -> ConfigurationFile.parse("node.yaml", GOOD + "connectionLog: {%s}".formatted(invalid)));
+            assertTrue(
+                    String.valueOf(rejected.getMessage())
+                            .contains("connectionLog." + invalid.substring(0, invalid.indexOf(':'))),
+                    rejected::toString);
+        }
+    }
+
+    @Test
     void readsEveryField() throws Exception {
         Path file = Files.writeString(directory.resolve("node.yaml"), GOOD);
         NodeConfiguration configuration = ConfigurationFile.load(file);
