@@ -60,8 +60,8 @@ class ServiceMetersTest {
         assertLine(text, "quorumlb_source_nat_copies_received_total 2.0");
         assertLine(text, "quorumlb_source_nat_resynchronisations_total 3.0");
         assertLine(text, "quorumlb_source_nat_resets_total 4.0");
-assertLine(text, "quorumlb_connection_log_records_total 5.0");
-assertLine(text, "quorumlb_connection_log_lost_records_total 6.0");
+        assertLine(text, "quorumlb_connection_log_records_total 5.0");
+        assertLine(text, "quorumlb_connection_log_lost_records_total 6.0");
     }
 
     @Test
