@@ -44,6 +44,7 @@ class EveryCommandTest {
                         new Command.SyncDiscovered(1, 2, 3, List.of(), "no response", 4),
                         new Command.OnWebhooks(new WebhookCommand.Delete("ops")),
                         new Command.SetFailedNodes(new TreeSet<>(List.of(new NodeId("n3")))),
+                        new Command.RecordUnconfirmed(new TreeSet<>(List.of(new NodeId("n2")))),
                         new Command.RemoveNode(new NodeId("n4")),
                         new Command.AssignGateways(moves, moves, "nothing moves"))
                 .forEach(command -> examples.put(command.getClass().getSimpleName(), command));
