@@ -48,7 +48,8 @@ class ServiceMetersTest {
                 TestObjects.monitor(new MonitorCheck.Tcp(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3));
         node.pools.set(List.of(new PoolMembers(pool, 4, 0, true, false)));
         var counts = new EntryCounts(21, new TreeMap<>(Map.of(new EntryCounts.Key(7, Protocol.TCP), 20L)));
-        var status = new NatStatus(6, Optional.empty(), new TreeMap<>(), counts, new NatStatus.Totals(1, 2, 3, 4));
+        var status =
+                new NatStatus(6, Optional.empty(), new TreeMap<>(), counts, new NatStatus.Totals(1, 2, 3, 4, 5, 6));
 
         String text = node.meters.withSourceNat(() -> Optional.of(status)).scrape();
 
@@ -59,6 +60,8 @@ class ServiceMetersTest {
         assertLine(text, "quorumlb_source_nat_copies_received_total 2.0");
         assertLine(text, "quorumlb_source_nat_resynchronisations_total 3.0");
         assertLine(text, "quorumlb_source_nat_resets_total 4.0");
+        assertLine(text, "quorumlb_connection_log_records_total 5.0");
+        assertLine(text, "quorumlb_connection_log_lost_records_total 6.0");
     }
 
     @Test
