@@ -44,12 +44,11 @@ declare namespace Api {
   interface Listener {
     id: number;
     name: string;
-    vip: string;
     protocol: string;
     port: number;
     portLast: number;
-    allPorts: boolean;
     pool: string;
+    portPool: string;
     loadBalancer: string;
     whenEmpty: string;
     fallbackPool: string;
@@ -59,6 +58,7 @@ declare namespace Api {
   }
   interface Service {
     listener: Listener;
+    service: string;
     state: string;
     serving: number;
     wanted: number;
@@ -73,8 +73,17 @@ declare namespace Api {
   }
   interface ServiceMatch {
     status: Service;
+    address: string;
+    ports: Service[];
     matchingMember: string;
     matchingMemberAddress: string;
+  }
+  interface ServiceProblem {
+    state: string;
+    services: string[];
+    serviceCount: number;
+    reasons: string[];
+    nodes: string[];
   }
   type ServiceCounts = Record<'serving' | 'degraded' | 'down' | 'idle', number>;
   interface FoundServices {
@@ -83,7 +92,8 @@ declare namespace Api {
     offset: number;
     matching: ServiceCounts;
     all: ServiceCounts;
-    problems: Service[];
+    causes: ServiceProblem[];
+    servicesOmitted: number;
     labels: string[];
     traffic: TrafficReport;
     tenantSelector: string;
@@ -107,11 +117,20 @@ declare namespace Api {
     detail: string;
     handoverRevision: string;
   }
+  interface ConditionSubject {
+    node: string;
+    object: string;
+  }
+  interface Condition {
+    code: string;
+    subject?: ConditionSubject;
+    text: string;
+  }
   interface NodeReport {
     role: string;
     announced: boolean;
     notAnnouncedReason: string;
-    conditions: { code: string; text: string }[];
+    conditions: Condition[];
     pools: PoolReport[];
     datapath?: SwitchReport;
     routes?: { sessions: { name: string; state: string }[] };
@@ -217,6 +236,16 @@ declare namespace Api {
     service: string;
     primary: boolean;
     standby: boolean;
+    stateMillis?: string;
+    stateOlder: boolean;
+    lastCheck?: LastCheck;
+    ports: MemberMatch[];
+    port: string;
+  }
+  interface LastCheck {
+    success: boolean;
+    detail: string;
+    ageMillis: number;
   }
   interface FoundMembers {
     members: MemberMatch[];

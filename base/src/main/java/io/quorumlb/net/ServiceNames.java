@@ -11,6 +11,11 @@ public final class ServiceNames {
 
     private ServiceNames() {}
 
+    /** Returns the listener that a service argument may name. {@code listener/NAME} selects one that has its service's name. */
+    public static String listenerName(String argument) {
+        return argument.replaceFirst("^listener/", "");
+    }
+
     /** Returns true if a listener belongs to the service that has the name of its pool. */
     public static boolean isListenerOf(String listener, String pool) {
         return listener.startsWith(pool)

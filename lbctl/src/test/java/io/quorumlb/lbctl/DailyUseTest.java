@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl;
 
+import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -194,27 +195,14 @@ class DailyUseTest {
     @Test
     void serviceNameCoversAllItsPorts() {
         ok("service create edge 203.0.113.5:80,443 a=10.20.0.151");
-        assertTrue(ok("top edge --once").out().contains("edge.443"));
-    }
-
-    @Test
-    void connectionListOfSeveralPortsSelectsThePool() {
-        var listeners = ListListenersResponse.newBuilder();
-        var first = listeners
-                .addListenersBuilder()
-                .setName("edge")
-                .setPool("edge")
-                .setVip("203.0.113.5")
-                .setProtocol(Protocol.PROTOCOL_TCP)
-                .setPort(80);
-        listeners.addListeners(first.clone().setName("edge.443").setPort(443));
-        try (var node = new FakeNode()
-                .answers("ListListeners", listeners.build())
-                .answers("ListClientConnections", ListClientConnectionsResponse.getDefaultInstance())) {
-            CommandResult.at(node, "connection list edge").endsWith(ExitCode.SUCCESS);
-            assertEquals(
-                    ConnectionFilter.newBuilder().setPool("edge").build(),
-                    ((ListClientConnectionsRequest) node.requests().getLast()).getFilter());
-        }
-    }
+        for (String command : List.of("status edge", "service list", "top edge --once")) {
+String out = ok(command).out();
+assertEquals(1, out.lines().filter(line -> line.matches("edge[ .].*")).count(), out);
+}
+assertShows(ok("status edge"), "edge +serving +1/1 .* tcp 203.0.113.5:80,443");
+assertShows(ok("status edge.443"), "edge.443 +serving .* tcp 203.0.113.5:443");
+assertShows(ok("status listener/edge"), "edge +serving .* tcp 203.0.113.5:80\\n");
+assertShows(ok("top edge.443 --once"), "edge.443 ");
+ok("connection list edge");
+}
 }

@@ -84,7 +84,7 @@ class ServiceCommandsTest {
         ok("service create ports 198.51.100.140:443,80 198.51.100.141").prints("service ports is serving");
         assertShows(ok("service create ports 198.51.100.140:80,443 198.51.100.141"), "exists already");
         cluster.run("service create ports 198.51.100.140:80 198.51.100.141").endsWith(ExitCode.FAILURE);
-        assertShows(ok("service show ports"), "tcp 198.51.100.140:80 and tcp 198.51.100.140:443");
+        assertShows(ok("service show ports"), "tcp 198.51.100.140:80,443");
         ok("service set ports --connection-rate 77");
         assertShows(ok("export --minimal"), "198.51.100.140:80,443");
         cluster.run("service set ports --vip 198.51.100.140:81")
@@ -101,7 +101,7 @@ class ServiceCommandsTest {
                 .endsWith(ExitCode.FAILURE)
                 .prints("only on a shared link");
         ok("service create edge 10.20.0.150:80,443 n1 n2 --wait committed");
-        assertShows(ok("service show edge"), "n1 +10.20.0.\\d+:80", "n2 +10.20.0.\\d+:80");
+        assertShows(ok("service show edge"), "n1 +10.20.0.\\d+", "n2 +10.20.0.\\d+");
         ok("service delete edge");
     }
 

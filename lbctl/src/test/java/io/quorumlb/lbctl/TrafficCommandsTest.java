@@ -55,7 +55,6 @@ class TrafficCommandsTest {
     @Test
     void topPrintsOnceWithoutATerminal() throws TextFormat.ParseException {
         node.answers("GetTraffic", TextFormat.parse(TRAFFIC, GetTrafficResponse.class));
-        node.answers("ListListeners", ListListenersResponse.getDefaultInstance());
         CommandResult.at(node, "top wiki media -l team=pay --node n1")
                 .endsWith(ExitCode.SUCCESS)
                 .writes("""

@@ -1,6 +1,5 @@
 package io.quorumlb.lbctl.connection;
 
-import io.quorumlb.lbctl.object.ServiceArguments;
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.EnumNames;
@@ -16,9 +15,7 @@ import io.quorumlb.proto.v1.ConnectionFilter;
 import io.quorumlb.proto.v1.ConnectionState;
 import io.quorumlb.proto.v1.ListClientConnectionsRequest;
 import io.quorumlb.proto.v1.ListClientConnectionsResponse;
-import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Protocol;
-import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,10 +37,7 @@ import picocli.CommandLine.Parameters;
 public final class ConnectionList implements SessionCommand {
     private static final int DEFAULT_LIMIT = 100;
 
-    @Parameters(
-            paramLabel = "SERVICE",
-            arity = "0..1",
-            description = "Only the connections of this service; if it has several listeners, those of its pool.")
+    @Parameters(paramLabel = "SERVICE", arity = "0..1", description = "Like --service.")
     private Optional<String> service = Optional.empty();
 
     @Mixin
@@ -65,7 +59,7 @@ public final class ConnectionList implements SessionCommand {
     @Override
     public ExitCode run(Session session) {
         var request = ListClientConnectionsRequest.newBuilder()
-                .setFilter(filter(session))
+                .setFilter(filter())
                 .setPageSize(limit)
                 .setPageToken(token)
                 .build();
@@ -75,7 +69,7 @@ public final class ConnectionList implements SessionCommand {
         return response.getSilentCount() == 0 ? ExitCode.SUCCESS : ExitCode.UNKNOWN;
     }
 
-    private ConnectionFilter filter(Session session) {
+    private ConnectionFilter filter() {
         ConnectionFilter filter = options.filter();
         if (service.isEmpty()) {
             return filter;
@@ -84,14 +78,7 @@ public final class ConnectionList implements SessionCommand {
             throw new CommandFailure(
                     ExitCode.USAGE, "SERVICE cannot be combined with --service, --pool or --member: omit it");
         }
-        List<Listener> listeners = ServiceArguments.listeners(service.get(), session);
-        return switch (listeners.size()) {
-            case 0 -> filter.toBuilder().setService(service.get()).build();
-            case 1 ->
-                filter.toBuilder().setService(listeners.getFirst().getName()).build();
-            default ->
-                filter.toBuilder().setPool(listeners.getFirst().getPool()).build();
-        };
+        return filter.toBuilder().setService(service.get()).build();
     }
 
     private static void show(ConnectionFilter filter, ListClientConnectionsResponse response, Page page) {

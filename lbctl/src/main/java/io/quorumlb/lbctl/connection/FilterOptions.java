@@ -18,7 +18,8 @@ final class FilterOptions {
     @Option(
             names = "--service",
             paramLabel = "SERVICE",
-            description = "Only the connections of this listener; for a service with several ports, use --pool.")
+            description =
+                    "Only the connections of this service, on all its ports. A listener's name or listener/NAME selects one port.")
     private Optional<String> service = Optional.empty();
 
     @Option(names = "--pool", paramLabel = "POOL", description = "Only the connections to the members of this pool.")

@@ -11,7 +11,7 @@ import io.quorumlb.proto.v1.ListServicesRequest;
 import io.quorumlb.proto.v1.ListServicesResponse;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.ServiceStatus;
-import io.quorumlb.service.ServiceObjects;
+import io.quorumlb.service.ServiceStatuses;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -45,32 +45,37 @@ public final class ServiceFilter {
      */
     public ListServicesResponse read(ControlServiceBlockingStub stub) {
         ListServicesResponse all = stub.listServices(ListServicesRequest.getDefaultInstance());
-        Set<String> selected = all.getServicesList().stream()
-                .map(service -> service.getListener().getName())
-                .collect(Collectors.toCollection(HashSet::new));
-        List<Listener> listeners =
-                all.getServicesList().stream().map(ServiceStatus::getListener).toList();
-        Set<String> named = new HashSet<>();
-        for (String name : names) {
-            List<Listener> own = ServiceObjects.listeners(listeners, name);
-            if (own.isEmpty()) {
-                throw notFound(name);
-            }
-            own.forEach(listener -> named.add(listener.getName()));
-        }
-        if (!names.isEmpty()) {
-            selected.retainAll(named);
-        }
+        List<ServiceStatus> listeners = ServiceStatuses.withServiceNames(all.getServicesList());
+        Set<String> selected = new HashSet<>();
+        (names.isEmpty() ? listeners.stream() : names.stream().flatMap(name -> select(listeners, name).stream()))
+                .forEach(status -> selected.add(status.getListener().getName()));
         if (!selector().isEmpty()) {
             selected.retainAll(matching(stub));
         }
         return all.toBuilder()
                 .clearServices()
-                .addAllServices(all.getServicesList().stream()
-                        .filter(service ->
-                                selected.contains(service.getListener().getName()))
+                .addAllServices(listeners.stream()
+                        .filter(status -> selected.contains(status.getListener().getName()))
                         .toList())
                 .build();
+    }
+
+    /**
+     * Returns the status of a service's listeners by port, or else that of the listener with this name.
+     *
+     * @throws CommandFailure if there is neither
+     */
+    public static List<ServiceStatus> select(List<ServiceStatus> listeners, String name) {
+        List<ServiceStatus> own = ServiceStatuses.select(listeners, name);
+        if (own.isEmpty()) {
+            throw notFound(name);
+        }
+        return own;
+    }
+
+    /** Returns the name of a row: that of its service, unless the user has named its only listener. */
+    public String rowName(String service, List<String> listeners) {
+        return listeners.size() == 1 && names.contains(listeners.getFirst()) ? listeners.getFirst() : service;
     }
 
     private Set<String> matching(ControlServiceBlockingStub stub) {

@@ -4,28 +4,30 @@ import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.ForwardingText;
-import io.quorumlb.lbctl.output.ListenerText;
 import io.quorumlb.lbctl.output.MaintenanceText;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.output.TrafficText;
 import io.quorumlb.lbctl.output.View;
 import io.quorumlb.proto.v1.ListServicesResponse;
+import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.ServiceState;
 import io.quorumlb.proto.v1.ServiceStatus;
+import io.quorumlb.service.ServiceAddresses;
+import io.quorumlb.service.ServiceStatuses;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Shows one row per service, then the reasons for any degradation, then the convergence verdict. */
 public final class ServicesView implements View<ListServicesResponse> {
     private static final int NAMES_MAX = 2;
 
     private final ServiceFilter filter;
+
+    private record Row(ServiceStatus status, String address) {}
 
     /** Creates the view of the services that a filter has selected. */
     public ServicesView(ServiceFilter filter) {
@@ -34,20 +36,32 @@ public final class ServicesView implements View<ListServicesResponse> {
 
     @Override
     public void show(ListServicesResponse response, Page page) {
+        List<Row> rows = ServiceStatuses.byService(response.getServicesList()).values().stream()
+                .map(this::row)
+                .toList();
         if (response.getServicesCount() == 0) {
             page.line(filter.emptyText());
         } else {
-            page.table(table(response));
+            page.table(table(response, rows));
             TrafficText.showNotes(response.getTrafficSource(), page);
         }
-        showReasons(response, page);
+        showReasons(rows, page);
         response.getWarningsList().forEach(warning -> page.line(new Cell("warning: " + warning, Cell.Tone.WARNING)));
         MaintenanceText.show(response.getMaintenanceList(), page);
         page.blankLine()
                 .line(new Cell(response.getVerdict(), response.getConverged() ? Cell.Tone.GOOD : Cell.Tone.WARNING));
     }
 
-    private static Table table(ListServicesResponse response) {
+    private Row row(List<ServiceStatus> ports) {
+        List<Listener> listeners = ServiceStatuses.listeners(ports);
+        String name = filter.rowName(
+                ports.getFirst().getService(),
+                listeners.stream().map(Listener::getName).toList());
+        return new Row(
+                ServiceStatuses.combine(ports).toBuilder().setService(name).build(), ServiceAddresses.of(listeners));
+    }
+
+    private static Table table(ListServicesResponse response, List<Row> rows) {
         // The address comes last, because an IPv6 address would push later columns beyond the terminal.
         Table table = new Table(
                         "SERVICE",
@@ -66,53 +80,43 @@ public final class ServicesView implements View<ListServicesResponse> {
                         "ADDRESS")
                 .wideOnly("IN", "OUT", "IN PKTS/S")
                 .optional("NEW/S", "SINCE", "FORWARDING", "CONNS");
-        List<ServiceStatus> services = response.getServicesList();
-        services.forEach(service -> table.row(
-                Cell.of(service.getListener().getName()),
-                state(service.getState()),
-                Cell.of(service.getServing() + "/" + service.getWanted()),
-                Cell.of(service.getNodes() + "/" + response.getNodes()),
-                TrafficText.connections(service.getTraffic()),
-                TrafficText.newConnections(service.getTraffic()),
-                TrafficText.both(service.getTraffic()),
-                TrafficText.received(service.getTraffic()),
-                TrafficText.returned(service.getTraffic()),
-                Cell.of(TrafficText.rate(service.getPacketsPerSecond())),
-                Cell.of(since(service.getSinceMillis())),
-                Cell.of(ForwardingText.name(service.getForwardingValue())),
-                Cell.of(service.getVipOwned() ? service.getVipOwner() : "(BGP)"),
-                Cell.of(ListenerText.address(service.getListener()))));
-        boolean natOverBgp = services.stream()
+        for (Row row : rows) {
+            ServiceStatus service = row.status();
+            table.row(
+                    Cell.of(service.getService()),
+                    state(service.getState()),
+                    Cell.of(service.getServing() + "/" + service.getWanted()),
+                    Cell.of(service.getNodes() + "/" + response.getNodes()),
+                    TrafficText.connections(service.getTraffic()),
+                    TrafficText.newConnections(service.getTraffic()),
+                    TrafficText.both(service.getTraffic()),
+                    TrafficText.received(service.getTraffic()),
+                    TrafficText.returned(service.getTraffic()),
+                    Cell.of(TrafficText.rate(service.getPacketsPerSecond())),
+                    Cell.of(since(service.getSinceMillis())),
+                    Cell.of(ForwardingText.name(service.getForwardingValue())),
+                    Cell.of(service.getVipOwned() ? service.getVipOwner() : "(BGP)"),
+                    Cell.of(row.address()));
+        }
+        boolean natOverBgp = response.getServicesList().stream()
                 .allMatch(service -> ForwardingText.isNat(service.getForwardingValue()) && !service.getVipOwned());
         return natOverBgp ? table.wideOnly("FORWARDING", "OWNER") : table.wideOnly("NODES", "SINCE");
     }
 
-    /** Returns the lines that explain a service's status. */
-    public static Stream<String> reasonsAndNotes(ServiceStatus service) {
-        return Stream.concat(service.getReasonsList().stream(), service.getNotesList().stream());
-    }
-
     /** Prints each reason once, because a failed member affects every listener of its pool. */
-    private static void showReasons(ListServicesResponse response, Page page) {
+    private static void showReasons(List<Row> rows, Page page) {
         Map<String, List<ServiceStatus>> byReason = new LinkedHashMap<>();
-        response.getServicesList()
-                .forEach(service -> reasonsAndNotes(service)
+        rows.stream()
+                .map(Row::status)
+                .forEach(service -> ServiceStatuses.reasonsAndNotes(service)
                         .forEach(reason -> byReason.computeIfAbsent(reason, _ -> new ArrayList<>())
                                 .add(service)));
         if (!byReason.isEmpty()) {
             page.blankLine();
         }
         byReason.forEach((reason, services) -> page.line(new Cell(
-                "%s: %s".formatted(names(services), reason),
+                "%s: %s".formatted(ServiceStatuses.names(services, NAMES_MAX), reason),
                 state(services.getFirst().getState()).tone())));
-    }
-
-    private static String names(List<ServiceStatus> services) {
-        String first = services.stream()
-                .limit(NAMES_MAX)
-                .map(service -> service.getListener().getName())
-                .collect(Collectors.joining(", "));
-        return services.size() > NAMES_MAX ? "%s and %d more".formatted(first, services.size() - NAMES_MAX) : first;
     }
 
     /** Returns the name of a state, styled by its severity. */

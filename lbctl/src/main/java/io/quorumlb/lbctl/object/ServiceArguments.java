@@ -7,7 +7,6 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.proto.v1.Listener;
-import io.quorumlb.service.ServiceObjects;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Model.ArgSpec;
@@ -92,7 +91,8 @@ public final class ServiceArguments {
 
     /** Returns and reports the pool of a service, if it has another name. */
     private static Optional<String> poolOf(String service, Session session) {
-        Optional<String> pool = listeners(service, session).stream()
+        Optional<String> pool = session.queryQuietly(ObjectPages.listeners()::fetchAll).getListenersList().stream()
+                .filter(listener -> listener.getName().equals(service))
                 .map(Listener::getPool)
                 .filter(name -> !name.equals(service))
                 .findFirst();
@@ -113,11 +113,5 @@ public final class ServiceArguments {
                 list.stream().map(item -> withPool(item, service, pool)).toList();
             default -> value;
         };
-    }
-
-    /** Returns the listeners of a service; none if it does not exist. */
-    public static List<Listener> listeners(String service, Session session) {
-        return ServiceObjects.listeners(
-                session.queryQuietly(ObjectPages.listeners()::fetchAll).getListenersList(), service);
     }
 }

@@ -6,7 +6,7 @@ import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.ServiceStatus;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.service.ServiceObjects;
-import java.util.Comparator;
+import io.quorumlb.service.ServiceStatuses;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,19 +27,14 @@ final class ServiceListeners {
         return own;
     }
 
-    /** Returns the status of each listener of a service, in the same order; none if it does not exist. */
+    /** Returns the status of each listener of a service, by port; none if it does not exist. */
     static List<ServiceStatus> statuses(ListServicesResponse response, String name) {
-        List<Listener> all = response.getServicesList().stream()
-                .map(ServiceStatus::getListener)
-                .toList();
-        return ServiceObjects.listeners(all, name).stream()
-                .map(listener -> response.getServices(all.indexOf(listener)))
-                .toList();
+        return ServiceStatuses.select(response.getServicesList(), name);
     }
 
-    /** Returns the status of the listener that serves worst, which is that of the service. */
+    /** Returns the status of the service that has these listeners; empty if there are none. */
     static Optional<ServiceStatus> worst(List<ServiceStatus> listeners) {
-        return listeners.stream().max(Comparator.comparingInt(ServiceStatus::getStateValue));
+        return listeners.isEmpty() ? Optional.empty() : Optional.of(ServiceStatuses.combine(listeners));
     }
 
     /** Describes the listeners and linked pools outside the service that use its pool. */

@@ -18,7 +18,11 @@ import io.quorumlb.proto.v1.ListServicesRequest;
 import io.quorumlb.proto.v1.ListServicesResponse;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.ServiceStatus;
+import io.quorumlb.service.ServiceAddresses;
+import io.quorumlb.service.ServiceStatuses;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -31,11 +35,14 @@ import picocli.CommandLine.Parameters;
 public final class ServiceShow implements SessionCommand {
     private static final int MEMBERS_MAX = 100;
 
-    @Parameters(paramLabel = "SERVICE", description = "Service name, which is the name of its listener.")
+    @Parameters(paramLabel = "SERVICE", description = "The name of a service, or of one of its listeners.")
     private String name = "";
 
     /** Read together with the status, so that {@code --watch} refreshes both. */
     private ListMembersResponse members = ListMembersResponse.getDefaultInstance();
+
+    /** The members of each pool that holds the health of some ports, by the names of these; empty without port pools. */
+    private final Map<String, ListMembersResponse> ports = new LinkedHashMap<>();
 
     @Override
     public ExitCode run(Session session) {
@@ -45,31 +52,40 @@ public final class ServiceShow implements SessionCommand {
 
     private ListServicesResponse read(ControlServiceBlockingStub stub) {
         ListServicesResponse all = stub.listServices(ListServicesRequest.getDefaultInstance());
-        List<ServiceStatus> own = ServiceListeners.statuses(all, name);
-        ServiceStatus service = own.stream().findFirst().orElseThrow(() -> ServiceFilter.notFound(name));
-        members = stub.listMembers(ListMembersRequest.newBuilder()
-                .setPool(service.getListener().getPool())
-                .setPageSize(MEMBERS_MAX)
-                .setIncludeTraffic(true)
-                .build());
+        List<ServiceStatus> own = ServiceFilter.select(all.getServicesList(), name);
+        List<Listener> listeners = ServiceStatuses.listeners(own);
+        String pool = listeners.getFirst().getPool();
+        var request = ListMembersRequest.newBuilder().setPageSize(MEMBERS_MAX);
+        members = stub.listMembers(
+                request.clone().setPool(pool).setIncludeTraffic(true).build());
+        ports.clear();
+        if (listeners.stream().anyMatch(listener -> !listener.getPortPool().isEmpty())) {
+            listeners.stream()
+                    .collect(Collectors.groupingBy(
+                            ServiceStatuses::servingPool,
+                            LinkedHashMap::new,
+                            Collectors.mapping(ServiceAddresses.portNames(listeners), Collectors.joining(","))))
+                    .forEach((serving, names) -> ports.put(
+                            names,
+                            serving.equals(pool)
+                                    ? members
+                                    : stub.listMembers(request.setPool(serving).build())));
+        }
         return all.toBuilder().clearServices().addAllServices(own).build();
     }
 
     private void show(ListServicesResponse response, Page page) {
-        ServiceStatus service =
-                ServiceListeners.worst(response.getServicesList()).orElseThrow();
+        ServiceStatus service = ServiceStatuses.combine(response.getServicesList());
         Listener listener = service.getListener();
         Cell state = ServicesView.state(service.getState());
         page.line(
                 Cell.of("service %s is ".formatted(name)),
                 state,
                 Cell.of(": %d of %d members".formatted(service.getServing(), service.getWanted())));
-        ServicesView.reasonsAndNotes(service).forEach(reason -> page.line(new Cell("  " + reason, state.tone())));
+        ServiceStatuses.reasonsAndNotes(service).forEach(reason -> page.line(new Cell("  " + reason, state.tone())));
         page.line("address: %s, %s"
                 .formatted(
-                        response.getServicesList().stream()
-                                .map(one -> ListenerText.address(one.getListener()))
-                                .collect(Collectors.joining(" and ")),
+                        ServiceAddresses.of(ServiceStatuses.listeners(response.getServicesList())),
                         service.getVipOwned()
                                 ? "owned by " + (service.getVipOwner().isEmpty() ? "no node" : service.getVipOwner())
                                 : "announced over BGP by %d of %d nodes"
@@ -102,7 +118,11 @@ public final class ServiceShow implements SessionCommand {
         if (listener.getFragments()) {
             page.line("fragments: on");
         }
-        new MembersView().show(members, page.blankLine());
+        if (ports.isEmpty()) {
+            new MembersView().show(members, page.blankLine());
+        } else {
+            ServersView.show(members, ports, page.blankLine());
+        }
         if (!members.getNextPageToken().isEmpty()) {
             page.line("for all members: lbctl member list --pool " + listener.getPool());
         }

@@ -1,15 +1,11 @@
 package io.quorumlb.lbctl.top;
 
 import io.quorumlb.lbctl.listener.ServiceFilter;
-import io.quorumlb.lbctl.object.ServiceArguments;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.proto.v1.GetTrafficRequest;
-import io.quorumlb.proto.v1.Listener;
-import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -50,14 +46,12 @@ public final class Top implements SessionCommand {
     @Override
     public ExitCode run(Session session) {
         var request = GetTrafficRequest.newBuilder()
-                .addAllServices(filter.names().stream()
-                        .flatMap(name -> listenerNames(name, session))
-                        .toList())
+                .addAllServices(filter.names())
                 .setLabelSelector(filter.selector())
                 .setNode(node)
                 .setIncludeMembers(true)
                 .build();
-        var view = new TopView(order, filter.emptyText());
+        var view = new TopView(order, filter);
         try {
             if (once) {
                 var _ = session.show(stub -> stub.getTraffic(request), view);
@@ -72,11 +66,5 @@ public final class Top implements SessionCommand {
                             "the node's version has no traffic figures: upgrade it, or use 'lbctl listener stats'")
                     : failure;
         }
-    }
-
-    /** Leaves an unknown name for the node to reject. */
-    private static Stream<String> listenerNames(String service, Session session) {
-        List<Listener> listeners = ServiceArguments.listeners(service, session);
-        return listeners.isEmpty() ? Stream.of(service) : listeners.stream().map(Listener::getName);
     }
 }

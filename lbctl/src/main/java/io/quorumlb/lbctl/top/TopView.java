@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl.top;
 
+import io.quorumlb.lbctl.listener.ServiceFilter;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Table;
@@ -8,7 +9,9 @@ import io.quorumlb.lbctl.run.Screen;
 import io.quorumlb.lbctl.session.LiveView;
 import io.quorumlb.proto.v1.GetTrafficResponse;
 import io.quorumlb.proto.v1.NodeTraffic;
+import io.quorumlb.proto.v1.ServiceTraffic;
 import io.quorumlb.proto.v1.TrafficStats;
+import io.quorumlb.service.ServiceStatuses;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -41,7 +44,7 @@ final class TopView implements LiveView<GetTrafficResponse> {
     /** The order in which a narrow screen loses columns. */
     private static final List<SortOrder> DROP_ORDER = List.of(SortOrder.PACKETS, SortOrder.NEW, SortOrder.IN);
 
-    private final String emptyText;
+    private final ServiceFilter filter;
     private SortOrder order;
 
     private record Column(String heading, int width, SortOrder order, Function<TrafficStats, Cell> cell) {}
@@ -51,11 +54,11 @@ final class TopView implements LiveView<GetTrafficResponse> {
     /**
      * Creates the view.
      *
-     * @param emptyText shown if no service is selected
+     * @param filter the selection of services
      */
-    TopView(SortOrder order, String emptyText) {
+    TopView(SortOrder order, ServiceFilter filter) {
         this.order = order;
-        this.emptyText = emptyText;
+        this.filter = filter;
     }
 
     @Override
@@ -102,11 +105,24 @@ final class TopView implements LiveView<GetTrafficResponse> {
 
     private void showTables(GetTrafficResponse response, Screen.Size size, Page page) {
         if (response.getServicesCount() == 0) {
-            page.blankLine().line(clip(emptyText, size.columns()));
+            page.blankLine().line(clip(filter.emptyText(), size.columns()));
             return;
         }
         List<Row> services = sorted(response.getServicesList().stream()
-                .map(service -> new Row(service.getService(), service.getTraffic())));
+                .collect(Collectors.groupingBy(
+                        listener -> listener.getPartOf().isEmpty() ? listener.getService() : listener.getPartOf()))
+                .entrySet()
+                .stream()
+                .map(service -> new Row(
+                        filter.rowName(
+                                service.getKey(),
+                                service.getValue().stream()
+                                        .map(ServiceTraffic::getService)
+                                        .toList()),
+                        service.getValue().stream()
+                                .map(ServiceTraffic::getTraffic)
+                                .reduce(ServiceStatuses::sum)
+                                .orElseThrow())));
         List<Row> members = sorted(response.getMembersList().stream()
                 .map(member -> new Row(member.getPool() + "/" + member.getMember(), member.getTraffic())));
         // Each table gets half of the rows, and those that the other does not need.

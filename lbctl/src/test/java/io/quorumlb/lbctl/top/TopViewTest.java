@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl.top;
 
+import io.quorumlb.lbctl.listener.ServiceFilter;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class TopViewTest {
-    private final TopView view = new TopView(SortOrder.TRAFFIC, "");
+    private final TopView view = new TopView(SortOrder.TRAFFIC, new ServiceFilter());
 
     /** Service N has N Mbit/s and 1000 - N connections. */
     private List<String> fill(int services, int members, int rows, int columns) {

@@ -7,10 +7,10 @@ import io.quorumlb.node.api.search.ServiceSearch;
 import io.quorumlb.node.api.traffic.NodeReports;
 import io.quorumlb.node.api.traffic.TrafficCollector;
 import io.quorumlb.node.api.traffic.TrafficScope;
+import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.state.ChangeJournal;
 import io.quorumlb.node.state.StateWatch;
-import io.quorumlb.node.wire.ServiceListing;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import java.util.Optional;
 
@@ -28,8 +28,8 @@ record SearchRpcs(
                 NodeState state = watch.current();
                 var scope = new TrafficScope(state, request.getService(), request.getNode(), reports);
                 return ServiceSearch.of(
-                                state.cluster().model(),
-                                ServiceListing.of(state, rpcs.now()).getServicesList(),
+                                state.cluster(),
+                                ServiceHealthEvaluator.of(state, rpcs.now()),
                                 scope.services(),
                                 request)
                         .setTenantSelector(TrafficScope.tenantSelector())

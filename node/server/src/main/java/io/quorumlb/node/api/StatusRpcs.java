@@ -11,7 +11,6 @@ import io.quorumlb.node.api.traffic.HistoryHandler;
 import io.quorumlb.node.api.traffic.NodeReports;
 import io.quorumlb.node.api.traffic.TrafficCollector;
 import io.quorumlb.node.core.report.ClusterViews;
-import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.state.StateWatch;
@@ -88,7 +87,7 @@ record StatusRpcs(
                     links,
                     diagnostics,
                     () -> ClusterViews.of(watch.current(), rpcs.now()),
-                    () -> ServiceHealthEvaluator.of(watch.current(), rpcs.now()));
+                    () -> ServiceListing.of(watch.current(), rpcs.now()).getServicesList());
             return DiagnoseHandler.withMaintenance(
                             DiagnoseHandler.withAdvice(found, state.settings()),
                             watch.current().cluster().nodes())

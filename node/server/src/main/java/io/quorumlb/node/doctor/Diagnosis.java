@@ -8,7 +8,6 @@ import io.quorumlb.maglev.Digest;
 import io.quorumlb.node.core.report.ClusterView;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;
-import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.NodeRecord;
@@ -19,6 +18,7 @@ import io.quorumlb.proto.v1.DiagnoseResponse;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.Finding;
 import io.quorumlb.proto.v1.FindingSeverity;
+import io.quorumlb.proto.v1.ServiceStatus;
 import io.quorumlb.proto.v1.UnexaminedNode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,11 +68,13 @@ public final class Diagnosis {
      * @param responses one response for every node
      */
     public static DiagnoseResponse of(
-            NodeId self, ClusterView view, List<ServiceHealth> services, List<NodeResponse> responses) {
+            NodeId self, ClusterView view, List<ServiceStatus> services, List<NodeResponse> responses) {
         var diagnosis = new Diagnosis(self, view, responses);
         responses.forEach(
                 nodeResponse -> nodeResponse.examination().getFindingsList().forEach(diagnosis::merge));
-        ServiceFindings.of(services).stream().map(FindingCodec::toWire).forEach(diagnosis::merge);
+        var ofServices = new ServiceFindings(services);
+        diagnosis.found.removeIf(ofServices::covers);
+        ofServices.all().stream().map(FindingCodec::toWire).forEach(diagnosis::merge);
         diagnosis.checkExitedNodes();
         diagnosis.checkClocks();
         diagnosis.checkLeaderGossip();

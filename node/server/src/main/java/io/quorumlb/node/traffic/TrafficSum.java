@@ -19,6 +19,11 @@ public final class TrafficSum {
         Figure.ALL.forEach(figure -> add(figure, figure.get(stats)));
     }
 
+    /** Adds another sum. */
+    public void add(TrafficSum other) {
+        other.values.forEach(this::add);
+    }
+
     double get(Figure figure) {
         return values.getOrDefault(figure, 0.0);
     }

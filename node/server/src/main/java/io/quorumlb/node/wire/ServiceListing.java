@@ -13,12 +13,14 @@ import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.LastCommit;
 import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.report.ServiceHealthEvaluator;
+import io.quorumlb.node.core.report.VipHealth;
 import io.quorumlb.node.core.report.WitnessWarnings;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.proto.v1.ListServicesResponse;
 import io.quorumlb.proto.v1.ServiceState;
 import io.quorumlb.proto.v1.ServiceStatus;
+import java.util.List;
 
 /** Builds the response to ListServices: the service status of each listener. */
 public final class ServiceListing {
@@ -43,16 +45,28 @@ public final class ServiceListing {
                 .forEach((node, maintenance) -> response.addMaintenance(NodesCodec.toWire(node, maintenance)));
         response.addAllWarnings(WitnessWarnings.blind(state, now));
         WitnessWarnings.missing(state.settings()).ifPresent(response::addWarnings);
-        ServiceHealthEvaluator.of(state, now)
-                .forEach(service -> response.addServices(configured(state.cluster(), service.listener())
-                        .setState(STATE.toWire(service.state()))
-                        .setServing(service.serving())
-                        .setWanted(service.desired())
-                        .setNodes(service.nodes())
-                        .addAllReasons(service.reasons())
-                        .addAllNotes(service.notes())
-                        .setSinceMillis(service.sinceMillis())));
-        return response.build();
+        return response.addAllServices(statuses(state.cluster(), ServiceHealthEvaluator.of(state, now)))
+                .build();
+    }
+
+    /** Returns the status of the listeners, in the same order and without traffic. */
+    public static List<ServiceStatus> statuses(ClusterState cluster, List<ServiceHealth> listeners) {
+        var index = new ServiceIndex(cluster.model());
+        return listeners.stream()
+                .map(health -> configured(cluster, health.listener())
+                        .setService(index.serviceOf(health.listener()))
+                        .setState(STATE.toWire(health.state()))
+                        .setServing(health.serving())
+                        .setWanted(health.desired())
+                        .setNodes(health.nodes())
+                        .addAllReasons(health.reasons())
+                        .addAllNotes(health.notes())
+                        .setSinceMillis(health.sinceMillis())
+                        .setVipUnanswered(health.vip()
+                                .filter(vip -> vip.state() == VipHealth.State.UNANSWERED)
+                                .isPresent())
+                        .build())
+                .toList();
     }
 
     private static ServiceStatus.Builder configured(ClusterState cluster, Listener listener) {

@@ -19,15 +19,27 @@ export function memberState({ status, primary, standby }) {
 }
 
 /**
- * Explains why a member gets no traffic, or gives the warnings for a member that does.
- * @param {Api.MemberStatus} status
+ * Returns the time since a member began or ceased to get traffic. A state that can begin at another time says which is meant.
+ * @param {Api.MemberMatch} match
+ */
+export function timeInState(match) {
+  if (match.stateMillis === undefined) return '';
+  const { text } = memberState(match);
+  const meant = { suspect: 'serving ', full: 'serving ', drained: 'out ' }[text] ?? '';
+  return `${meant}for ${match.stateOlder ? 'over ' : ''}${duration(Number(match.stateMillis))}`;
+}
+
+/**
+ * Explains why a member gets no traffic, or gives the warnings for a member that does. It does not repeat a failed last check.
+ * @param {Api.MemberMatch} match
  * @returns {string} reasons separated by semicolons; empty for a healthy member
  */
-export function memberReason(status) {
+export function memberReason({ status, lastCheck }) {
+  const health = healthReason(status);
   const kept = status.keepsConnections ? 'keeps its connections' : '';
   const reported = status.reportedWeight === 0 ? 'reports weight 0' : '';
-  const reasons = [...timerReasons(status.timers), configured(status), reported, healthReason(status), limitReason(status), kept].filter((text) => text !== '');
-  return reasons.length === 0 && status.effectiveWeight === 0 ? unexplained(status) : reasons.join('; ');
+  const reasons = [...timerReasons(status.timers), configured(status), reported, lastCheck?.success === false ? '' : health, limitReason(status), kept].filter((text) => text !== '');
+  return reasons.length === 0 && health === '' && status.effectiveWeight === 0 ? unexplained(status) : reasons.join('; ');
 }
 
 /** @param {Api.MemberStatus} status */

@@ -1,8 +1,8 @@
 import { call } from './api.js';
 import { h, render, setVisible } from './dom.js';
 import { searchText } from './filters.js';
-import { count, formatInteger } from './format.js';
-import { memberReason, memberState } from './member-text.js';
+import { count, DASH, duration, formatInteger } from './format.js';
+import { memberReason, memberState, timeInState } from './member-text.js';
 import { parameter, pathOf, place, withParameters } from './route.js';
 import { Table, TRAFFIC_COLUMNS } from './table.js';
 import { choice, labelsView, note, stateView } from './widgets.js';
@@ -10,6 +10,7 @@ import { choice, labelsView, note, stateView } from './widgets.js';
 /** The table of members, with each node's view of them. The overview lists only those that are out or suspect. */
 const ROWS = { overview: 10, service: 50, node: 25 };
 const NODES_NAMED_MAX = 5;
+const PORTS_MAX = 4;
 
 /** @type {[string, import('./widgets.js').Tone][]} */
 const VIEWS = [['down', 'bad'], ['suspect', 'warn'], ['up', 'good'], ['unknown', 'idle'], ['unreachable', 'idle']];
@@ -17,8 +18,9 @@ const VIEWS = [['down', 'bad'], ['suspect', 'warn'], ['up', 'good'], ['unknown',
 /** @type {import('./table.js').Column<Api.MemberMatch & {unreachable: Set<string>}>[]} */
 const COLUMNS = [
   { title: 'Member', sort: 'name', cell: nameCell },
-  { title: 'State', sort: 'state', cell: (match) => stateView(memberState(match).tone, memberState(match).text) },
-  { title: 'Address', sort: 'address', cell: ({ status }) => h('span', { class: 'address' }, status.member.address) },
+  { title: 'State', sort: 'state', cell: (match) => perPort(match, stateLine) },
+  { title: 'Last check', cell: (match) => perPort(match, checkLine) },
+  { title: 'Address', sort: 'address', cell: ({ status: { member }, ports }) => h('span', { class: 'address' }, ports.length > 0 ? member.address.replace(/:\d+$/, '') : member.address) },
   { title: 'Seen by nodes', cell: ({ status, unreachable }) => viewsCell(status.observations, unreachable) },
   { title: 'Weight', sort: 'weight', number: true, cell: ({ status }) => weightCell(status) },
   { title: 'Slots', sort: 'slots', number: true, cell: ({ status }) => formatInteger(status.slots) },
@@ -60,11 +62,38 @@ function onlyTroubled() {
 }
 
 /** @param {Api.MemberMatch} match */
-function nameCell({ status, service, standby }) {
+function nameCell(match) {
+  const { status, service, standby } = match;
   const { pool, name, labels } = status.member;
   const linked = place().kind !== 'service' && service !== '';
   const title = h(linked ? 'a' : 'span', { class: 'name', href: linked && pathOf('service', service) }, place().kind === 'service' ? name : `${pool}/${name}`);
-  return [title, ...labelsView(labels), note(standby ? '' : memberReason(status))];
+  return [title, ...labelsView(labels), note(standby ? '' : memberReason(match))];
+}
+
+/**
+ * Returns one line for each port that has its own health. Of many ports, it shows those with a problem first.
+ * @param {Api.MemberMatch} match
+ * @param {(port: Api.MemberMatch) => import('./dom.js').Child[]} line
+ */
+function perPort(match, line) {
+  const { ports } = match;
+  const healthy = (/** @type {Api.MemberMatch} */ port) => Number(memberState(port).tone === 'good');
+  const shown = ports.length > PORTS_MAX ? ports.toSorted((one, other) => healthy(one) - healthy(other)).slice(0, PORTS_MAX) : ports;
+  const lines = (ports.length > 0 ? shown : [match]).map((port) => h('span', { class: 'line' }, port.port && [h('span', { class: 'port' }, port.port), ' '], line(port)));
+  return [...lines, note(ports.length > shown.length ? `and ${count(ports.length - shown.length, 'more port', 'more ports')}` : '')];
+}
+
+/** @param {Api.MemberMatch} match */
+function stateLine(match) {
+  const { tone, text } = memberState(match);
+  return [stateView(tone, text), ' ', h('span', { class: 'muted time' }, timeInState(match))];
+}
+
+/** @param {Api.MemberMatch} match */
+function checkLine({ lastCheck, standby }) {
+  if (!lastCheck) return [DASH];
+  // A standby is expected to fail the primary's check.
+  return [h('span', { class: !lastCheck.success && !standby && 'bad', title: `${duration(lastCheck.ageMillis)} ago` }, lastCheck.detail)];
 }
 
 /** @param {Api.MemberStatus} status */

@@ -6,7 +6,7 @@ import { describeSource, showHeading, showSections } from './layout.js';
 import { loadMembers, showMembers } from './members.js';
 import { describeMaintenance, nodeRole, nodeState } from './node-text.js';
 import { verifiedPools } from './nodes.js';
-import { clusterProblems, problemsOfNodes, showProblems } from './problems.js';
+import { showProblems } from './problems.js';
 import { loadServices, showServices } from './services.js';
 import { showSimulated, showTraffic, TrafficHistory } from './traffic.js';
 import { factsView } from './widgets.js';
@@ -36,7 +36,7 @@ export class NodePage {
     ]);
     return () => {
       showHeading({ title: node.node, state: nodeState(node, status), detail: describeSource(status), cluster: status.clusterId });
-      const problems = showProblems(clusterProblems(status), problemsOfNodes([node], status));
+      const problems = showProblems(status, [node]).any;
       showSections({ facts: true, problems, traffic: forwards, services: forwards, members: true, changes: true });
       render('facts', factsView([
         ['Role', nodeRole(node)],

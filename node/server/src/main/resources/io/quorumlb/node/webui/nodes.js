@@ -32,13 +32,15 @@ const table = new Table('nodes', 'node-', COLUMNS, ({ node }) => node.node);
  * @param {Api.NodeStatus[]} nodes those to list
  * @param {Api.ClusterStatus} status
  * @param {Api.TrafficReport} traffic
- * @param {Api.PoolStatus} [pool] shows the verification of this pool, not of all
+ * @param {object} options
+ * @param {Api.PoolStatus} [options.pool] shows the verification of this pool, not of all
+ * @param {Set<string>} [options.explained] the nodes whose problems the page already shows
  */
-export function showNodes(nodes, status, traffic, pool) {
+export function showNodes(nodes, status, traffic, { pool, explained }) {
   const rows = nodes.map((node) => ({
     node,
     state: nodeState(node, status),
-    reason: describeMaintenance(node.maintenance) || (nodeProblems(node, status)[0] ?? ''),
+    reason: describeMaintenance(node.maintenance) || (explained?.has(node.node) ? '' : (nodeProblems(node, status)[0] ?? '')),
     verified: pool ? verifiedPool(node, pool) : verifiedPools(node, status),
     status: traffic.nodes.find((one) => one.node === node.node) ?? {},
   }));

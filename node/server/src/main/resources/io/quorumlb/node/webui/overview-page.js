@@ -5,7 +5,7 @@ import { count, formatInteger } from './format.js';
 import { describeSource, showHeading, showSections } from './layout.js';
 import { loadMembers, showMembers } from './members.js';
 import { showNodes } from './nodes.js';
-import { clusterProblems, clusterWarnings, problemsOfNodes, serviceProblems, showProblems, vipProblems } from './problems.js';
+import { showProblems } from './problems.js';
 import { loadServices, showServices, sum } from './services.js';
 import { showSimulated, showTraffic, TrafficHistory } from './traffic.js';
 
@@ -33,17 +33,11 @@ export class OverviewPage {
       const { all, traffic } = services;
       const nodes = status.nodes.filter(({ node }) => node.includes(words));
       showHeading({ ...summary(all), detail: describeSource(status), cluster: status.clusterId });
-      const problems = showProblems(
-        clusterProblems(status),
-        problemsOfNodes(status.nodes, status),
-        serviceProblems(services.problems, all.down + all.degraded),
-        vipProblems(status),
-        clusterWarnings(status),
-      );
-      showSections({ problems: whole && problems, traffic: whole, services: true, members: Boolean(members?.total), nodes: nodes.length > 0, changes: whole });
+      const listed = whole ? showProblems(status, status.nodes, services) : undefined;
+      showSections({ problems: listed?.any, traffic: whole, services: true, members: Boolean(members?.total), nodes: nodes.length > 0, changes: whole });
       showSimulated(traffic);
-      showServices(services);
-      showNodes(nodes, status, traffic);
+      showServices(services, listed?.services);
+      showNodes(nodes, status, traffic, { explained: listed?.nodes });
       if (!members) return;
       showTraffic(services, this.history.points);
       showMembers(members, status);

@@ -5,11 +5,12 @@ import { enumLabel, formatCount, formatInteger, formatTime, labelTexts } from '.
 import { describeSource, showHeading, showSections } from './layout.js';
 import { loadMembers, showMembers } from './members.js';
 import { showNodes } from './nodes.js';
-import { clusterProblems, serviceProblems, showProblems } from './problems.js';
-import { forwardingMode, isTroubled, listenerAddress, serviceState } from './service-text.js';
+import { showProblems } from './problems.js';
+import { pathOf } from './route.js';
+import { forwardingMode, isTroubled, serviceState, servingPool } from './service-text.js';
 import { showSlots } from './slots.js';
 import { showSimulated, showTraffic, TrafficHistory } from './traffic.js';
-import { factsView, linkTo } from './widgets.js';
+import { factsView, linkTo, stateView } from './widgets.js';
 
 /** The page of one service. */
 export class ServicePage {
@@ -29,24 +30,26 @@ export class ServicePage {
     if (!match) throw new Error('the response lacks the service');
     const service = match.status;
     const { listener } = service;
+    const poolName = servingPool(listener);
     const [status, members] = await Promise.all([
-      call('GetClusterStatus', { brief: true, pool: listener.pool }),
+      call('GetClusterStatus', { brief: true, pool: poolName }),
       loadMembers(this.place),
       // A tenant may see the state of another's service, but not its traffic.
       service.traffic && this.history.load(),
       this.changes.load(),
     ]);
-    const poolStatus = status.pools.find(({ name }) => name === listener.pool);
-    const { pool, slots } = await this.loadPool(listener.pool, `${poolStatus?.generation} ${this.changes.changes[0]?.entry.change.index} ${handovers(status, poolStatus)}`);
+    const poolStatus = status.pools.find(({ name }) => name === poolName);
+    const { pool, slots } = await this.loadPool(poolName, `${poolStatus?.generation} ${this.changes.changes[0]?.entry.change.index} ${handovers(status, poolStatus)}`);
     return () => {
-      showHeading({ title: listener.name, state: serviceState(service), detail: describeSource(status), cluster: status.clusterId });
-      const problems = showProblems(clusterProblems(status), serviceProblems(isTroubled(service) ? [service] : []));
+      showHeading({ title: this.place.name, state: serviceState(service), detail: describeSource(status), cluster: status.clusterId });
+      const problems = showProblems(status, [], found).any;
       showSections({ facts: true, problems, traffic: true, members: true, nodes: true, slots: slots.owners.length > 0, changes: true });
-      render('facts', factsView([...serviceFacts(service), ...poolFacts(listener, pool)]));
+      render('facts', factsView([...serviceFacts(match), ...poolFacts(listener, pool)]));
       showSimulated(traffic);
       showTraffic(found, this.history.points);
       showMembers(members, status);
-      showNodes(status.nodes, status, traffic, poolStatus);
+      showNodes(status.nodes, status, traffic, { pool: poolStatus });
+      render('slots-scope', match.ports.some((port) => servingPool(port.listener) !== poolName) && `of port ${portName(listener)}`);
       showSlots(slots);
       this.changes.show();
     };
@@ -76,15 +79,16 @@ function handovers({ nodes, answeredBy }, pool) {
 }
 
 /**
- * @param {Api.Service} service
+ * @param {Api.ServiceMatch} match
  * @returns {Parameters<typeof factsView>[0]}
  */
-function serviceFacts(service) {
+function serviceFacts({ status: service, address, ports }) {
   const { listener, vipOwned, vipOwner, nodes, serving, wanted, sinceMillis } = service;
   const owner = vipOwner ? ['ARP/ND, by ', linkTo('node', vipOwner)] : 'ARP/ND, no owner';
   const labels = labelTexts(listener.labels).flatMap((label) => [h('a', { class: 'label', href: `/?${new URLSearchParams({ label })}` }, label), ' ']);
   return [
-    ['Address', listenerAddress(listener)],
+    ['Address', address],
+    ['Ports', ports.map(portView)],
     ['Announced', vipOwned ? owner : `BGP, by ${nodes} ${nodes === 1 ? 'node' : 'nodes'}`],
     ['Forwarding', forwardingMode(service)],
     ['Members', `${formatInteger(serving)} of ${formatInteger(wanted)} serving${sinceMillis === '0' ? '' : ` since ${formatTime(Number(sinceMillis))}`}`],
@@ -94,6 +98,21 @@ function serviceFacts(service) {
     ['Load balancer', listener.loadBalancer],
     ['Labels', labels],
   ];
+}
+
+/**
+ * Returns the state of one port, with a link to the page of its listener unless that has the service's name.
+ * @param {Api.Service} port
+ */
+function portView(port) {
+  const { listener, service, serving, wanted } = port;
+  const name = listener.name === service ? portName(listener) : h('a', { href: pathOf('service', listener.name) }, portName(listener));
+  return h('span', { class: 'line' }, name, ' ', stateView(serviceState(port).tone, serviceState(port).text), ` ${serving}/${wanted}`);
+}
+
+/** @param {Api.Listener} listener */
+function portName({ protocol, port, portLast }) {
+  return `${port || 'all'}${portLast > port ? `-${portLast}` : ''}${protocol === 'PROTOCOL_UDP' ? '/udp' : ''}`;
 }
 
 /**

@@ -5,7 +5,7 @@ import { enumLabel } from './format.js';
 /** @type {Record<string, import('./widgets.js').Tone>} */
 const TONES = { serving: 'good', degraded: 'warn', down: 'bad' };
 
-/** @param {Api.Service} service */
+/** @param {{state: string}} service */
 export function serviceState({ state }) {
   const text = enumLabel(state, 'SERVICE_STATE_');
   return { text, tone: TONES[text] ?? 'idle' };
@@ -24,10 +24,10 @@ export function forwardingMode({ forwarding }) {
   return forwarding === 'FORWARDING_UNSPECIFIED' ? 'nat' : enumLabel(forwarding, 'FORWARDING_').replace(' ', '-');
 }
 
-/** @param {Api.Listener} listener */
-export function listenerAddress({ vip, protocol, port, portLast, allPorts }) {
-  const host = vip.includes(':') ? `[${vip}]` : vip;
-  if (protocol === 'PROTOCOL_ANY') return `any ${vip}`;
-  const ports = allPorts ? '*' : portLast ? `${port}-${portLast}` : port;
-  return `${enumLabel(protocol, 'PROTOCOL_')} ${host}:${ports}`;
+/**
+ * Returns the name of the pool that holds a listener's health and slot table.
+ * @param {Api.Listener} listener
+ */
+export function servingPool({ pool, portPool }) {
+  return portPool || pool;
 }

@@ -3,7 +3,7 @@ import { element, h, render } from './dom.js';
 import { searchText } from './filters.js';
 import { count, formatInteger } from './format.js';
 import { parameter, pathOf, withParameters } from './route.js';
-import { forwardingMode, listenerAddress, serviceState } from './service-text.js';
+import { forwardingMode, serviceState } from './service-text.js';
 import { Table, TRAFFIC_COLUMNS } from './table.js';
 import { choice, labelsView, linkTo, note, stateView } from './widgets.js';
 
@@ -13,15 +13,15 @@ const STATES = /** @type {const} */ (['down', 'degraded', 'serving', 'idle']);
 
 /** @typedef {Api.FoundServices & {labelError?: string}} Result */
 
-/** @type {import('./table.js').Column<Api.ServiceMatch>[]} */
+/** @type {import('./table.js').Column<Api.ServiceMatch & {explained: boolean}>[]} */
 const COLUMNS = [
   { title: 'Service', sort: 'name', cell: nameCell },
   { title: 'State', sort: 'state', cell: ({ status }) => stateView(serviceState(status).tone, serviceState(status).text) },
-  { title: 'Address', sort: 'address', cell: ({ status }) => addressCell(status) },
+  { title: 'Address', sort: 'address', cell: addressCell },
   { title: 'Members', number: true, cell: ({ status }) => `${status.serving}/${status.wanted}` },
   ...TRAFFIC_COLUMNS,
 ];
-const table = new Table('services', '', COLUMNS, ({ status }) => status.listener.name);
+const table = new Table('services', '', COLUMNS, ({ status }) => status.service);
 
 /**
  * Fetches the page of services that the URL selects.
@@ -40,8 +40,11 @@ export async function loadServices(node) {
   }
 }
 
-/** @param {Result} result */
-export function showServices(result) {
+/**
+ * @param {Result} result
+ * @param {Set<string>} [explained] the services whose problems the page already shows
+ */
+export function showServices(result, explained) {
   const { services, total, matching, labels, labelError } = result;
   const option = (/** @type {string} */ state, /** @type {number} */ number) =>
     choice(withParameters({ state, page: '' }), state === (chosenState() ?? ''), state || 'all', ' ', h('span', { class: 'count' }, formatInteger(number)));
@@ -52,7 +55,7 @@ export function showServices(result) {
   const filtered = Boolean(searchText('q') || parameter('label') || chosenState());
   const clear = h('a', { href: withParameters({ q: '', label: '', state: '', page: '' }) }, 'Clear the filters');
   render('services-status', filtered ? [labelError ?? `${count(total, 'service matches', 'services match')}.`, ' ', clear] : total === 0 && "There are no services yet. Create one with 'lbctl service create'.");
-  render('services', services.length > 0 && table.view(services), table.pager(result, ROWS));
+  render('services', services.length > 0 && table.view(services.map((match) => ({ ...match, explained: Boolean(explained?.has(match.status.service)) }))), table.pager(result, ROWS));
 }
 
 /** @param {Api.ServiceCounts} counts */
@@ -64,20 +67,19 @@ function chosenState() {
   return STATES.find((state) => state === parameter('state'));
 }
 
-/** @param {Api.Service} service */
-function addressCell(service) {
+/** @param {Api.ServiceMatch} match */
+function addressCell({ status: service, address }) {
   const owner = service.vipOwner && `, on ${service.vipOwner}`;
-  return [h('span', { class: 'address' }, listenerAddress(service.listener)), ' ', h('span', { class: 'muted mode' }, forwardingMode(service), owner)];
+  return [h('span', { class: 'address' }, address), ' ', h('span', { class: 'muted mode' }, forwardingMode(service), owner)];
 }
 
-/** @param {Api.ServiceMatch} match */
-function nameCell({ status: { listener, reasons, notes }, matchingMember, matchingMemberAddress }) {
-  const href = `${pathOf('service', listener.name)}?${new URLSearchParams({ member: matchingMemberAddress })}`;
+/** @param {Api.ServiceMatch & {explained: boolean}} match */
+function nameCell({ status: { service, listener, reasons, notes }, matchingMember, matchingMemberAddress, explained }) {
+  const href = `${pathOf('service', service)}?${new URLSearchParams({ member: matchingMemberAddress })}`;
   return [
-    linkTo('service', listener.name),
+    linkTo('service', service),
     ...labelsView(listener.labels),
     matchingMember && h('span', { class: 'note' }, 'member ', h('a', { href }, `${matchingMember} ${matchingMemberAddress}`)),
-    // The list of problems has the reasons too, but only for a few services and not during a search.
-    note(reasons[0] ?? notes[0] ?? ''),
+    note((explained ? undefined : reasons[0]) ?? notes[0] ?? ''),
   ];
 }

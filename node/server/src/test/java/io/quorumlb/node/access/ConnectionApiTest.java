@@ -46,7 +46,8 @@ class ConnectionApiTest {
               members {pool: 'ours' name: 'm' segment: 'lan' address: '10.20.0.2:80' OWN}
               members {pool: 'theirs' name: 'm' segment: 'lan' address: '10.20.0.3:80'}
               listeners {name: 'ours' vip: '198.51.100.1' protocol: PROTOCOL_TCP port: 80 pool: 'ours' OWN}
-              listeners {name: 'theirs' vip: '198.51.100.2' protocol: PROTOCOL_TCP port: 80 pool: 'theirs'}
+              listeners {name: 'ours.443' vip: '198.51.100.1' protocol: PROTOCOL_TCP port: 443 pool: 'ours' OWN}
+                listeners {name: 'theirs' vip: '198.51.100.2' protocol: PROTOCOL_TCP port: 80 pool: 'theirs'}
               listeners {name: 'empty' vip: '198.51.100.3' protocol: PROTOCOL_TCP port: 80 pool: 'unused'}
               listeners {name: 'plain' vip: '198.51.100.4' protocol: PROTOCOL_TCP port: 80 pool: 'plain'}
             }
@@ -66,7 +67,7 @@ class ConnectionApiTest {
         call(operator, "ListPools", "");
         site.node.connections.listed.addAll(List.of(
                 connection("theirs", "10.40.1.9", 3),
-                connection("ours", "10.40.0.9", 2),
+                connection("ours.443", "10.40.0.9", 2),
                 connection("ours", "10.40.0.9", 1)));
     }
 
@@ -116,6 +117,8 @@ class ConnectionApiTest {
             source: '10.20.0.251' source_port: 2003     | [3]       | []
             node: 'N1'                                  | [1, 2, 3] | [1, 2]
             service: 'ours'                             | [1, 2]    | [1, 2]
+            service: 'ours.443'                         | [2]       | [2]
+            service: 'listener/ours'                    | [1]       | [1]
             pool: 'ours' member: 'm' client: '::/0'     | []        | []
             """)
     void filterSelectsConnectionsAndATenantSeesOnlyItsOwn(String filter, String all, String own) {

@@ -98,7 +98,7 @@ final class StandaloneNode implements AutoCloseable {
     final ManagedChannel channel;
     volatile boolean membersAnswer = true;
 
-    /** Address and port of one that does not, whatever the others do. */
+    /** The start of ADDRESS:PORT of those that do not, whatever the others do. */
     volatile String silentMember = "";
 
     /** What its switch does with a packet. */
@@ -299,7 +299,8 @@ final class StandaloneNode implements AutoCloseable {
     private void perform(NodeEffect effect) {
         switch (effect) {
             case NodeEffect.Probe(var target) -> {
-                boolean answers = membersAnswer && !target.key().toString().equals(silentMember);
+                boolean answers = membersAnswer
+                        && (silentMember.isEmpty() || !target.key().toString().startsWith(silentMember));
                 inbox.deliver(new NodeEvent.ProbeFinished(
                         target.memberId(),
                         target.number(),

@@ -118,7 +118,7 @@ class WebUiPresentationTest extends WebUiFixture {
         node.silentMember = "10.20.0.4:8080";
         for (String path : List.of("/", "/services/www", "/nodes/n1")) {
             open(path);
-            browser.await("#members", name + ".*silent, seen by 1 of 1 nodes");
+            browser.await("#members", name + ".*down.*silent");
             for (var window : Map.of(360, "dark", 1020, "light").entrySet()) {
                 run(
                         "await page.emulateMedia({ colorScheme: '%s' }); await page.setViewportSize({ width: %d, height: 740 });"

@@ -19,6 +19,7 @@ import io.quorumlb.node.core.report.ReportBuilder;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.BalanceMethod;
+import io.quorumlb.proto.v1.CreateListenerRequest;
 import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.Gateway;
 import io.quorumlb.proto.v1.Listener;
@@ -52,7 +53,7 @@ class WebUiStatusTest extends WebUiFixture {
         browser.await("#headline", "1 of 1 service degraded");
         browser.await("#problems", "degraded\\s+www\\s+be1: silent, seen by 1 of 1 nodes");
         browser.await("#services", "www.*degraded.*1/2");
-        browser.await("#members", "web/be1\\s+silent, seen by 1 of 1 nodes\\s+down\\s+10.20.0.2:8080\\s+down n1");
+        browser.await("#members", "web/be1\\s+down for \\d+ s\\s+silent\\s+10.20.0.2:8080\\s+down n1");
         browser.await("#changes", "cluster\\s+pool web: 1 of 2 members eligible · be1 down");
         run("await page.click('#problems a');");
         browser.await("#slots-change", "moved 1\\d\\d of 256 slots \\(shaded cells\\): be1 down");
@@ -64,6 +65,51 @@ class WebUiStatusTest extends WebUiFixture {
         browser.await("#headline", "www serving");
         browser.await("#slots-change", "be. up");
         assertEquals("true", evaluate("window.same"), "the page was reloaded");
+    }
+
+    @Test
+    void showsADeadServiceOnceAndKeepsItsNodeHealthy() throws IOException {
+        var _ = node.api()
+                .createListener(CreateListenerRequest.newBuilder()
+                        .setListener(SampleRequests.LISTENER.getListener().toBuilder()
+                                .setName("web")
+                                .setPort(81))
+                        .build());
+        var _ = node.api()
+                .createListener(CreateListenerRequest.newBuilder()
+                        .setListener(SampleRequests.LISTENER.getListener().toBuilder()
+                                .setName("web.443")
+                                .setPort(443))
+                        .build());
+        open("/");
+        browser.await("#headline", "2 of 2 services serving");
+        browser.await("#services", "tcp 10.99.0.10:81,443");
+        node.membersAnswer = false;
+        browser.await("#headline", "2 of 2 services down");
+        browser.await(
+                "#problems", "^down\\s+web, www\\s+no healthy members[^\\n]*\\s+be1: [^\\n]*\\s+be2: [^\\n]*\\s*$");
+        assertEquals("1", evaluate("document.querySelector('main').innerText.match(/no healthy members/g).length"));
+        assertEquals("state good", evaluate("document.querySelector('#nodes .state').className"));
+    }
+
+    @Test
+    void showsLostNodesWithTheServicesThatTheyDegrade() throws IOException {
+        close();
+        start(StandaloneNode.ofThree(new Leadership.Leading(1), new TreeMap<>()));
+        open("/");
+        try (var other = Executors.newSingleThreadScheduledExecutor()) {
+            var sequence = new AtomicLong();
+            var _ = other.scheduleAtFixedRate(
+                    () -> node.hear(StandaloneNode.N2, fromSecond(sequence.incrementAndGet())),
+                    0,
+                    100,
+                    TimeUnit.MILLISECONDS);
+            browser.await(
+                    "#problems",
+                    "unreachable\\s+node n3\\s+never seen\\s+degrades www\\s+the cluster would not survive the loss of n1 or n2");
+            browser.await("#redundancy", "would not survive the loss of n1 or n2");
+            assertEquals("1", evaluate("document.querySelector('main').innerText.match(/never seen/g).length"));
+        }
     }
 
     @Test
@@ -137,7 +183,6 @@ class WebUiStatusTest extends WebUiFixture {
                     100,
                     TimeUnit.MILLISECONDS);
             browser.await("#redundancy", "would not survive the loss of n1 or n2");
-            browser.await("#problems", "no failover.*without n1, quorum .* n3 is unreachable");
         }
     }
 

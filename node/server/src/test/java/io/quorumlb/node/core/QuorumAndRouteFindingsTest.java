@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.node.core.forwarding.state.RouteExports;
 import io.quorumlb.node.core.report.ClusterViews;
-import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.report.state.BgpSession;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.doctor.Diagnosis;
 import io.quorumlb.node.doctor.Doctor;
+import io.quorumlb.node.wire.ServiceListing;
 import io.quorumlb.proto.v1.Finding;
 import io.quorumlb.proto.v1.FindingSeverity;
 import java.time.Duration;
@@ -36,7 +36,7 @@ class QuorumAndRouteFindingsTest {
         return Diagnosis.of(
                         ClusterFixture.N1,
                         ClusterViews.of(n1, cluster.now()),
-                        ServiceHealthEvaluator.of(n1, cluster.now()),
+                        ServiceListing.of(n1, cluster.now()).getServicesList(),
                         answers)
                 .getFindingsList();
     }

@@ -3,17 +3,12 @@ package io.quorumlb.node.doctor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.log.Leadership;
-import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.PeerTls;
 import io.quorumlb.maglev.Digest;
-import io.quorumlb.net.Ipv4Address;
-import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.report.ClusterView;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
-import io.quorumlb.node.core.report.ServiceHealth;
-import io.quorumlb.node.core.report.ServiceHealth.State;
 import io.quorumlb.node.core.report.state.CertificateReport;
 import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
@@ -29,6 +24,8 @@ import io.quorumlb.proto.v1.DiagnoseResponse;
 import io.quorumlb.proto.v1.DoctorNote;
 import io.quorumlb.proto.v1.Examination;
 import io.quorumlb.proto.v1.Finding;
+import io.quorumlb.proto.v1.ServiceState;
+import io.quorumlb.proto.v1.ServiceStatus;
 import io.quorumlb.proto.v1.UnexaminedNode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +53,7 @@ class DiagnosisTest {
     private final SortedMap<NodeId, PeerTls> tls = new TreeMap<>();
     private final SortedMap<NodeId, Long> clocks = new TreeMap<>();
     private final SortedMap<NodeId, List<Condition>> local = new TreeMap<>();
-    private final List<ServiceHealth> services = new ArrayList<>();
+    private final List<ServiceStatus> services = new ArrayList<>();
     private List<NodeId> voters = List.of(N1, N2, N3);
     private SortedMap<NodeId, Duration> leaderHears = heard(Duration.ZERO, Duration.ZERO);
 
@@ -156,19 +153,48 @@ class DiagnosisTest {
         assertEquals(List.of(" pool-empty: " + message), found());
     }
 
-    private void service(String name, State state, int serving, String... reasons) {
-        var listener = TestObjects.listener(0, name, Ipv4Address.parse("10.99.0.10"), Protocol.TCP, 80, 1);
-        services.add(new ServiceHealth(listener, state, serving, 4, 3, List.of(reasons), 0));
+    private void service(String name, ServiceState state, int serving, String... reasons) {
+        port(name, 80, state, serving, reasons);
+    }
+
+    private void port(String service, int port, ServiceState state, int serving, String... reasons) {
+        var status = ServiceStatus.newBuilder()
+                .setService(service)
+                .setState(state)
+                .setServing(serving)
+                .addAllReasons(List.of(reasons));
+        status.getListenerBuilder().setPort(port).setPool(service).setPortPool(port == 80 ? "" : service + "." + port);
+        services.add(status.build());
+    }
+
+    @Test
+    void serviceWithSeveralPortsHasOneFinding() {
+        for (String pool : List.of("web.443", "shop", "shop.443", "single")) {
+            local.computeIfAbsent(N1, _ -> new ArrayList<>())
+                    .add(Condition.ofCluster(FindingCode.POOL_EMPTY, pool + " is empty")
+                            .about(Condition.Kind.POOL, pool));
+        }
+        port("web", 80, ServiceState.SERVICE_STATE_SERVING, 2);
+        port("web", 443, ServiceState.SERVICE_STATE_DOWN, 0, "no healthy members");
+        port("shop", 80, ServiceState.SERVICE_STATE_DOWN, 0, "no healthy members");
+        port("shop", 443, ServiceState.SERVICE_STATE_DOWN, 0, "no healthy members");
+        port("single", 80, ServiceState.SERVICE_STATE_DOWN, 0, "no healthy members");
+        assertEquals(
+                List.of(
+                        " pool-empty: single is empty",
+                        " pool-empty: web degraded: port 443: no healthy members",
+                        " pool-empty: shop down: no healthy members"),
+                found());
     }
 
     @Test
     void serviceFindingsMatchTheStatus() {
-        service("web", State.SERVING, 4);
-        service("api", State.DEGRADED, 3, "be1: 404 from /health, seen by 3 of 3 nodes");
-        service("mail", State.DEGRADED, 3, "be1: 404 from /health, seen by 3 of 3 nodes");
-        service("dns", State.DOWN, 2, "no node announces it");
-        service("empty", State.DOWN, 0, "clients get no answer");
-        service("later", State.IDLE, 0, "its pool has no member yet");
+        service("web", ServiceState.SERVICE_STATE_SERVING, 4);
+        service("api", ServiceState.SERVICE_STATE_DEGRADED, 3, "be1: 404 from /health, seen by 3 of 3 nodes");
+        service("mail", ServiceState.SERVICE_STATE_DEGRADED, 3, "be1: 404 from /health, seen by 3 of 3 nodes");
+        service("dns", ServiceState.SERVICE_STATE_DOWN, 2, "no node announces it");
+        service("empty", ServiceState.SERVICE_STATE_DOWN, 0, "clients get no answer");
+        service("later", ServiceState.SERVICE_STATE_IDLE, 0, "its pool has no member yet");
         assertEquals(
                 List.of(
                         " service-down: dns down: no node announces it",

@@ -79,7 +79,8 @@ final class MeteredNode implements AutoCloseable {
                                     Optional.of(new VipOwner(new NodeId("n1"), 5, Optional.empty())),
                                     VipHealth.State.ANSWERED,
                                     "",
-                                    List.of())))),
+                                    List.of())),
+                            ServiceHealth.Causes.NONE)),
                     poolHealth::get,
                     () -> List.of(
                             new NodeHealth(new NodeId("n1"), true, false, 0, ""),

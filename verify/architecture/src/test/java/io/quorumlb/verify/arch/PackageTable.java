@@ -352,12 +352,8 @@ final class PackageTable {
                         "ovs.connection",
                         "ovs.pipeline",
                         "ovs.sourcenat",
-                        "maglev",
-                        "net",
-                        "proto.v1")
-                .with(PROTOBUF);
-        shell(
-                        "node.probe",
+                        "maglev", "net", "service", "proto.v1").with(PROTOBUF);
+shell("node.probe",
                         "node.worker",
                         "http",
                         "linux",
@@ -424,11 +420,8 @@ final class PackageTable {
                         "ovs.hash",
                         "linux",
                         "maglev",
-                        "net",
-                        "proto.v1")
-                .with(PROTOBUF);
-        shell(
-                        "node.backup",
+                        "net", "service", "proto.v1").with(PROTOBUF);
+shell("node.backup",
                         "node.core",
                         "consensus.machine",
                         "consensus.model",

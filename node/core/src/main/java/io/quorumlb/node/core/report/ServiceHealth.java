@@ -1,6 +1,8 @@
 package io.quorumlb.node.core.report;
 
 import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.IpAddress;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,6 +19,7 @@ import java.util.Optional;
  * @param notes facts that do not affect the state
  * @param sinceMillis the last change of the set of eligible members, in milliseconds since the epoch; 0 if unknown
  * @param vip the status of its VIP if that is an owned VIP
+ * @param causes the origin of the reasons
  */
 public record ServiceHealth(
         Listener listener,
@@ -27,7 +30,8 @@ public record ServiceHealth(
         List<String> reasons,
         List<String> notes,
         long sinceMillis,
-        Optional<VipHealth> vip) {
+        Optional<VipHealth> vip,
+        Causes causes) {
     /** The status as clients experience it. */
     public enum State {
         SERVING,
@@ -37,6 +41,17 @@ public record ServiceHealth(
         DOWN,
         /** The pool never had a member, or the load balancer is disabled. */
         IDLE
+    }
+
+    /**
+     * The servers and nodes behind a status, which other listeners may share.
+     *
+     * @param servers the hosts of the failed members that the reasons name
+     * @param nodes the nodes that degrade the listener
+     * @param nodeReasons the reasons that describe these nodes
+     */
+    public record Causes(List<IpAddress> servers, List<NodeId> nodes, List<String> nodeReasons) {
+        public static final Causes NONE = new Causes(List.of(), List.of(), List.of());
     }
 
     public ServiceHealth {
@@ -53,6 +68,6 @@ public record ServiceHealth(
             int nodes,
             List<String> reasons,
             long sinceMillis) {
-        this(listener, state, serving, desired, nodes, reasons, List.of(), sinceMillis, Optional.empty());
+        this(listener, state, serving, desired, nodes, reasons, List.of(), sinceMillis, Optional.empty(), Causes.NONE);
     }
 }

@@ -19,6 +19,8 @@ import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.report.ServiceHealth.Causes;
 import io.quorumlb.node.core.report.ServiceHealth.State;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -51,6 +53,7 @@ public final class ServiceHealthEvaluator {
      * The facts shared by all listeners of a pool.
      *
      * @param out the reasons that degrade the listeners
+     * @param failed the hosts of the missing members that those reasons name
      * @param kept notes that do not change the state
      * @param excluded notes on the members that are out of traffic on purpose
      */
@@ -58,6 +61,7 @@ public final class ServiceHealthEvaluator {
             int serving,
             int desired,
             List<String> out,
+            List<IpAddress> failed,
             List<String> kept,
             List<String> excluded,
             long sinceMillis,
@@ -96,12 +100,48 @@ public final class ServiceHealthEvaluator {
         forwarding.defect(listener).ifPresent(reasons::add);
         forwarding.withoutLease(listener).ifPresent(reasons::add);
         List<String> notes = new ArrayList<>();
-        State found = evaluate(listener, pool, nodes, reasons, notes);
+        Causes causes = causes(listener, pool, nodes);
+        State found = evaluate(listener, pool, nodes, causes.nodeReasons(), reasons, notes);
         notes.addAll(pool.excluded);
         // The last members keep serving, so this does not change the state. It can explain a missing member.
         DiscoveryProblems.of(cluster, listener.poolId()).ifPresent(found == State.SERVING ? notes::add : reasons::add);
         return new ServiceHealth(
-                listener, found, pool.serving, pool.desired, nodes.size(), reasons, notes, pool.sinceMillis, vip);
+                listener,
+                found,
+                pool.serving,
+                pool.desired,
+                nodes.size(),
+                reasons,
+                notes,
+                pool.sinceMillis,
+                vip,
+                causes);
+    }
+
+    private Causes causes(Listener listener, PoolSummary pool, SortedSet<NodeId> nodes) {
+        List<String> reasons = new ArrayList<>();
+        List<NodeId> missing = state.settings().forwarders().stream()
+                .filter(node -> !nodes.contains(node)
+                        && !JoinProgress.isJoining(state, node)
+                        && cluster.nodes().maintenance(node).isEmpty())
+                .toList();
+        if (!missing.isEmpty()) {
+            reasons.add((missing.size() == 1 ? "node %s is not forwarding" : "nodes %s are not forwarding")
+                    .formatted(missing.stream().map(NodeId::value).collect(Collectors.joining(", "))));
+            reasons.addAll(forwarding.exportProblems(listener.vip()));
+            forwarding.uninstalled(listener).ifPresent(reasons::add);
+        }
+        List<NodeId> outdated = forwarding.outdated(listener);
+        if (!outdated.isEmpty()) {
+            reasons.add("%s may be forwarding with an outdated slot table".formatted(ForwardingNodes.names(outdated)));
+        }
+        return new Causes(
+                pool.failed,
+                Stream.concat(missing.stream(), outdated.stream())
+                        .distinct()
+                        .sorted()
+                        .toList(),
+                reasons);
     }
 
     private Optional<VipHealth> ownedVip(Listener listener) {
@@ -121,7 +161,12 @@ public final class ServiceHealthEvaluator {
     }
 
     private State evaluate(
-            Listener listener, PoolSummary pool, SortedSet<NodeId> nodes, List<String> reasons, List<String> notes) {
+            Listener listener,
+            PoolSummary pool,
+            SortedSet<NodeId> nodes,
+            List<String> nodeReasons,
+            List<String> reasons,
+            List<String> notes) {
         if (cluster.model().disabledVips().contains(listener.vip())) {
             reasons.add("its load balancer is disabled");
             return State.IDLE;
@@ -170,22 +215,8 @@ public final class ServiceHealthEvaluator {
             vip.conflicts().forEach(conflict -> reasons.add(conflict.describe()));
         });
         reasons.addAll(vips.otherConflicts(listener));
-        List<String> missing = state.settings().forwarders().stream()
-                .filter(node -> !nodes.contains(node)
-                        && !JoinProgress.isJoining(state, node)
-                        && cluster.nodes().maintenance(node).isEmpty())
-                .map(NodeId::value)
-                .toList();
-        if (!missing.isEmpty()) {
-            reasons.add((missing.size() == 1 ? "node %s is not forwarding" : "nodes %s are not forwarding")
-                    .formatted(String.join(", ", missing)));
-            reasons.addAll(forwarding.exportProblems(listener.vip()));
-            forwarding.uninstalled(listener).ifPresent(reasons::add);
-        }
-        List<NodeId> outdated = forwarding.outdated(listener);
-        if (!outdated.isEmpty()) {
-            reasons.add("%s may be forwarding with an outdated slot table".formatted(ForwardingNodes.names(outdated)));
-        } else {
+        reasons.addAll(nodeReasons);
+        if (forwarding.outdated(listener).isEmpty()) {
             forwarding.fault(listener, nodes).ifPresent(reasons::add);
         }
         notes.addAll(pool.kept);
@@ -297,6 +328,10 @@ public final class ServiceHealthEvaluator {
                 // Includes members that a guard keeps in traffic, so that the serving count never exceeds the total.
                 serving.size() + lacking,
                 out,
+                missing.stream()
+                        .limit(lacking > 0 ? NAMES_MAX : 0)
+                        .map(member -> member.key().address())
+                        .toList(),
                 notes,
                 describeExcluded(id, serving),
                 history.sinceMillis(),
@@ -415,9 +450,13 @@ public final class ServiceHealthEvaluator {
                 + (members.size() > NAMES_MAX ? ", ..." : "");
     }
 
-    /** Names the port of a linked pool's member, because the source pool has the same server on another port. */
+    /**
+     * Names the port of a linked pool's member, because the source pool has the same server on another port. A port
+     * pool's reasons get their port when a service's ports are combined.
+     */
     private String port(Member member) {
         return Optional.ofNullable(cluster.model().pools().get(member.poolId()))
+                .filter(pool -> !pool.portPool())
                 .flatMap(Pool::follow)
                 .map(followed -> " on port " + followed.port())
                 .orElse("");

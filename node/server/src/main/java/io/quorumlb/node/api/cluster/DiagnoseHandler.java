@@ -4,7 +4,6 @@ import io.quorumlb.consensus.machine.state.ClusterNodes;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.NodesCodec;
 import io.quorumlb.node.core.report.ClusterView;
-import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.report.WitnessWarnings;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.doctor.Diagnosis;
@@ -12,6 +11,7 @@ import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.peer.PeerRequest;
 import io.quorumlb.proto.v1.DiagnoseResponse;
 import io.quorumlb.proto.v1.Examination;
+import io.quorumlb.proto.v1.ServiceStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
@@ -61,7 +61,7 @@ public final class DiagnoseHandler {
             PeerLinks links,
             Supplier<Examination> local,
             Supplier<ClusterView> view,
-            Supplier<List<ServiceHealth>> services) {
+            Supplier<List<ServiceStatus>> services) {
         SortedMap<NodeId, CompletableFuture<Diagnosis.NodeResponse>> pending = new TreeMap<>();
         for (NodeId node : nodes) {
             if (!node.equals(self)) {

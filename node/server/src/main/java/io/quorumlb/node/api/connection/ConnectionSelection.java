@@ -18,7 +18,10 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.PortRange;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.NodeNames;
+import io.quorumlb.node.api.request.ServerCopies;
+import io.quorumlb.node.wire.ServiceIndex;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -129,11 +132,14 @@ record ConnectionSelection(
     }
 
     private static SortedSet<Integer> members(Model model, Pool pool, String name) {
-        List<Member> members = name.isEmpty()
-                ? model.membersOf(pool.id())
-                : List.of(model.member(pool.id(), name)
-                        .orElseThrow(() -> ApiErrors.notFound("filter.member", ObjectRef.member(pool.name(), name))));
-        return members.stream().map(Member::id).collect(Collectors.toCollection(TreeSet::new));
+        if (!name.isEmpty() && model.member(pool.id(), name).isEmpty()) {
+            throw ApiErrors.notFound("filter.member", ObjectRef.member(pool.name(), name));
+        }
+        return ServerCopies.withPortPools(model, pool).stream()
+                .flatMap(each ->
+                        name.isEmpty() ? model.membersOf(each.id()).stream() : model.member(each.id(), name).stream())
+                .map(Member::id)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private static SortedMap<IpAddress, NodeId> owners(ClusterState cluster) {
@@ -162,15 +168,17 @@ record ConnectionSelection(
     private static List<Listener> listeners(
             ClusterState cluster, String service, Optional<Pool> pool, Optional<Caller> tenant) {
         Model model = cluster.model();
-        List<Listener> named = service.isEmpty()
-                ? List.copyOf(model.listeners().values())
-                : List.of(model.listener(service)
-                        .orElseThrow(() ->
-                                ApiErrors.notFound("filter.service", new ObjectRef(ObjectKind.LISTENER, service))));
+        List<Listener> named =
+                service.isEmpty() ? List.copyOf(model.listeners().values()) : new ServiceIndex(model).select(service);
+        if (named.isEmpty() && !service.isEmpty()) {
+            throw ApiErrors.notFound("filter.service", new ObjectRef(ObjectKind.LISTENER, service));
+        }
+        List<Integer> pools = pool.stream()
+                .flatMap(found -> ServerCopies.withPortPools(model, found).stream())
+                .map(Pool::id)
+                .toList();
         List<Listener> reaching = named.stream()
-                .filter(listener -> pool.map(
-                                found -> cluster.poolsReachedBy(listener).contains(found.id()))
-                        .orElse(true))
+                .filter(listener -> pool.isEmpty() || !Collections.disjoint(cluster.poolsReachedBy(listener), pools))
                 .toList();
         List<Listener> permitted = reaching.stream()
                 .filter(listener -> tenant.map(caller ->
@@ -192,18 +200,19 @@ record ConnectionSelection(
     }
 
     private static String describeUntracked(Model model, List<Listener> listeners) {
-        String named = listeners.stream()
-                .limit(NAMED_MAX)
+        var index = new ServiceIndex(model);
+        List<String> services = listeners.stream()
                 .map(listener -> "%s (%s)"
                         .formatted(
-                                listener.name(),
+                                index.serviceOf(listener),
                                 model.forwardingOf(listener.poolId()).name().toLowerCase(Locale.ROOT)))
-                .collect(Collectors.joining(", "));
+                .distinct()
+                .toList();
         return "only source NAT tracks connections, so there are none to list or reset for %s %s%s"
                 .formatted(
-                        listeners.size() == 1 ? "service" : "services",
-                        named,
-                        listeners.size() > NAMED_MAX ? " and %d more".formatted(listeners.size() - NAMED_MAX) : "");
+                        services.size() == 1 ? "service" : "services",
+                        services.stream().limit(NAMED_MAX).collect(Collectors.joining(", ")),
+                        services.size() > NAMED_MAX ? " and %d more".formatted(services.size() - NAMED_MAX) : "");
     }
 
     private static String describe(

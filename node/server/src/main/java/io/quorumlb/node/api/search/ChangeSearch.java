@@ -13,8 +13,10 @@ import io.quorumlb.proto.v1.SearchChangesRequest;
 import io.quorumlb.proto.v1.SearchChangesResponse;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Handles SearchChanges. */
 public final class ChangeSearch {
@@ -63,29 +65,39 @@ public final class ChangeSearch {
             return change -> concerns(change, node);
         }
         Model model = state.cluster().model();
-        Optional<Listener> named = ServiceSearch.named(model, request.getService());
-        if (named.isEmpty()) {
+        List<Listener> listeners = ServiceSearch.named(model, request.getService());
+        if (listeners.isEmpty()) {
             return _ -> true;
         }
-        String pool = model.pools().find(named.get().poolId()).orElseThrow().name();
-        return change -> concerns(change, named.get(), pool);
+        Set<String> pools = listeners.stream()
+                .flatMap(listener -> model.pools().find(listener.poolId()).stream())
+                .flatMap(pool -> Stream.of(pool.name(), pool.configuredName()))
+                .collect(Collectors.toSet());
+        return change -> concerns(change, listeners, pools);
     }
 
-    private static boolean concerns(ClusterChange change, Listener listener, String pool) {
+    private static boolean concerns(ClusterChange change, List<Listener> listeners, Set<String> pools) {
         return switch (change) {
             case ClusterChange.ListenerChanged changed ->
-                changed.listener().name().equals(listener.name());
+                listeners.stream()
+                        .map(Listener::name)
+                        .anyMatch(changed.listener().name()::equals);
             case ClusterChange.LoadBalancerChanged changed ->
-                listener.loadBalancer()
-                        .equals(Optional.of(changed.loadBalancer().name()));
+                listeners.stream()
+                        .flatMap(listener -> listener.loadBalancer().stream())
+                        .anyMatch(changed.loadBalancer().name()::equals);
             case ClusterChange.PrefixListChanged changed ->
-                listener.prefixLists().anyMatch(changed.list().name()::equals);
-            case ClusterChange.VipChanged changed -> changed.vip().equals(listener.vip());
-            case ClusterChange.PoolChanged changed -> changed.pool().name().equals(pool);
-            case ClusterChange.MemberChanged changed -> changed.pool().equals(pool);
-            case ClusterChange.GenerationChanged changed -> changed.pool().equals(pool);
-            case ClusterChange.EmptinessChanged changed -> changed.pool().equals(pool);
-            case ClusterChange.TimersChanged changed -> changed.pool().equals(pool);
+                listeners.stream()
+                        .flatMap(Listener::prefixLists)
+                        .anyMatch(changed.list().name()::equals);
+            case ClusterChange.VipChanged changed ->
+                listeners.stream().map(Listener::vip).anyMatch(changed.vip()::equals);
+            case ClusterChange.PoolChanged changed ->
+                pools.contains(changed.pool().name());
+            case ClusterChange.MemberChanged changed -> pools.contains(changed.pool());
+            case ClusterChange.GenerationChanged changed -> pools.contains(changed.pool());
+            case ClusterChange.EmptinessChanged changed -> pools.contains(changed.pool());
+            case ClusterChange.TimersChanged changed -> pools.contains(changed.pool());
             default -> false;
         };
     }

@@ -7,29 +7,35 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.Health;
+import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.node.api.pool.Listings;
 import io.quorumlb.node.api.request.ListQuery;
+import io.quorumlb.node.api.request.ServerCopies;
 import io.quorumlb.node.core.query.UnhealthyMemberFilter;
+import io.quorumlb.node.core.report.MemberSince;
 import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.node.wire.ObservationCodec;
+import io.quorumlb.node.wire.ServiceIndex;
 import io.quorumlb.proto.v1.MemberMatch;
 import io.quorumlb.proto.v1.MemberStatus;
 import io.quorumlb.proto.v1.SearchMembersRequest;
 import io.quorumlb.proto.v1.SearchMembersResponse;
 import io.quorumlb.proto.v1.TrafficStats;
+import io.quorumlb.service.ServiceAddresses;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Handles SearchMembers. It builds the full status only for the members of the requested page. */
+/** Handles SearchMembers. A server is one result, whatever the number of its port pools. Only the requested page gets a full status. */
 public final class MemberSearch {
     private MemberSearch() {}
 
@@ -42,7 +48,15 @@ public final class MemberSearch {
         OUT_ON_PURPOSE
     }
 
-    private record Result(Pool pool, Member member, State state, int weight, Optional<TrafficStats> traffic) {}
+    /** A member of one pool. */
+    private record Entry(Pool pool, Member member, State state, int weight) {}
+
+    /** A configured member, with an entry for each of its pools that takes traffic. */
+    private record Result(Member server, List<Entry> entries, Optional<TrafficStats> traffic) {
+        Entry worst() {
+            return Collections.min(entries, Comparator.comparing(Entry::state));
+        }
+    }
 
     /**
      * Returns the requested page.
@@ -57,58 +71,136 @@ public final class MemberSearch {
             MonotonicTime now) {
         Model model = state.cluster().model();
         List<SearchWord> words = SearchWord.parse(request.getText());
-        Optional<Pool> only = ServiceSearch.named(model, request.getService())
-                .flatMap(listener -> model.pools().find(listener.poolId()));
-        Collection<Pool> pools =
-                only.isPresent() ? List.of(only.get()) : model.pools().values();
+        List<Listener> named = ServiceSearch.named(model, request.getService());
+        List<Pool> pools = pools(model, named);
+        Map<Integer, Member> originals = ServerCopies.originals(model, pools);
+        Map<Integer, List<Entry>> byServer = new LinkedHashMap<>();
         var unhealthy = new UnhealthyMemberFilter(state, now);
         var observations = new Observations(state, now);
-        List<Result> results = new ArrayList<>();
         for (Pool pool : pools) {
-            Map<Integer, Integer> weights = new HashMap<>();
-            state.cluster()
-                    .generation(pool.id())
-                    .ifPresent(generation ->
-                            generation.members().forEach(member -> weights.put(member.id(), member.effectiveWeight())));
-            // Within one pool, its name would match every member.
-            List<SearchWord> remaining = words.stream()
-                    .filter(word -> only.isPresent() || !word.occursIn(pool.name()))
-                    .toList();
-            boolean hasPrimary =
-                    pool.singlePrimary() && weights.values().stream().anyMatch(weight -> weight > 0);
-            for (Member member : model.presentMembersOf(pool.id())) {
-                if (!remaining.stream().allMatch(word -> word.matches(member))) {
-                    continue;
-                }
-                int weight = weights.getOrDefault(member.id(), 0);
-                State found = unhealthy.test(member) ? troubledState(state, member, weight) : State.SERVING;
-                if (found == State.FAILED
-                        && hasPrimary
-                        && (!pool.healthyStandbys() || !isSeenDown(observations, member))) {
-                    found = State.STANDBY;
-                }
-                if (!request.getTroubled() || (found != State.SERVING && found != State.STANDBY)) {
-                    results.add(new Result(pool, member, found, weight, traffic.apply(member)));
-                }
+            for (Entry entry : entries(state, pool, unhealthy, observations)) {
+                int server = originals
+                        .getOrDefault(entry.member().id(), entry.member())
+                        .id();
+                byServer.computeIfAbsent(server, _ -> new ArrayList<>()).add(entry);
             }
         }
+        List<Result> results = new ArrayList<>();
+        byServer.forEach((id, entries) -> {
+            Member server = model.members().find(id).orElseThrow();
+            // Within one service, its pool's name would match every member.
+            boolean matches = words.stream()
+                    .allMatch(word -> word.matches(server)
+                            || entries.stream()
+                                    .anyMatch(entry -> word.matches(entry.member())
+                                            || (named.isEmpty()
+                                                    && word.occursIn(
+                                                            entry.pool().configuredName()))));
+            if (matches
+                    && (!request.getTroubled()
+                            || entries.stream()
+                                    .anyMatch(entry ->
+                                            entry.state() != State.SERVING && entry.state() != State.STANDBY))) {
+                results.add(new Result(server, entries, traffic.apply(server)));
+            }
+        });
         ResultOrder.Page<Result> page = order(state).page(results, request.getPage());
-        Map<Integer, MemberStatus> statuses =
-                statuses(state, only.map(Pool::name).orElse(""), page.results(), now);
         var response =
                 SearchMembersResponse.newBuilder().setTotal(results.size()).setOffset(page.offset());
-        for (Result result : page.results()) {
-            MemberMatch.Builder match = response.addMembersBuilder()
-                    .setStatus(statuses.get(result.member().id()))
-                    .setPrimary(result.pool().singlePrimary() && result.weight() > 0)
-                    .setStandby(result.state() == State.STANDBY);
-            result.traffic().ifPresent(match.getStatusBuilder()::setTraffic);
-            model.listenersReaching(result.member().poolId()).stream()
-                    .findFirst()
-                    .map(Listener::name)
-                    .ifPresent(match::setService);
+        if (!page.results().isEmpty()) {
+            Map<Integer, MemberStatus> statuses = statuses(state, page.results(), now);
+            var index = new ServiceIndex(model);
+            for (Result result : page.results()) {
+                MemberMatch.Builder match = toWire(state, result, statuses, now);
+                model.listenersReaching(result.worst().pool().id()).stream()
+                        .findFirst()
+                        .map(index::serviceOf)
+                        .ifPresent(match::setService);
+                response.addMembers(match);
+            }
         }
         return response.build();
+    }
+
+    /** Returns the pools of the listeners, or of all. A service's port without a listener has no health to report. */
+    private static List<Pool> pools(Model model, List<Listener> named) {
+        if (!named.isEmpty()) {
+            return named.stream()
+                    .map(Listener::poolId)
+                    .distinct()
+                    .flatMap(id -> model.pools().find(id).stream())
+                    .toList();
+        }
+        return model.pools().values().stream()
+                .filter(pool -> !model.listenersReaching(pool.id()).isEmpty()
+                        || ServerCopies.withPortPools(model, pool).stream().noneMatch(Pool::portPool))
+                .toList();
+    }
+
+    private static List<Entry> entries(
+            NodeState state, Pool pool, UnhealthyMemberFilter unhealthy, Observations observations) {
+        Map<Integer, Integer> weights = new HashMap<>();
+        state.cluster()
+                .generation(pool.id())
+                .ifPresent(generation ->
+                        generation.members().forEach(member -> weights.put(member.id(), member.effectiveWeight())));
+        boolean hasPrimary = pool.singlePrimary() && weights.values().stream().anyMatch(weight -> weight > 0);
+        List<Entry> entries = new ArrayList<>();
+        for (Member member : state.cluster().model().presentMembersOf(pool.id())) {
+            int weight = weights.getOrDefault(member.id(), 0);
+            State found = unhealthy.test(member) ? troubledState(state, member, weight) : State.SERVING;
+            if (found == State.FAILED && hasPrimary && (!pool.healthyStandbys() || !isSeenDown(observations, member))) {
+                found = State.STANDBY;
+            }
+            entries.add(new Entry(pool, member, found, weight));
+        }
+        return entries;
+    }
+
+    private static MemberMatch.Builder toWire(
+            NodeState state, Result result, Map<Integer, MemberStatus> statuses, MonotonicTime now) {
+        Model model = state.cluster().model();
+        MemberMatch.Builder match = toWire(state, result.worst(), statuses, now);
+        match.getStatusBuilder()
+                .setMember(ModelCodec.toWire(result.server(), model).toBuilder()
+                        .setAddress(result.worst().member().key().toString()));
+        result.traffic().ifPresent(match.getStatusBuilder()::setTraffic);
+        if (result.entries().size() > 1) {
+            var listeners = result.entries().stream()
+                    .map(entry -> model.listenersReaching(entry.pool().id()).stream()
+                            .map(listener -> ModelCodec.toWire(listener, model))
+                            .toList())
+                    .toList();
+            var portName = ServiceAddresses.portNames(
+                    listeners.stream().flatMap(List::stream).toList());
+            for (int index = 0; index < listeners.size(); index++) {
+                match.addPorts(toWire(state, result.entries().get(index), statuses, now)
+                        .setPort(listeners.get(index).stream()
+                                .map(portName)
+                                .distinct()
+                                .collect(Collectors.joining(","))));
+            }
+        }
+        return match;
+    }
+
+    private static MemberMatch.Builder toWire(
+            NodeState state, Entry entry, Map<Integer, MemberStatus> statuses, MonotonicTime now) {
+        int id = entry.member().id();
+        var match = MemberMatch.newBuilder()
+                .setStatus(statuses.get(id))
+                .setPrimary(entry.pool().singlePrimary() && entry.weight() > 0)
+                .setStandby(entry.state() == State.STANDBY);
+        MemberSince.of(state.cluster().history().getOrDefault(entry.pool().id(), List.of()), id)
+                .ifPresent(since -> match.setStateMillis(Math.max(0, System.currentTimeMillis() - since.millis()))
+                        .setStateOlder(since.older()));
+        state.probeView(id, now)
+                .flatMap(probes -> probes.results().stream().findFirst())
+                .ifPresent(last -> match.getLastCheckBuilder()
+                        .setSuccess(last.success())
+                        .setDetail(last.detail())
+                        .setAgeMillis(ObservationCodec.millis(last.age())));
+        return match;
     }
 
     private static State troubledState(NodeState state, Member member, int weight) {
@@ -129,30 +221,39 @@ public final class MemberSearch {
                 .<Map<Integer, Integer>>map(generation -> generation.build().slotsByMember())
                 .orElse(Map.of());
         return new ResultOrder<Result>(
-                        Comparator.comparing((Result result) -> result.pool().name(), ResultOrder.NAMES)
-                                .thenComparing(result -> result.member().name(), ResultOrder.NAMES),
+                        Comparator.comparing(
+                                        (Result result) -> result.worst().pool().configuredName(), ResultOrder.NAMES)
+                                .thenComparing(result -> result.server().name(), ResultOrder.NAMES),
                         result -> result.traffic().orElse(TrafficStats.getDefaultInstance()))
-                .with("state", Comparator.comparing(Result::state))
+                .with("state", Comparator.comparing(result -> result.worst().state()))
                 .with(
                         "address",
                         Comparator.comparing(
-                                        (Result result) -> result.member().key().address())
+                                        (Result result) -> result.server().key().address())
                                 .thenComparingInt(
-                                        result -> result.member().key().port()))
-                .with("weight", Comparator.comparingInt(Result::weight))
+                                        result -> result.server().key().port()))
+                .with("weight", Comparator.comparingInt(result -> result.worst().weight()))
                 .with(
                         "slots",
                         Comparator.comparingInt(result -> slotsByPool
-                                .computeIfAbsent(result.member().poolId(), count)
-                                .getOrDefault(result.member().id(), 0)));
+                                .computeIfAbsent(result.worst().pool().id(), count)
+                                .getOrDefault(result.worst().member().id(), 0)));
     }
 
-    /** Returns the status of the members by ID. The pool is empty if they belong to several. */
-    private static Map<Integer, MemberStatus> statuses(
-            NodeState state, String pool, List<Result> page, MonotonicTime now) {
-        Set<Integer> ids = page.stream().map(result -> result.member().id()).collect(Collectors.toSet());
-        var query = new ListQuery(ObjectKind.MEMBER, pool, LabelSelector.ALL, "", Math.max(1, ids.size()), 0);
-        return Listings.members(state, query, member -> ids.contains(member.id()), now).getMembersList().stream()
-                .collect(Collectors.toMap(status -> status.getMember().getId(), status -> status));
+    /** Returns the status of the page's members by ID. */
+    private static Map<Integer, MemberStatus> statuses(NodeState state, List<Result> page, MonotonicTime now) {
+        Map<Integer, MemberStatus> statuses = new HashMap<>();
+        page.stream()
+                .flatMap(result -> result.entries().stream())
+                .collect(Collectors.groupingBy(
+                        entry -> entry.pool().name(),
+                        Collectors.mapping(entry -> entry.member().id(), Collectors.toSet())))
+                .forEach((pool, ids) -> {
+                    var query = new ListQuery(ObjectKind.MEMBER, pool, LabelSelector.ALL, "", ids.size(), 0);
+                    Listings.members(state, query, member -> ids.contains(member.id()), now)
+                            .getMembersList()
+                            .forEach(status -> statuses.put(status.getMember().getId(), status));
+                });
+        return statuses;
     }
 }

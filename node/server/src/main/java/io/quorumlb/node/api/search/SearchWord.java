@@ -4,6 +4,7 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Protocol;
+import io.quorumlb.service.ServiceAddresses;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -39,7 +40,13 @@ record SearchWord(String text, int number) {
                 .toList();
     }
 
-    boolean matches(Listener listener) {
+    /** Matches the listeners of a service. A copy of its address may list several ports or protocols. */
+    boolean matches(List<Listener> service) {
+        return service.stream().anyMatch(this::matches)
+                || (text.contains(",") && occursIn(ServiceAddresses.of(service)));
+    }
+
+    private boolean matches(Listener listener) {
         return occursIn(listener.getName())
                 || occursIn(listener.getPool())
                 || occursIn(listener.getLoadBalancer())
@@ -70,7 +77,7 @@ record SearchWord(String text, int number) {
                 || (number >= listener.getPort() && number <= Math.max(listener.getPort(), listener.getPortLast()));
     }
 
-    /** Returns the address as the web UI prints it, so that a copy of it is found. */
+    /** Returns the address of a single listener. */
     private static String address(Listener listener) {
         String vip = listener.getVip().contains(":") ? "[" + listener.getVip() + "]" : listener.getVip();
         String last = listener.getPortLast() == 0 ? "" : "-" + listener.getPortLast();

@@ -1,12 +1,17 @@
 package io.quorumlb.node.api.search;
 
 import io.quorumlb.consensus.machine.command.ObjectRef;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.ListQuery;
+import io.quorumlb.node.core.report.ServiceHealth;
+import io.quorumlb.node.wire.ServiceIndex;
+import io.quorumlb.node.wire.ServiceListing;
 import io.quorumlb.proto.v1.GetTrafficResponse;
 import io.quorumlb.proto.v1.SearchServicesRequest;
 import io.quorumlb.proto.v1.SearchServicesResponse;
@@ -15,133 +20,169 @@ import io.quorumlb.proto.v1.ServiceMatch;
 import io.quorumlb.proto.v1.ServiceState;
 import io.quorumlb.proto.v1.ServiceStatus;
 import io.quorumlb.proto.v1.TrafficStats;
-import java.util.ArrayList;
+import io.quorumlb.service.ServiceAddresses;
+import io.quorumlb.service.ServiceStatuses;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Handles SearchServices. */
 public final class ServiceSearch {
     private static final int PROBLEMS_MAX = 5;
     private static final int LABELS_MAX = 100;
 
-    private static final List<ServiceState> WORST_FIRST = List.of(
-            ServiceState.SERVICE_STATE_DOWN,
-            ServiceState.SERVICE_STATE_DEGRADED,
-            ServiceState.SERVICE_STATE_SERVING,
-            ServiceState.SERVICE_STATE_IDLE);
-    private static final Comparator<ServiceStatus> BY_STATE =
-            Comparator.comparingInt(status -> WORST_FIRST.indexOf(status.getState()));
     private static final Comparator<ServiceStatus> BY_NAME =
-            Comparator.comparing(status -> status.getListener().getName(), ResultOrder.NAMES);
+            Comparator.comparing(ServiceStatus::getService, ResultOrder.NAMES);
 
     private static final ResultOrder<Result> ORDER = new ResultOrder<Result>(
                     Comparator.comparing(Result::status, BY_NAME),
-                    result -> result.traffic().orElse(TrafficStats.getDefaultInstance()))
-            .with("state", Comparator.comparing(Result::status, BY_STATE))
+                    result -> result.status().getTraffic())
+            .with("state", Comparator.comparing(Result::status, ServiceStatuses.WORST_FIRST))
             .with(
                     "address",
-                    Comparator.comparing((Result result) -> result.listener().vip())
+                    Comparator.comparing((Result result) -> result.vip())
                             .thenComparingInt(
                                     result -> result.status().getListener().getPort()));
 
     private final Model model;
     private final List<SearchWord> words;
-    private final Map<String, TrafficStats> traffic = new HashMap<>();
 
     /** Many listeners can share one large pool. */
     private final Map<PoolWord, Optional<Member>> firstMembers = new HashMap<>();
 
     private record PoolWord(int poolId, SearchWord word) {}
 
-    private record Result(
-            Listener listener, ServiceStatus status, Optional<TrafficStats> traffic, Optional<Member> member) {}
+    private record Result(IpAddress vip, ServiceStatus status, List<ServiceStatus> ports, Optional<Member> member) {}
 
-    private ServiceSearch(Model model, String text, GetTrafficResponse report) {
+    private ServiceSearch(Model model, String text) {
         this.model = model;
         this.words = SearchWord.parse(text);
-        report.getServicesList().forEach(service -> traffic.put(service.getService(), service.getTraffic()));
     }
 
     /**
      * Returns the requested page.
      *
-     * @param services the status of every listener of the model
+     * @param health the status of every listener of the cluster
      * @param traffic the traffic for the request's service and node
      * @throws io.grpc.StatusRuntimeException if the request is invalid or names an unknown service
      */
     public static SearchServicesResponse.Builder of(
-            Model model, List<ServiceStatus> services, GetTrafficResponse traffic, SearchServicesRequest request) {
-        var search = new ServiceSearch(model, request.getText(), traffic);
+            ClusterState cluster,
+            List<ServiceHealth> health,
+            GetTrafficResponse traffic,
+            SearchServicesRequest request) {
+        var search = new ServiceSearch(cluster.model(), request.getText());
         LabelSelector selector = ListQuery.selector(request.getLabelSelector());
-        Optional<Listener> named = named(model, request.getService());
-        List<Result> matching = new ArrayList<>();
-        for (ServiceStatus status : services) {
-            Listener listener =
-                    model.listeners().find(status.getListener().getId()).orElseThrow();
-            if (named.orElse(listener).id() == listener.id()
-                    && selector.matches(listener.meta().labels())) {
-                search.match(listener, status).ifPresent(matching::add);
-            }
-        }
+        List<ServiceStatus> listeners = ServiceListing.statuses(cluster, health);
+        Collection<List<ServiceStatus>> all =
+                ServiceStatuses.byService(listeners).values();
+        Set<Integer> named = named(cluster.model(), request.getService()).stream()
+                .map(Listener::id)
+                .collect(Collectors.toSet());
+        Collection<List<ServiceStatus>> scope = ServiceStatuses.byService(listeners.stream()
+                        .filter(port -> named.isEmpty()
+                                || named.contains(port.getListener().getId()))
+                        .toList())
+                .values();
+        Map<String, TrafficStats> figures = new HashMap<>();
+        traffic.getServicesList().forEach(listener -> figures.put(listener.getService(), listener.getTraffic()));
+        List<Result> matching = scope.stream()
+                .filter(ports -> ports.stream()
+                        .anyMatch(port ->
+                                selector.matches(search.listener(port).meta().labels())))
+                .flatMap(ports ->
+                        search
+                                .match(ports.stream()
+                                        .map(port -> withTraffic(port, figures))
+                                        .toList())
+                                .stream())
+                .toList();
         List<Result> results = matching.stream()
                 .filter(result -> request.getState() == ServiceState.SERVICE_STATE_UNSPECIFIED
                         || result.status().getState() == request.getState())
                 .toList();
         ResultOrder.Page<Result> page = ORDER.page(results, request.getPage());
-        return SearchServicesResponse.newBuilder()
-                .addAllServices(
-                        page.results().stream().map(ServiceSearch::toWire).toList())
+        List<ServiceStatus> services =
+                all.stream().map(ServiceStatuses::combine).toList();
+        var response = SearchServicesResponse.newBuilder()
                 .setTotal(results.size())
                 .setOffset(page.offset())
                 .setMatching(count(matching.stream().map(Result::status).toList()))
                 .setAll(count(services))
                 .addAllProblems(problems(services))
-                .addAllLabels(frequentLabels(services))
+                .addAllLabels(frequentLabels(all))
                 .setTraffic(traffic.toBuilder().clearServices());
+        page.results()
+                .forEach(result -> response.addServices(
+                        toWire(result).addAllPorts(named.size() > 1 ? result.ports() : List.of())));
+        new ServiceProblems(scope, health).addTo(response);
+        return response;
     }
 
     /**
-     * Returns the listener that the field {@code service} of a request names; empty if the field is.
+     * Returns the listeners that the field {@code service} of a request names; none if the field is empty.
      *
-     * @throws io.grpc.StatusRuntimeException with NOT_FOUND if there is none
+     * @throws io.grpc.StatusRuntimeException with NOT_FOUND for an unknown name
      */
-    static Optional<Listener> named(Model model, String service) {
-        return service.isEmpty()
-                ? Optional.empty()
-                : Optional.of(model.listener(service)
-                        .orElseThrow(() -> ApiErrors.notFound("service", ObjectRef.listener(service))));
+    static List<Listener> named(Model model, String service) {
+        if (service.isEmpty()) {
+            return List.of();
+        }
+        List<Listener> listeners = new ServiceIndex(model).select(service);
+        if (listeners.isEmpty()) {
+            throw ApiErrors.notFound("service", ObjectRef.listener(service));
+        }
+        return listeners;
     }
 
-    private Optional<Result> match(Listener listener, ServiceStatus status) {
+    private static ServiceStatus withTraffic(ServiceStatus port, Map<String, TrafficStats> figures) {
+        TrafficStats traffic = figures.get(port.getListener().getName());
+        return traffic == null ? port : port.toBuilder().setTraffic(traffic).build();
+    }
+
+    private Listener listener(ServiceStatus port) {
+        return model.listeners().find(port.getListener().getId()).orElseThrow();
+    }
+
+    private Optional<Result> match(List<ServiceStatus> ports) {
         Optional<Member> first = Optional.empty();
         for (SearchWord word : words) {
-            if (!word.matches(status.getListener())) {
-                Optional<Member> member = firstMembers.computeIfAbsent(
-                        new PoolWord(listener.poolId(), word),
-                        _ -> model.presentMembersOf(listener.poolId()).stream()
-                                .filter(word::matches)
-                                .findFirst());
+            if (!word.matches(ServiceStatuses.listeners(ports))) {
+                Optional<Member> member = ports.stream()
+                        .flatMap(port -> firstMember(listener(port).poolId(), word).stream())
+                        .findFirst();
                 if (member.isEmpty()) {
                     return Optional.empty();
                 }
                 first = first.or(() -> member);
             }
         }
-        return Optional.of(new Result(listener, status, Optional.ofNullable(traffic.get(listener.name())), first));
+        return Optional.of(new Result(listener(ports.getFirst()).vip(), ServiceStatuses.combine(ports), ports, first));
     }
 
-    private static ServiceMatch toWire(Result result) {
-        var match = ServiceMatch.newBuilder().setStatus(result.status());
-        result.traffic().ifPresent(match.getStatusBuilder()::setTraffic);
+    private Optional<Member> firstMember(int poolId, SearchWord word) {
+        return firstMembers.computeIfAbsent(
+                new PoolWord(poolId, word),
+                _ -> model.presentMembersOf(poolId).stream()
+                        .filter(word::matches)
+                        .findFirst());
+    }
+
+    private static ServiceMatch.Builder toWire(Result result) {
+        var match = ServiceMatch.newBuilder()
+                .setStatus(result.status())
+                .setAddress(ServiceAddresses.of(ServiceStatuses.listeners(result.ports())));
         result.member()
                 .ifPresent(member -> match.setMatchingMember(member.name())
                         .setMatchingMemberAddress(member.key().toString()));
-        return match.build();
+        return match;
     }
 
     private static ServiceCounts count(List<ServiceStatus> services) {
@@ -160,18 +201,19 @@ public final class ServiceSearch {
 
     private static List<ServiceStatus> problems(List<ServiceStatus> services) {
         return services.stream()
-                .filter(service -> service.getState() == ServiceState.SERVICE_STATE_DOWN
-                        || service.getState() == ServiceState.SERVICE_STATE_DEGRADED)
-                .sorted(BY_STATE.thenComparing(BY_NAME))
+                .filter(ServiceStatuses::isTroubled)
+                .sorted(ServiceStatuses.WORST_FIRST.thenComparing(BY_NAME))
                 .limit(PROBLEMS_MAX)
                 .toList();
     }
 
-    private static List<String> frequentLabels(List<ServiceStatus> services) {
+    private static List<String> frequentLabels(Collection<List<ServiceStatus>> services) {
         SortedMap<String, Integer> uses = new TreeMap<>();
-        services.forEach(service -> service.getListener()
-                .getLabelsMap()
-                .forEach((key, value) -> uses.merge(key + "=" + value, 1, Integer::sum)));
+        services.forEach(ports -> ports.stream()
+                .flatMap(port -> port.getListener().getLabelsMap().entrySet().stream())
+                .map(label -> label.getKey() + "=" + label.getValue())
+                .distinct()
+                .forEach(label -> uses.merge(label, 1, Integer::sum)));
         return uses.entrySet().stream()
                 .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
                 .limit(LABELS_MAX)

@@ -10,6 +10,7 @@ import io.quorumlb.node.api.request.NodeNames;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.traffic.Figure;
 import io.quorumlb.node.traffic.TrafficSum;
+import io.quorumlb.node.wire.ServiceIndex;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.GetNodeStatusResponse;
 import io.quorumlb.proto.v1.GetTrafficRequest;
@@ -65,9 +66,11 @@ public final class CurrentTraffic {
                 .setTotal(reports.toWire(reports.total(selection::contains), selection.figures(selection.pools())))
                 .addAllNodes(nodes(selection, reports));
         Map<Integer, TrafficSum> sums = reports.byListener();
+        var index = new ServiceIndex(state.cluster().model());
         for (Listener listener : selection.listeners().values()) {
             response.addServices(ServiceTraffic.newBuilder()
                     .setService(listener.name())
+                    .setPartOf(index.serviceOf(listener))
                     .setTraffic(reports.toWire(
                             sum(sums, listener.id()),
                             selection.figures(state.cluster().poolsReachedBy(listener)))));
@@ -78,9 +81,12 @@ public final class CurrentTraffic {
     private static void addMembers(
             GetTrafficResponse.Builder response, ServiceSelection selection, NodeReports reports) {
         Model model = selection.cluster().model();
-        Map<Integer, TrafficSum> sums = reports.byMember(selection::contains);
+        Map<Integer, TrafficSum> sums = selection.byMember(reports);
         List<Member> members = new ArrayList<>();
-        selection.pools().forEach(pool -> members.addAll(model.presentMembersOf(pool)));
+        selection.pools().stream()
+                .flatMap(id -> model.pools().find(id).stream())
+                .filter(pool -> !pool.portPool())
+                .forEach(pool -> members.addAll(model.presentMembersOf(pool.id())));
         members.sort(
                 Comparator.comparingDouble(member -> -sum(sums, member.id()).bits()));
         for (Member member : members.subList(0, Math.min(members.size(), MEMBERS_MAX))) {
@@ -127,7 +133,7 @@ public final class CurrentTraffic {
     /** Returns the members with their traffic. A member that no visible service reaches has none. */
     public static ListMembersResponse addTo(ListMembersResponse list, NodeState state, NodeReports reports) {
         var selection = ServiceSelection.visible(state.cluster());
-        Map<Integer, TrafficSum> sums = reports.byMember(selection::contains);
+        Map<Integer, TrafficSum> sums = selection.byMember(reports);
         SortedSet<Integer> pools = selection.pools();
         var response = list.toBuilder().setTrafficSource(reports.source());
         for (MemberStatus.Builder status : response.getMembersBuilderList()) {

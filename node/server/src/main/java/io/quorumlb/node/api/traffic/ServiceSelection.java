@@ -4,12 +4,17 @@ import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.Listener;
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.node.access.CallContext;
 import io.quorumlb.node.api.error.ApiErrors;
+import io.quorumlb.node.api.request.ServerCopies;
 import io.quorumlb.node.traffic.Figure;
+import io.quorumlb.node.traffic.TrafficSum;
+import io.quorumlb.node.wire.ServiceIndex;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -38,7 +43,7 @@ record ServiceSelection(ClusterState cluster, SortedMap<Integer, Listener> liste
     static ServiceSelection of(ClusterState cluster, String field, List<String> names, LabelSelector selector) {
         Stream<Listener> candidates = names.isEmpty()
                 ? cluster.model().listeners().values().stream()
-                : names.stream().map(name -> named(cluster, field, name));
+                : named(new ServiceIndex(cluster.model()), field, names);
         LabelSelector own = callerSelector();
         SortedMap<Integer, Listener> selected = new TreeMap<>();
         candidates
@@ -48,14 +53,20 @@ record ServiceSelection(ClusterState cluster, SortedMap<Integer, Listener> liste
         return new ServiceSelection(cluster, selected);
     }
 
-    private static Listener named(ClusterState cluster, String field, String name) {
-        Listener listener =
-                cluster.model().listener(name).orElseThrow(() -> ApiErrors.notFound(field, ObjectRef.listener(name)));
-        if (!callerSelector().matches(listener.meta().labels())) {
-            throw ApiErrors.permissionDenied("%s: service '%s' does not match the tenant's selector %s"
-                    .formatted(field, name, callerSelector()));
-        }
-        return listener;
+    private static Stream<Listener> named(ServiceIndex index, String field, List<String> names) {
+        return names.stream().flatMap(name -> {
+            List<Listener> listeners = index.select(name);
+            if (listeners.isEmpty()) {
+                throw ApiErrors.notFound(field, ObjectRef.listener(name));
+            }
+            if (listeners.stream()
+                    .noneMatch(
+                            listener -> callerSelector().matches(listener.meta().labels()))) {
+                throw ApiErrors.permissionDenied("%s: service '%s' does not match the tenant's selector %s"
+                        .formatted(field, name, callerSelector()));
+            }
+            return listeners.stream();
+        });
     }
 
     /** Returns a tenant's selector; for other callers, one that matches everything. */
@@ -67,11 +78,30 @@ record ServiceSelection(ClusterState cluster, SortedMap<Integer, Listener> liste
         return listeners.containsKey(listenerId);
     }
 
-    /** Returns the IDs of the pools that the services reach. */
+    /** Returns the IDs of the pools that the services reach, and of those that their port pools mirror. */
     SortedSet<Integer> pools() {
         SortedSet<Integer> pools = new TreeSet<>();
         listeners.values().forEach(listener -> pools.addAll(cluster.poolsReachedBy(listener)));
+        Model model = cluster.model();
+        pools.addAll(pools.stream()
+                .flatMap(id -> model.pools().find(id).stream())
+                .map(pool -> ServerCopies.configured(model, pool).id())
+                .toList());
         return pools;
+    }
+
+    /** Returns the sums by member ID. That of a configured member includes its copies in port pools. */
+    Map<Integer, TrafficSum> byMember(NodeReports reports) {
+        Map<Integer, TrafficSum> sums = reports.byMember(this::contains);
+        ServerCopies.originals(cluster.model(), cluster.model().pools().values())
+                .forEach((copy, original) -> {
+                    TrafficSum sum = sums.get(copy);
+                    if (sum != null && copy != original.id()) {
+                        sums.computeIfAbsent(original.id(), _ -> new TrafficSum())
+                                .add(sum);
+                    }
+                });
+        return sums;
     }
 
     /** Returns the figures that are measured for at least one of the pools. */

@@ -4,6 +4,7 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.node.api.request.NodeNames;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.traffic.TrafficSum;
+import io.quorumlb.node.wire.ServiceIndex;
 import io.quorumlb.proto.v1.GetTrafficResponse;
 import io.quorumlb.proto.v1.TrafficStats;
 import java.util.List;
@@ -28,9 +29,9 @@ public final class TrafficScope {
      */
     public TrafficScope(NodeState state, String service, String node, NodeReports all) {
         var listeners = new TreeMap<>(ServiceSelection.visible(state.cluster()).listeners());
-        listeners
-                .values()
-                .removeIf(listener -> !service.isEmpty() && !listener.name().equals(service));
+        if (!service.isEmpty()) {
+            listeners.values().retainAll(new ServiceIndex(state.cluster().model()).select(service));
+        }
         this.state = state;
         this.selection = new ServiceSelection(state.cluster(), listeners);
         this.reports = node.isEmpty()
@@ -50,7 +51,7 @@ public final class TrafficScope {
 
     /** Returns the traffic of any member; empty if no selected service reaches it. */
     public Function<Member, Optional<TrafficStats>> members() {
-        Map<Integer, TrafficSum> sums = reports.byMember(selection::contains);
+        Map<Integer, TrafficSum> sums = selection.byMember(reports);
         Set<Integer> pools = selection.pools();
         return member -> pools.contains(member.poolId())
                 ? Optional.of(reports.toWire(

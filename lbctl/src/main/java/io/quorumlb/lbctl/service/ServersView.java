@@ -1,0 +1,125 @@
+package io.quorumlb.lbctl.service;
+
+import io.quorumlb.lbctl.output.Cell;
+import io.quorumlb.lbctl.output.Page;
+import io.quorumlb.lbctl.output.Table;
+import io.quorumlb.lbctl.output.TimersText;
+import io.quorumlb.lbctl.output.TrafficText;
+import io.quorumlb.proto.v1.AdminState;
+import io.quorumlb.proto.v1.Health;
+import io.quorumlb.proto.v1.ListMembersResponse;
+import io.quorumlb.proto.v1.Member;
+import io.quorumlb.proto.v1.MemberObservation;
+import io.quorumlb.proto.v1.MemberStatus;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Shows each server of a service once, with its state on every port. */
+final class ServersView {
+    private ServersView() {}
+
+    /** Worst first. */
+    private enum State {
+        DOWN(Cell.Tone.BAD),
+        OUT(Cell.Tone.WARNING),
+        DRAINED(Cell.Tone.WARNING),
+        SERVING(Cell.Tone.PLAIN);
+
+        private final Cell.Tone tone;
+
+        State(Cell.Tone tone) {
+            this.tone = tone;
+        }
+
+        static State of(MemberStatus status) {
+            if (status.getEffectiveWeight() > 0) {
+                return SERVING;
+            }
+            if (status.getMember().getAdmin() == AdminState.ADMIN_STATE_DRAINED) {
+                return DRAINED;
+            }
+            return failures(status).count() * 2 > status.getObservationsCount() ? DOWN : OUT;
+        }
+    }
+
+    /**
+     * Adds the table to a page.
+     *
+     * @param servers the members of the service's pool, with their traffic on all ports
+     * @param ports the members of each pool that serves ports, by the names of these
+     */
+    static void show(ListMembersResponse servers, Map<String, ListMembersResponse> ports, Page page) {
+        var table = new Table("MEMBER", "HOST", ">WEIGHT", ">CONNS", ">NEW/S", ">TRAFFIC", "PORTS")
+                .optional("NEW/S", "TRAFFIC", "CONNS", "WEIGHT");
+        List<String> notes = new ArrayList<>();
+        for (MemberStatus server : servers.getMembersList()) {
+            Member member = server.getMember();
+            SortedMap<State, List<String>> byState = new TreeMap<>();
+            Map<String, List<String>> byProblem = new LinkedHashMap<>();
+            ports.forEach((port, pool) -> pool.getMembersList().stream()
+                    .filter(copy -> copy.getMember().getName().equals(member.getName())
+                            && host(copy.getMember()).equals(host(member)))
+                    .forEach(copy -> {
+                        byState.computeIfAbsent(State.of(copy), _ -> new ArrayList<>())
+                                .add(port);
+                        problem(copy)
+                                .ifPresent(text -> byProblem
+                                        .computeIfAbsent(text, _ -> new ArrayList<>())
+                                        .add(port));
+                    }));
+            table.row(
+                    Cell.of(member.getName()),
+                    Cell.of(host(member)),
+                    Cell.of(member.getWeight()),
+                    TrafficText.connections(server.getTraffic()),
+                    TrafficText.newConnections(server.getTraffic()),
+                    TrafficText.both(server.getTraffic()),
+                    states(byState));
+            byProblem.forEach((text, some) ->
+                    notes.add("%s on port %s: %s".formatted(member.getName(), String.join(",", some), text)));
+            TimersText.describe(server.getTimers()).forEach(text -> notes.add(member.getName() + ": " + text));
+        }
+        page.table(table);
+        TrafficText.showNotes(servers.getTrafficSource(), page);
+        notes.forEach(note -> page.line(new Cell(note, Cell.Tone.WARNING)));
+    }
+
+    private static Cell states(SortedMap<State, List<String>> ports) {
+        return new Cell(
+                ports.entrySet().stream()
+                        .map(state -> String.join(",", state.getValue()) + " "
+                                + state.getKey().name().toLowerCase(Locale.ROOT))
+                        .collect(Collectors.joining("; ")),
+                ports.isEmpty() ? Cell.Tone.PLAIN : ports.firstKey().tone);
+    }
+
+    private static Optional<String> problem(MemberStatus status) {
+        return failures(status)
+                .findFirst()
+                .map(first -> "%s, seen by %s"
+                        .formatted(
+                                first.getDetail(),
+                                failures(status)
+                                        .map(MemberObservation::getObserver)
+                                        .collect(Collectors.joining(", "))))
+                .or(() -> Optional.of(status.getHeldDown())
+                        .filter(text -> !text.isEmpty())
+                        .map("held down: "::concat));
+    }
+
+    private static Stream<MemberObservation> failures(MemberStatus status) {
+        return status.getObservationsList().stream().filter(seen -> seen.getHealth() == Health.HEALTH_DOWN);
+    }
+
+    private static String host(Member member) {
+        return member.getAddress().replaceFirst(":[0-9]+$", "");
+    }
+}
