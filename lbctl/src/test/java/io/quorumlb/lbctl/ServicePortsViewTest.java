@@ -1,18 +1,19 @@
 package io.quorumlb.lbctl;
 
-import io.quorumlb.proto.v1.ListMembersResponse;
-import io.quorumlb.lbctl.run.ExitCode;
-import java.util.stream.Stream;
-import io.quorumlb.proto.v1.ListServicesResponse;
-import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.junit.jupiter.api.Test;
+
+import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.proto.v1.Health;
+import io.quorumlb.proto.v1.ListMembersResponse;
+import io.quorumlb.proto.v1.ListServicesResponse;
+import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.ServiceState;
 import io.quorumlb.proto.v1.ServiceStatus;
-import io.quorumlb.proto.v1.Protocol;
-import io.quorumlb.proto.v1.Health;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 /** Checks that lbctl shows a service with several ports once. */
 class ServicePortsViewTest {
@@ -24,7 +25,12 @@ class ServicePortsViewTest {
     }
 
     private static ServiceStatus.Builder port(int port, ServiceState state, int serving, String... reasons) {
-        var status = ServiceStatus.newBuilder().setService("web").setState(state).setServing(serving).setWanted(2).addAllReasons(List.of(reasons));
+        var status = ServiceStatus.newBuilder()
+                .setService("web")
+                .setState(state)
+                .setServing(serving)
+                .setWanted(2)
+                .addAllReasons(List.of(reasons));
         status.getTrafficBuilder().setOpenConnections(port);
         status.getListenerBuilder()
                 .setName(port == 80 ? "web" : "web." + port)
@@ -43,21 +49,40 @@ class ServicePortsViewTest {
     }
 
     private void assertStatus(String command, ExitCode code, String row, String... reasons) {
-        List<String> lines = CommandResult.at(node, command).endsWith(code).out().lines().filter(line -> !line.isBlank()).toList();
+        List<String> lines = CommandResult.at(node, command)
+                .endsWith(code)
+                .out()
+                .lines()
+                .filter(line -> !line.isBlank())
+                .toList();
         assertTrue(lines.get(1).matches(row), lines::toString);
         assertEquals(List.of(reasons), lines.subList(2, lines.size()));
     }
 
     @Test
     void deadPortDegradesItsServiceAndIsNamed() {
-        serve(port(443, ServiceState.SERVICE_STATE_DOWN, 0, "no healthy members", "a: timeout"), port(80, ServiceState.SERVICE_STATE_DEGRADED, 1, "a: timeout"));
-        assertStatus("status", ExitCode.FAILURE, "web +degraded +0/2 .* 523 .* tcp 192.0.2.50:80,443", "web: port 443: no healthy members", "web: a: timeout");
-        assertStatus("status web.443", ExitCode.FAILURE, "web.443 +down +0/2 .*:443", "web.443: no healthy members", "web.443: a: timeout");
+        serve(
+                port(443, ServiceState.SERVICE_STATE_DOWN, 0, "no healthy members", "a: timeout"),
+                port(80, ServiceState.SERVICE_STATE_DEGRADED, 1, "a: timeout"));
+        assertStatus(
+                "status",
+                ExitCode.FAILURE,
+                "web +degraded +0/2 .* 523 .* tcp 192.0.2.50:80,443",
+                "web: port 443: no healthy members",
+                "web: a: timeout");
+        assertStatus(
+                "status web.443",
+                ExitCode.FAILURE,
+                "web.443 +down +0/2 .*:443",
+                "web.443: no healthy members",
+                "web.443: a: timeout");
     }
 
     @Test
     void serviceIsDownIfNoPortServes() {
-        serve(port(80, ServiceState.SERVICE_STATE_DOWN, 0, "no healthy members"), port(443, ServiceState.SERVICE_STATE_DOWN, 0, "no healthy members"));
+        serve(
+                port(80, ServiceState.SERVICE_STATE_DOWN, 0, "no healthy members"),
+                port(443, ServiceState.SERVICE_STATE_DOWN, 0, "no healthy members"));
         assertStatus("status web", ExitCode.FAILURE, "web +down .*", "web: no healthy members");
     }
 
@@ -67,7 +92,8 @@ class ServicePortsViewTest {
         var udp = tcp.clone();
         udp.getListenerBuilder().setName("web-udp").setProtocol(Protocol.PROTOCOL_UDP);
         serve(tcp, udp.addNotes("full: a"));
-        assertStatus("status", ExitCode.SUCCESS, "web +serving +2/2 .* tcp,udp 192.0.2.50:80", "web: port 80/udp: full: a");
+        assertStatus(
+                "status", ExitCode.SUCCESS, "web +serving +2/2 .* tcp,udp 192.0.2.50:80", "web: port 80/udp: full: a");
     }
 
     @Test
@@ -77,9 +103,18 @@ class ServicePortsViewTest {
             var members = ListMembersResponse.newBuilder();
             var status = members.addMembersBuilder().setEffectiveWeight(up ? 100 : 0);
             status.getMemberBuilder().setName("a").setAddress(up ? "10.0.0.1:80" : "10.0.0.1:443");
-            status.addObservationsBuilder().setObserver("n1").setHealth(up ? Health.HEALTH_UP : Health.HEALTH_DOWN).setDetail("refused");
-            node.answers("ListMembers", members.build()); }
-        String out = CommandResult.at(node, "service show web").endsWith(ExitCode.SUCCESS).out();
-        assertTrue(out.matches("(?s)service web is degraded.*PORTS\\na +10.0.0.1 [^\\n]* 443 down; 80 serving\\na on port 443: refused, seen by n1\\n"), out);
+            status.addObservationsBuilder()
+                    .setObserver("n1")
+                    .setHealth(up ? Health.HEALTH_UP : Health.HEALTH_DOWN)
+                    .setDetail("refused");
+            node.answers("ListMembers", members.build());
+        }
+        String out = CommandResult.at(node, "service show web")
+                .endsWith(ExitCode.SUCCESS)
+                .out();
+        assertTrue(
+                out.matches(
+                        "(?s)service web is degraded.*PORTS\\na +10.0.0.1 [^\\n]* 443 down; 80 serving\\na on port 443: refused, seen by n1\\n"),
+                out);
     }
 }

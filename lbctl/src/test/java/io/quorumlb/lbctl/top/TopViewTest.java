@@ -1,9 +1,9 @@
 package io.quorumlb.lbctl.top;
 
-import io.quorumlb.lbctl.listener.ServiceFilter;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.lbctl.listener.ServiceFilter;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Palette;
 import io.quorumlb.lbctl.run.Console;

@@ -352,8 +352,13 @@ final class PackageTable {
                         "ovs.connection",
                         "ovs.pipeline",
                         "ovs.sourcenat",
-                        "maglev", "net", "service", "proto.v1").with(PROTOBUF);
-shell("node.probe",
+                        "maglev",
+                        "net",
+                        "service",
+                        "proto.v1")
+                .with(PROTOBUF);
+        shell(
+                        "node.probe",
                         "node.worker",
                         "http",
                         "linux",
@@ -420,8 +425,12 @@ shell("node.probe",
                         "ovs.hash",
                         "linux",
                         "maglev",
-                        "net", "service", "proto.v1").with(PROTOBUF);
-shell("node.backup",
+                        "net",
+                        "service",
+                        "proto.v1")
+                .with(PROTOBUF);
+        shell(
+                        "node.backup",
                         "node.core",
                         "consensus.machine",
                         "consensus.model",
