@@ -245,7 +245,6 @@ declare namespace Api {
   interface LastCheck {
     success: boolean;
     detail: string;
-    ageMillis: number;
   }
   interface FoundMembers {
     members: MemberMatch[];

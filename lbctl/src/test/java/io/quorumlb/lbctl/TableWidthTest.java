@@ -10,6 +10,7 @@ import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.ListClientConnectionsResponse;
+import io.quorumlb.proto.v1.ListMembersResponse;
 import io.quorumlb.proto.v1.ListNodesResponse;
 import io.quorumlb.proto.v1.ListPrefixListsResponse;
 import io.quorumlb.proto.v1.ListVipsResponse;
@@ -68,6 +69,12 @@ class TableWidthTest {
                         node.reset().answers((String) sample[1], realistic((Message) sample[2]));
                         measure((String) sample[0], line -> CommandResult.at(node, line));
                     });
+            var ports = ServiceSamples.healthy().toBuilder();
+            ports.getServicesBuilder(0).getListenerBuilder().setPortPool("web.443");
+            var servers = ListMembersResponse.newBuilder();
+            servers.addMembersBuilder().getMemberBuilder().setName("be1").setAddress("10.20.0.2:443");
+            node.reset().answers("ListServices", ports.build()).answers("ListMembers", realistic(servers.build()));
+            measure("service show web-http", line -> CommandResult.at(node, line));
             node.reset().answers("Backup", BackupCommandsTest.response());
             measure("backup --replace " + home.resolve("backup"), line -> CommandResult.at(node, line));
         }

@@ -54,7 +54,7 @@ public final class ServiceFilter {
         }
         return all.toBuilder()
                 .clearServices()
-                .addAllServices(listeners.stream()
+                .addAllServices(all.getServicesList().stream()
                         .filter(status -> selected.contains(status.getListener().getName()))
                         .toList())
                 .build();

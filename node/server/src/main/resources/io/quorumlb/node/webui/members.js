@@ -1,7 +1,7 @@
 import { call } from './api.js';
 import { h, render, setVisible } from './dom.js';
 import { searchText } from './filters.js';
-import { count, DASH, duration, formatInteger } from './format.js';
+import { count, DASH, formatInteger } from './format.js';
 import { memberReason, memberState, timeInState } from './member-text.js';
 import { parameter, pathOf, place, withParameters } from './route.js';
 import { Table, TRAFFIC_COLUMNS } from './table.js';
@@ -93,7 +93,7 @@ function stateLine(match) {
 function checkLine({ lastCheck, standby }) {
   if (!lastCheck) return [DASH];
   // A standby is expected to fail the primary's check.
-  return [h('span', { class: !lastCheck.success && !standby && 'bad', title: `${duration(lastCheck.ageMillis)} ago` }, lastCheck.detail)];
+  return [h('span', { class: !lastCheck.success && !standby && 'bad' }, lastCheck.detail)];
 }
 
 /** @param {Api.MemberStatus} status */

@@ -19,13 +19,13 @@ class WebUiScaleTest extends WebUiFixture {
     private static final int POOLS = 100;
     private static final int MEMBERS = 3000;
 
-    /** Returns the time and the response bytes of three refreshes, and the number of changes that they made to the document. */
+    /** Returns the time and the response bytes of three refreshes, and the number of changes to the document, apart from the times. */
     private static final String REFRESHES = """
             await page.evaluate(() => performance.setResourceTimingBufferSize(10000));
             await page.waitForRequest('**/SearchServices');
             await page.evaluate((selector) => {
               window.changes = 0;
-              new MutationObserver((found) => { window.changes += found.length; })
+              new MutationObserver((found) => { window.changes += found.filter(({ target }) => !target.parentElement?.matches('.time')).length; })
                 .observe(document.querySelector(selector), { subtree: true, childList: true, characterData: true, attributes: true });
             }, table);
             for (const _ of [1, 2, 3, 4]) await page.waitForRequest('**/SearchServices');
