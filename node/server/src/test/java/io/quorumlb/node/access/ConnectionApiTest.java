@@ -203,7 +203,13 @@ class ConnectionApiTest {
                 records.stream().map(AuditRecord::getObject).toList());
         assertEquals(before + 1, resets().size());
         assertEquals(
-                Set.of(site.node.configured().listener("ours").orElseThrow().id()),
+                Set.of(
+                        site.node.configured().listener("ours").orElseThrow().id(),
+                        site.node
+                                .configured()
+                                .listener("ours.443")
+                                .orElseThrow()
+                                .id()),
                 resets().getLast().filter().listeners());
     }
 }

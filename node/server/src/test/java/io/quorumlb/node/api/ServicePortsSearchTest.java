@@ -54,7 +54,7 @@ class ServicePortsSearchTest {
                                         .setPort(443))
                                 .addMembers(SampleRequests.member("a", "10.20.0.2:80").getMember().toBuilder()
                                         .setPool("shop"))
-                                .addMembers(SampleRequests.member("b", "10.20.0.4:80").getMember().toBuilder()
+                                .addMembers(SampleRequests.member("b", "10.20.0.3:80").getMember().toBuilder()
                                         .setPool("shop"))
                                 .addListeners(listener.clone().setName("shop"))
                                 .addListeners(
@@ -131,7 +131,7 @@ class ServicePortsSearchTest {
 
     @Test
     void serverIsOneResultWithTheStateOfEachPort() {
-        node.silentMember = "10.20.0.4:443";
+        node.silentMember = "10.20.0.3:443";
         var troubled = SearchMembersRequest.newBuilder().setTroubled(true).build();
         Await.until(
                 "b fails on port 443",
