@@ -39,6 +39,7 @@ class ServicePortsSearchTest {
 
     /** Creates shop on the ports 80 and 443, which shares be1's host with www. */
     ServicePortsSearchTest() throws IOException {
+        node.timestamps = true;
         SampleServices.createWww(node);
         var pool = SampleRequests.POOL.getPool().toBuilder().clearId();
         var listener = SampleRequests.LISTENER.getListener().toBuilder()

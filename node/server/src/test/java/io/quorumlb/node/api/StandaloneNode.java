@@ -98,6 +98,9 @@ final class StandaloneNode implements AutoCloseable {
     final ManagedChannel channel;
     volatile boolean membersAnswer = true;
 
+    /** Whether its proposals get the time, as in a real Raft log. */
+    volatile boolean timestamps;
+
     /** The start of ADDRESS:PORT of those that do not, whatever the others do. */
     volatile String silentMember = "";
 
@@ -307,7 +310,7 @@ final class StandaloneNode implements AutoCloseable {
                         answers ? new ProbeResult(true, "200").withLatency(1) : new ProbeResult(false, "silent")));
             }
             case NodeEffect.Propose(var command) -> {
-                ProposeOutcome outcome = commit(command);
+                ProposeOutcome outcome = commit(timestamps ? command.proposedAt(System.currentTimeMillis()) : command);
                 inbox.deliver(new NodeEvent.ProposalFinished(command, outcome));
             }
             case NodeEffect.TransferLeadership _, NodeEffect.PullTable _ -> {

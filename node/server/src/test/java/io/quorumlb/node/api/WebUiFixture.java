@@ -87,6 +87,7 @@ abstract class WebUiFixture {
 
     void start(StandaloneNode served) throws IOException {
         serve(served, 0);
+        node.timestamps = true;
         SampleServices.createWww(node);
     }
 
