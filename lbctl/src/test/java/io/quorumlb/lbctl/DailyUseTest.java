@@ -6,14 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.run.ExitCode;
-import io.quorumlb.proto.v1.ConnectionFilter;
-import io.quorumlb.proto.v1.ListClientConnectionsRequest;
-import io.quorumlb.proto.v1.ListClientConnectionsResponse;
-import io.quorumlb.proto.v1.ListListenersResponse;
-import io.quorumlb.proto.v1.Protocol;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -194,27 +190,15 @@ class DailyUseTest {
     @Test
     void serviceNameCoversAllItsPorts() {
         ok("service create edge 203.0.113.5:80,443 a=10.20.0.151");
-        assertTrue(ok("top edge --once").out().contains("edge.443"));
-    }
-
-    @Test
-    void connectionListOfSeveralPortsSelectsThePool() {
-        var listeners = ListListenersResponse.newBuilder();
-        var first = listeners
-                .addListenersBuilder()
-                .setName("edge")
-                .setPool("edge")
-                .setVip("203.0.113.5")
-                .setProtocol(Protocol.PROTOCOL_TCP)
-                .setPort(80);
-        listeners.addListeners(first.clone().setName("edge.443").setPort(443));
-        try (var node = new FakeNode()
-                .answers("ListListeners", listeners.build())
-                .answers("ListClientConnections", ListClientConnectionsResponse.getDefaultInstance())) {
-            CommandResult.at(node, "connection list edge").endsWith(ExitCode.SUCCESS);
+        for (String command : List.of("status edge", "service list", "top edge --once")) {
+            String out = ok(command).out();
             assertEquals(
-                    ConnectionFilter.newBuilder().setPool("edge").build(),
-                    ((ListClientConnectionsRequest) node.requests().getLast()).getFilter());
+                    1, out.lines().filter(line -> line.matches("edge[ .].*")).count(), out);
         }
+        assertShows("status edge", "tcp 203.0.113.5:80,443");
+        assertShows("status edge.443", "tcp 203.0.113.5:443");
+        assertShows("status listener/edge", "tcp 203.0.113.5:80\n");
+        assertShows("top edge.443 --once", "edge.443 ");
+        ok("connection list edge");
     }
 }

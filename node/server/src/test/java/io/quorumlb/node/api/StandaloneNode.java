@@ -98,7 +98,10 @@ final class StandaloneNode implements AutoCloseable {
     final ManagedChannel channel;
     volatile boolean membersAnswer = true;
 
-    /** Address and port of one that does not, whatever the others do. */
+    /** Whether its proposals get the time, as in a real Raft log. */
+    volatile boolean timestamps;
+
+    /** The start of ADDRESS:PORT of those that do not, whatever the others do. */
     volatile String silentMember = "";
 
     /** What its switch does with a packet. */
@@ -299,14 +302,15 @@ final class StandaloneNode implements AutoCloseable {
     private void perform(NodeEffect effect) {
         switch (effect) {
             case NodeEffect.Probe(var target) -> {
-                boolean answers = membersAnswer && !target.key().toString().equals(silentMember);
+                boolean answers = membersAnswer
+                        && (silentMember.isEmpty() || !target.key().toString().startsWith(silentMember));
                 inbox.deliver(new NodeEvent.ProbeFinished(
                         target.memberId(),
                         target.number(),
                         answers ? new ProbeResult(true, "200").withLatency(1) : new ProbeResult(false, "silent")));
             }
             case NodeEffect.Propose(var command) -> {
-                ProposeOutcome outcome = commit(command);
+                ProposeOutcome outcome = commit(timestamps ? command.proposedAt(System.currentTimeMillis()) : command);
                 inbox.deliver(new NodeEvent.ProposalFinished(command, outcome));
             }
             case NodeEffect.TransferLeadership _, NodeEffect.PullTable _ -> {

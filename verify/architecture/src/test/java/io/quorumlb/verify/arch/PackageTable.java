@@ -355,6 +355,7 @@ final class PackageTable {
                         "ovs.sourcenat",
                         "maglev",
                         "net",
+                        "service",
                         "proto.v1")
                 .with(PROTOBUF);
         shell(
@@ -426,6 +427,7 @@ final class PackageTable {
                         "linux",
                         "maglev",
                         "net",
+                        "service",
                         "proto.v1")
                 .with(PROTOBUF);
         shell(
