@@ -2,12 +2,18 @@ package io.quorumlb.node.probe;
 
 import io.quorumlb.net.PlainText;
 import io.quorumlb.node.core.health.state.ProbeResult;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.zip.ZipException;
 
 /** Searches an HTTP response body for a text, buffering no more than the text's length. Not thread-safe. */
 final class BodySearch {
     private static final int BODY_MAX = 64 * 1024;
     private static final int EXCERPT_MAX = 60;
+    private static final int BUFFER = 4 * 1024;
 
     private final String needle;
     private final String text;
@@ -18,14 +24,45 @@ final class BodySearch {
     private int length;
     private boolean found;
 
-    /**
-     * Creates the search.
-     *
-     * @param text the expected text, matched as UTF-8
-     */
-    BodySearch(String text) {
+    /** Why the body could not be decoded; empty if it could. */
+    private String undecoded = "";
+
+    private BodySearch(String text) {
         this.text = text;
         this.needle = toLatin1(text);
+    }
+
+    /**
+     * Searches the first 64 KiB of the decoded body, until the result is known.
+     *
+     * @param text the expected text, matched as UTF-8
+     * @param encodings the values of the headers that name the body's compression
+     */
+    static BodySearch run(String text, List<String> encodings, DecodedBody.Parts parts) throws IOException {
+        var search = new BodySearch(text);
+        String coding = DecodedBody.coding(encodings);
+        if (!DecodedBody.supports(coding)) {
+            search.undecoded = "the body has the encoding '%s'; only gzip and deflate are supported"
+                    .formatted(PlainText.of(coding, EXCERPT_MAX));
+        }
+        try (InputStream body = DecodedBody.open(parts, coding)) {
+            byte[] buffer = new byte[BUFFER];
+            while (search.needsMore()) {
+                int count = body.read(buffer);
+                if (count < 0) {
+                    break;
+                }
+                search.add(new String(buffer, 0, count, StandardCharsets.ISO_8859_1));
+            }
+        } catch (EOFException _) {
+            // A truncated body is searched as far as it arrived.
+            if (!coding.isEmpty() && DecodedBody.supports(coding)) {
+                search.undecoded = "the %s data ends early, without '%s'".formatted(coding, text);
+            }
+        } catch (ZipException _) {
+            search.undecoded = "the body is not valid %s data".formatted(coding);
+        }
+        return search;
     }
 
     private static String toLatin1(String text) {
@@ -33,11 +70,7 @@ final class BodySearch {
     }
 
     /** Adds the next part of the body. */
-    void add(byte[] bytes) {
-        if (!needsMore()) {
-            return;
-        }
-        String more = new String(bytes, StandardCharsets.ISO_8859_1);
+    private void add(String more) {
         String within = more.substring(0, Math.min(more.length(), BODY_MAX - length));
         length += within.length();
         prefix += within.substring(0, Math.min(within.length(), 4 * EXCERPT_MAX - prefix.length()));
@@ -47,7 +80,7 @@ final class BodySearch {
     }
 
     /** Returns true if more of the body can still change the result. */
-    boolean needsMore() {
+    private boolean needsMore() {
         return !found && length < BODY_MAX;
     }
 
@@ -57,6 +90,9 @@ final class BodySearch {
     }
 
     private String describeMismatch() {
+        if (!undecoded.isEmpty()) {
+            return undecoded;
+        }
         if (length == 0) {
             return "the body is empty, expected '%s'".formatted(text);
         }

@@ -14,13 +14,13 @@ import java.util.Locale;
 final class Http2Probe implements Http2Call.Listener {
     private static final int FINAL_MIN = 200;
 
-    private final BodySearch search;
     private final String weightHeader;
     private List<String> weights = List.of();
+    private List<String> encodings = List.of();
+    private byte[] part = new byte[0];
     private int status;
 
     private Http2Probe(ExpectedHttpResponse expected) {
-        this.search = new BodySearch(expected.body());
         this.weightHeader = expected.weightHeader().toLowerCase(Locale.ROOT);
     }
 
@@ -39,10 +39,15 @@ final class Http2Probe implements Http2Call.Listener {
         if (!head.needsBody()) {
             return head.withoutBody();
         }
-        while (response.search.needsMore() && !call.hasEnded()) {
-            call.read(response);
+        return head.withBody(BodySearch.run(expectation.body(), response.encodings, () -> response.nextPart(call)));
+    }
+
+    private byte[] nextPart(Http2Call call) throws IOException {
+        part = new byte[0];
+        while (part.length == 0 && !call.hasEnded()) {
+            call.read(this);
         }
-        return head.withBody(response.search);
+        return part;
     }
 
     private static Http2Headers headers(ProbeTarget target, MonitorCheck.Http check) {
@@ -65,16 +70,19 @@ final class Http2Probe implements Http2Call.Listener {
 
     @Override
     public void headers(Http2Headers headers) {
-        if (status < FINAL_MIN && !weightHeader.isEmpty()) {
-            weights = headers.getAll(weightHeader).stream()
-                    .map(CharSequence::toString)
-                    .toList();
+        if (status < FINAL_MIN) {
+            weights = weightHeader.isEmpty() ? List.of() : values(headers, weightHeader);
+            encodings = values(headers, "content-encoding");
         }
         status = headers.getInt(Http2Headers.PseudoHeaderName.STATUS.value(), status);
     }
 
     @Override
     public void data(byte[] bytes) {
-        search.add(bytes);
+        part = bytes;
+    }
+
+    private static List<String> values(Http2Headers headers, String name) {
+        return headers.getAll(name).stream().map(CharSequence::toString).toList();
     }
 }

@@ -5,7 +5,6 @@ import io.quorumlb.consensus.monitor.HttpHeaders;
 import io.quorumlb.consensus.monitor.HttpMethod;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.http.BadResponseException;
-import io.quorumlb.http.ResponseBody;
 import io.quorumlb.http.ResponseHead;
 import io.quorumlb.http.ResponseReader;
 import io.quorumlb.http.ResponseRules;
@@ -14,6 +13,7 @@ import io.quorumlb.node.core.health.state.ProbeTarget;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -93,22 +93,10 @@ final class HttpProbe {
         }
     }
 
-    /** Searches the body until the result is known or the body ends. */
     private static BodySearch search(ResponseReader response, String text) throws IOException {
-        var search = new BodySearch(text);
-        ResponseBody body = response.body(Long.MAX_VALUE);
-        try {
-            while (search.needsMore()) {
-                byte[] part = body.readPart();
-                if (part.length == 0) {
-                    break;
-                }
-                search.add(part);
-            }
-        } catch (EOFException _) {
-            // A truncated body is searched as far as it arrived.
-        }
-        return search;
+        List<String> encodings = new ArrayList<>(response.head().values("Content-Encoding"));
+        encodings.addAll(response.head().values("Transfer-Encoding"));
+        return BodySearch.run(text, encodings, response.body(Long.MAX_VALUE)::readPart);
     }
 
     private static String request(ProbeTarget target, MonitorCheck.Http check) {

@@ -155,6 +155,13 @@ final class Http2Server implements AutoCloseable {
             if (path.startsWith("/grpc.")) {
                 return health();
             }
+            if (path.equals("/gzip")) {
+                return List.of(
+                        new DefaultHttp2HeadersFrame(
+                                new DefaultHttp2Headers().status("200").add("content-encoding", "gzip")),
+                        new DefaultHttp2DataFrame(
+                                Unpooled.wrappedBuffer(CompressedBodyTest.compress("gzip", "ready")), true));
+            }
             String body = path.equals("/long")
                     ? "x".repeat(64 * 1024 - 7) + "the end"
                     : "%s %s %s %s".formatted(request.method(), request.authority(), path, request.get("x-probe"));
