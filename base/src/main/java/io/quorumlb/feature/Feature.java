@@ -118,6 +118,9 @@ public enum Feature {
     /** A deleted member of a {@code nat} pool keeps its connections when another pool reaches its server. */
     SHARED_SERVERS(5),
 
+    /** An outgoing member can be drained and held. */
+    OUTGOING_MEMBER_CONTROL(5),
+
     /** An owned VIP may have preferred nodes. */
     PREFERRED_NODES(5);
 

@@ -30,11 +30,15 @@ final class RunningDevCluster {
 
     /** Starts the cluster on the ports from the given one on, and returns once it serves. */
     RunningDevCluster(int port) throws IOException {
+        this(new DevMode.Options(port, true));
+    }
+
+    RunningDevCluster(DevMode.Options options) throws IOException {
         var printed = new PipedInputStream(1 << 16);
         var out = new PrintStream(new PipedOutputStream(printed), true, StandardCharsets.UTF_8);
         program = Thread.ofPlatform().start(() -> {
             try (out) {
-                new DevProgram().run(new DevMode.Options(port, true), out);
+                new DevProgram().run(options, out);
             } catch (IOException e) {
                 out.println(e.getMessage());
             } catch (InterruptedException _) {

@@ -3,8 +3,11 @@ package io.quorumlb.consensus.manifest;
 import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.DepartingMembers;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.revision.Configuration;
 import io.quorumlb.consensus.revision.MemberTimers;
@@ -93,7 +96,10 @@ final class TimerUndo {
     }
 
     private Optional<Member> present(int id) {
-        return state.model().members().find(id).filter(member -> !member.retired());
+        return state.model()
+                .members()
+                .find(id)
+                .filter(member -> !member.retired() || OutgoingMembers.contains(state, member));
     }
 
     private String poolOf(Member member) {
@@ -104,12 +110,25 @@ final class TimerUndo {
         String pool = poolOf(member);
         MemberTimers original = timers(revision.number() - 1, member.id());
         MemberTimers reverted = timers(revision.number(), member.id());
+        if (member.retired()
+                && !model(revision.number() - 1)
+                        .members()
+                        .find(member.id())
+                        .map(Member::retired)
+                        .orElse(false)) {
+            // The revision deleted the member, and its timers with it.
+            return Optional.empty();
+        }
         if (edits.isEmpty() && !original.hold().equals(reverted.hold())) {
             Command inverse = original.hold()
                     .filter(hold -> remaining(hold.untilMillis()) >= Hold.DURATION_MIN_MILLIS)
                     .<Command>map(hold -> new Command.HoldMember(
-                            pool, member.name(), hold.health(), remaining(hold.untilMillis()), hold.reason()))
-                    .orElseGet(() -> new Command.ReleaseMember(pool, member.name()));
+                            pool,
+                            DepartingMembers.reference(member),
+                            hold.health(),
+                            remaining(hold.untilMillis()),
+                            hold.reason()))
+                    .orElseGet(() -> new Command.ReleaseMember(pool, DepartingMembers.reference(member)));
             return Optional.of(
                     plan(member.id(), MemberTimers::hold, "hold of member " + pool + "/" + member.name(), inverse));
         }
@@ -160,6 +179,10 @@ final class TimerUndo {
                 : edits.size() == 1
                         && edits.getFirst() instanceof Command.UpdateMember update
                         && update.patch().equals(MemberFields.ADMIN.to(AdminState.DRAINED));
+    }
+
+    private Model model(long number) {
+        return Optional.ofNullable(since.get(number)).map(Configuration::model).orElse(Model.empty());
     }
 
     private MemberTimers timers(long number, int member) {

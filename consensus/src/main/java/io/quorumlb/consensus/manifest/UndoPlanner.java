@@ -4,6 +4,8 @@ import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.DepartingMembers;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.manifest.PlannedChange.Verb;
 import io.quorumlb.consensus.manifest.UndoPlan.Conflict;
 import io.quorumlb.consensus.model.ConfigObject;
@@ -83,6 +85,7 @@ public final class UndoPlanner {
         });
         checkRelinkedPools(touched);
         revertCeilings();
+        revertOutgoingDrains();
         if (!conflicts.isEmpty()) {
             return new UndoPlan.Blocked(conflicts);
         }
@@ -96,6 +99,21 @@ public final class UndoPlanner {
         return revertible
                 ? new UndoPlan.Possible(new Command.Batch(ManifestDiff.deletionsFirst(gapless)))
                 : irreversible();
+    }
+
+    /** No manifest lists an outgoing member. */
+    private void revertOutgoingDrains() {
+        revision.reverseDelta()
+                .members()
+                .old()
+                .forEach((id, old) -> now.members()
+                        .find(id)
+                        .filter(member -> old.retired() && OutgoingMembers.contains(state, member))
+                        .filter(member -> OutgoingMembers.isDrained(member) != OutgoingMembers.isDrained(old))
+                        .ifPresent(member -> edits.add(Command.setMemberAdmin(
+                                now.pools().find(member.poolId()).orElseThrow().name(),
+                                DepartingMembers.reference(member),
+                                OutgoingMembers.asConfigured(old).admin()))));
     }
 
     private UndoPlan irreversible() {

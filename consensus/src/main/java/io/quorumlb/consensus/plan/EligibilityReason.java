@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.plan;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Discovery;
 import io.quorumlb.consensus.model.Member;
@@ -60,8 +61,11 @@ public enum EligibilityReason {
         if (member.admin() != member.effectiveAdmin()) {
             return member.is(Discovery.State.REMOVED) ? DNS_REMOVED : DNS_STANDBY;
         }
-        if (member.admin() != AdminState.ENABLED) {
-            return member.retired() ? GONE : DRAINED;
+        if (member.retired() && !OutgoingMembers.contains(state, member)) {
+            return GONE;
+        }
+        if (member.admin() == AdminState.DRAINED || OutgoingMembers.isDrained(member)) {
+            return DRAINED;
         }
         if (member.weight() == 0) {
             return WEIGHT_ZERO;

@@ -128,7 +128,7 @@ public final class Planner {
         }
         // Evaluated without health changes, so that a held change cannot slip through when a member dies.
         int needless = new TableChange(current.map(PoolGeneration::unadjusted), definition(configuredOnly))
-                .needlessMoves(deletedButEligible());
+                .needlessMoves(exemptFromGuard());
         // Every change of a primary moves all slots, so the guard only keeps such a pool from being emptied.
         boolean disrupts = (long) needless * ALL > (long) pool.guards().movedMax() * pool.slots()
                 && !eligibility.hasCandidate()
@@ -210,6 +210,15 @@ public final class Planner {
         return table.stream()
                 .map(member -> replaced.contains(member.id()) ? at(member, 0) : member)
                 .toList();
+    }
+
+    /** Returns the deleted members, except the outgoing ones that an operator has drained or held down. */
+    private SortedSet<Integer> exemptFromGuard() {
+        SortedSet<Integer> ids = new TreeSet<>(deletedButEligible());
+        OutgoingMembers.of(state, pool.id()).stream()
+                .filter(member -> OutgoingMembers.isDrained(member) || !state.acceptsTraffic(member))
+                .forEach(member -> ids.remove(member.id()));
+        return ids;
     }
 
     /** Only a generation ends an outgoing member, even one that is down and has no slots. */

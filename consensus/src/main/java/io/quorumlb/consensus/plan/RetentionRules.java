@@ -24,6 +24,7 @@ import java.util.TreeSet;
 /** Decides which members outside a pool's table keep their established connections, and when they lose them. */
 public final class RetentionRules {
     private static final String FAILS_CHECK = "it fails its check";
+    private static final String HELD_DOWN = "held down by an operator";
 
     private final ClusterState state;
     private final Pool pool;
@@ -125,7 +126,7 @@ public final class RetentionRules {
                         .map(member -> member.key().toString())
                         .orElse("with ID " + id);
                 boolean stopped = failsCheck(id);
-                Optional<String> reason = releaseReason(id, stopped);
+                Optional<String> reason = isHeldDown(id) ? Optional.of(HELD_DOWN) : releaseReason(id, stopped);
                 if (reason.isPresent()) {
                     release(id, "deleted member " + name, reason.get());
                 } else if (stopped) {
@@ -137,7 +138,7 @@ public final class RetentionRules {
 
     private void decide(PoolGeneration current, Member member) {
         boolean leaves = current.serves(member.id());
-        boolean heldDown = state.heldHealth(member.id()).equals(Optional.of(Health.DOWN));
+        boolean heldDown = isHeldDown(member.id());
         boolean drains = !heldDown && drainsOnFailure(state, pool);
         boolean drained = isDrained(member, view.reportedWeights());
         boolean wasKept = current.retention().kept().contains(member.id());
@@ -166,10 +167,7 @@ public final class RetentionRules {
                                 current, member.id(), member.name(), "run " + claim.run() + " is about to stop it"));
             }
         } else if (wasKept) {
-            release(
-                    member.id(),
-                    member.name(),
-                    heldDown ? "held down by an operator" : "the pool resets failed members");
+            release(member.id(), member.name(), heldDown ? HELD_DOWN : "the pool resets failed members");
         }
     }
 
@@ -186,6 +184,10 @@ public final class RetentionRules {
         return stopped && state.receives(pool.id(), Protocol.UDP) && !state.receives(pool.id(), Protocol.TCP)
                 ? Optional.of("its UDP service is down")
                 : Optional.empty();
+    }
+
+    private boolean isHeldDown(int member) {
+        return state.heldHealth(member).equals(Optional.of(Health.DOWN));
     }
 
     private boolean failsCheck(int member) {

@@ -60,7 +60,7 @@ public record Timers(SortedMap<Integer, MemberTimers> members) {
     }
 
     /**
-     * Returns the timers that survive a configuration change. A deleted member loses all timers, and a member that is
+     * Returns the timers that survive a configuration change. A member that it deletes loses all timers, and a member that is
      * no longer drained loses its deadline. Changing the weight, ceiling or administrative state ends a ramp. The
      * members of an unlinked pool keep the timers that they shared.
      */
@@ -74,10 +74,10 @@ public record Timers(SortedMap<Integer, MemberTimers> members) {
         SortedMap<Integer, MemberTimers> kept = new TreeMap<>();
         present.forEach((id, timers) -> {
             Member now = after.members().get(id);
-            if (now == null || now.retired()) {
+            Member old = before.members().get(id);
+            if (now == null || (now.retired() && (old == null || !old.retired()))) {
                 return;
             }
-            Member old = before.members().get(id);
             MemberTimers remaining = timers;
             if (now.effectiveAdmin() != AdminState.DRAINED || isLinked(after, now)) {
                 remaining = remaining.withDrain(Optional.empty());

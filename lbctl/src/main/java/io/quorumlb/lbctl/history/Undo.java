@@ -12,14 +12,18 @@ import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WaitScope;
 import io.quorumlb.proto.v1.ChangeVerb;
+import io.quorumlb.proto.v1.DiffRevisionsRequest;
 import io.quorumlb.proto.v1.ListRevisionsRequest;
+import io.quorumlb.proto.v1.ObjectChange;
 import io.quorumlb.proto.v1.ObjectKind;
 import io.quorumlb.proto.v1.Revision;
 import io.quorumlb.proto.v1.UndoRequest;
 import io.quorumlb.proto.v1.UndoResponse;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -85,20 +89,39 @@ public final class Undo implements SessionCommand {
                                 stub -> stub.undo(request),
                                 response -> ApplyView.affectedPools(response.getChangesList()),
                                 UndoResponse::getChangesList,
-                                response -> level == WaitLevel.SERVING ? restoredMembers(response) : List.of(),
+                                response -> level == WaitLevel.SERVING
+                                        ? restoredMembers(response.getChangesList())
+                                        : List.of(),
                                 UndoResponse::getRevision,
-                                this::showResult);
+                                this::showResult,
+                                response -> scope(session, response, level));
         };
         return exitCode;
     }
 
+    /** A repeated undo changes nothing, so it takes the changes of the first from the history. Revision 1 restores nothing. */
+    private WaitScope scope(Session session, UndoResponse response, WaitLevel level) {
+        long number = revision.orElseThrow();
+        var inverse = DiffRevisionsRequest.newBuilder()
+                .setFromRevision(number)
+                .setToRevision(number - 1)
+                .build();
+        List<ObjectChange> changes = response.getChangesCount() > 0 || number == 1
+                ? response.getChangesList()
+                : session.query(stub -> stub.diffRevisions(inverse)).getChangesList();
+        return new WaitScope(
+                ApplyView.affectedPools(changes),
+                List.of(),
+                level == WaitLevel.SERVING ? Set.copyOf(restoredMembers(changes)) : Set.of());
+    }
+
     /** Returns the members that the undo re-created or restored. */
-    private static List<MemberPath> restoredMembers(UndoResponse response) {
-        return response.getChangesList().stream()
+    private static List<MemberPath> restoredMembers(List<ObjectChange> changes) {
+        return changes.stream()
                 .filter(change -> change.getKind() == ObjectKind.OBJECT_KIND_MEMBER
                         && change.getVerb() != ChangeVerb.CHANGE_VERB_DELETE)
-                .map(change -> change.getName().split("/", 2))
-                .map(name -> new MemberPath(name[0], name[1]))
+                .map(change -> MemberPath.of(change.getName()))
+                .filter(member -> !member.isAddress())
                 .toList();
     }
 

@@ -12,17 +12,21 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.run.Rejection;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
+import io.quorumlb.lbctl.session.WaitScope;
 import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ListPoolsRequest;
+import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.ObjectKind;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.WriteOptions;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -138,7 +142,10 @@ public final class Apply implements SessionCommand {
                                         : List.of(),
                                 ApplyResponse::getRevision,
                                 file.resultView(request.getSite()),
-                                request.getExactServicesList());
+                                _ -> new WaitScope(
+                                        pools(request.getSite()),
+                                        request.getExactServicesList(),
+                                        requested == WaitLevel.SERVING ? enabledMembers(request.getSite()) : Set.of()));
         };
         return exitCode;
     }
@@ -148,21 +155,28 @@ public final class Apply implements SessionCommand {
      */
     private static SortedSet<String> affectedPools(ApplyResponse response, Site site) {
         SortedSet<String> pools = ApplyView.affectedPools(response.getChangesList());
-        site.getMembersList().forEach(member -> pools.add(member.getPool()));
+        pools.addAll(pools(site));
         return pools;
+    }
+
+    private static SortedSet<String> pools(Site site) {
+        return site.getMembersList().stream().map(Member::getPool).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static Set<MemberPath> enabledMembers(Site site) {
+        return site.getMembersList().stream()
+                .filter(member -> member.getAdmin() != AdminState.ADMIN_STATE_DRAINED)
+                .map(member -> new MemberPath(member.getPool(), member.getName()))
+                .collect(Collectors.toSet());
     }
 
     /** Returns the created or updated members that are not drained. */
     private static List<MemberPath> membersToAwait(ApplyResponse response, Site site) {
-        SortedSet<String> requested = new TreeSet<>();
-        site.getMembersList().stream()
-                .filter(member -> member.getAdmin() != AdminState.ADMIN_STATE_DRAINED)
-                .forEach(member -> requested.add(member.getPool() + "/" + member.getName()));
+        Set<MemberPath> requested = enabledMembers(site);
         return response.getChangesList().stream()
-                .filter(change ->
-                        change.getKind() == ObjectKind.OBJECT_KIND_MEMBER && requested.contains(change.getName()))
-                .map(change -> change.getName().split("/", 2))
-                .map(name -> new MemberPath(name[0], name[1]))
+                .filter(change -> change.getKind() == ObjectKind.OBJECT_KIND_MEMBER)
+                .map(change -> MemberPath.of(change.getName()))
+                .filter(requested::contains)
                 .toList();
     }
 }

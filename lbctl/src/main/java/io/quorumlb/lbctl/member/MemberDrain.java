@@ -2,6 +2,7 @@ package io.quorumlb.lbctl.member;
 
 import io.quorumlb.lbctl.option.DrainWaitOption;
 import io.quorumlb.lbctl.option.DurationConverter;
+import io.quorumlb.lbctl.option.MemberPath;
 import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.output.EnumNames;
@@ -15,6 +16,7 @@ import io.quorumlb.proto.v1.DrainMemberRequest;
 import io.quorumlb.proto.v1.DrainMemberResponse;
 import io.quorumlb.proto.v1.DrainSpec;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -86,17 +88,25 @@ public final class MemberDrain implements WriteCommand {
                 + (then.isEmpty()
                         ? " drained"
                         : " drained, will be deleted in " + DurationText.of(deadline) + " even if connections remain");
+        List<MemberPath> watched = new ArrayList<>(List.of(member.path()));
         ExitCode written = member.write(
                 session,
                 member.untilGone() ? WaitLevel.GONE : WaitLevel.INSTALLED,
-                stub -> stub.drainMember(request.build()),
+                stub -> {
+                    DrainMemberResponse response = stub.drainMember(request.build());
+                    response.getDeletedMembersList().stream()
+                            .map(MemberPath::of)
+                            .filter(path -> !watched.contains(path))
+                            .forEach(watched::add);
+                    return response;
+                },
                 DrainMemberResponse::getRevision,
                 done);
         if (!member.untilGone() && written == ExitCode.SUCCESS && member.awaitsInstall()) {
-            session.waits().reportConnections(List.of(member.path()));
+            session.waits().reportConnections(watched);
         }
         return member.untilGone() && written == ExitCode.SUCCESS
-                ? session.waits().awaitDrained(List.of(member.path()))
+                ? session.waits().awaitDrained(watched)
                 : written;
     }
 }

@@ -9,6 +9,7 @@ import io.quorumlb.lbctl.session.SessionCommand;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.proto.v1.ListMembersRequest;
 import io.quorumlb.proto.v1.ListMembersResponse;
+import io.quorumlb.proto.v1.MemberStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Parameters;
 
 /** Lists members and each node's observation of them. */
 @Command(
-        description = "List members with their health and traffic.",
+        description = "List members with their health and traffic, including deleted ones that still have traffic.",
         footer = {
             "# List the members of one pool",
             "lbctl member list web",
@@ -48,6 +49,7 @@ public final class MemberList implements SessionCommand {
                 .setPool(poolOption.filter(name -> !name.isEmpty()).orElse(pool))
                 .setLabelSelector(options.selector())
                 .setIncludeTraffic(true)
+                .setIncludeDeleted(true)
                 .build();
         List<IpAddress> addresses =
                 hosts.stream().map(host -> HostPort.address("--host", host)).toList();
@@ -64,11 +66,17 @@ public final class MemberList implements SessionCommand {
     private static ListMembersResponse at(List<IpAddress> addresses, ListMembersResponse page) {
         return page.toBuilder()
                 .clearMembers()
-                .addAllMembers(page.getMembersList().stream()
-                        .filter(status -> addresses.contains(
-                                HostPort.parse("address", status.getMember().getAddress())
-                                        .address()))
-                        .toList())
+                .addAllMembers(at(addresses, page.getMembersList()))
+                .clearDeletedMembers()
+                .addAllDeletedMembers(at(addresses, page.getDeletedMembersList()))
                 .build();
+    }
+
+    private static List<MemberStatus> at(List<IpAddress> addresses, List<MemberStatus> members) {
+        return members.stream()
+                .filter(status -> addresses.contains(
+                        HostPort.parse("address", status.getMember().getAddress())
+                                .address()))
+                .toList();
     }
 }

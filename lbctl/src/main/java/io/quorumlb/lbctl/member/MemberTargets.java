@@ -110,12 +110,14 @@ final class MemberTargets {
                         stub -> {
                             ChangeMembersResponse response = stub.changeMembers(request);
                             selected.addAll(members(response));
-                            listed.set(response.getMembersCount() > 0);
+                            listed.set(response.getMembersCount() + response.getDeletedMembersCount() > 0);
                             return response;
                         },
                         MemberTargets::pools,
                         _ -> List.of(),
-                        _ -> level == WaitLevel.SERVING ? selected : List.of(),
+                        _ -> selected.stream()
+                                .filter(member -> level == WaitLevel.SERVING && !member.isAddress())
+                                .toList(),
                         ChangeMembersResponse::getRevision,
                         ApplyView.DONE.converting());
         if (request.hasDrain() && level == WaitLevel.INSTALLED && installed == ExitCode.SUCCESS && listed.get()) {
@@ -138,12 +140,13 @@ final class MemberTargets {
      * success. The response to a retry may list only the changes.
      */
     private static List<MemberPath> members(ChangeMembersResponse response) {
-        return Stream.concat(
+        return Stream.of(
                         response.getMembersList().stream(),
+                        response.getDeletedMembersList().stream(),
                         response.getChangesList().stream().map(ObjectChange::getName))
+                .flatMap(names -> names)
                 .distinct()
-                .map(name -> name.split("/", 2))
-                .map(name -> new MemberPath(name[0], name[1]))
+                .map(MemberPath::of)
                 .toList();
     }
 

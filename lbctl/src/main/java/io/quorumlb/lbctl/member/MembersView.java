@@ -21,6 +21,7 @@ import io.quorumlb.proto.v1.MemberStatus;
 import io.quorumlb.proto.v1.Suspicion;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The member table, with a health summary. The wide form has each observer's latest observation and its age. */
 public final class MembersView implements View<ListMembersResponse> {
@@ -42,9 +43,9 @@ public final class MembersView implements View<ListMembersResponse> {
                 ">IN",
                 ">OUT",
                 "OBSERVATIONS");
-        response.getMembersList().forEach(status -> {
+        List<MemberStatus> members = all(response);
+        members.forEach(status -> {
             Member member = status.getMember();
-            Cell admin = Cell.of(EnumNames.lower(AdminState.class, member.getAdminValue()));
             table.row(
                     member.getId(),
                     member.getLabelsMap(),
@@ -57,7 +58,7 @@ public final class MembersView implements View<ListMembersResponse> {
                     page.width() == Page.Width.WIDE || status.getHeldDown().isEmpty()
                             ? effective(status)
                             : Cell.of(status.getEffectiveWeight()),
-                    member.getAdmin() == AdminState.ADMIN_STATE_DRAINED ? admin.withTone(Cell.Tone.WARNING) : admin,
+                    admin(status),
                     Cell.of(status.getSlots()),
                     health(status.getObservationsList()),
                     TrafficText.connections(status.getTraffic()),
@@ -74,20 +75,43 @@ public final class MembersView implements View<ListMembersResponse> {
                 .wideOnly("SEGMENT", "SLOTS", "IN", "OUT", "OBSERVATIONS")
                 .optional("NEW/S", "TRAFFIC", "CONNS", "WEIGHT"));
         TrafficText.showNotes(response.getTrafficSource(), page);
-        response.getMembersList()
-                .forEach(status -> TimersText.describe(status.getTimers())
-                        .forEach(phrase -> page.line(new Cell(
-                                "%s/%s: %s"
-                                        .formatted(
-                                                status.getMember().getPool(),
-                                                status.getMember().getName(),
-                                                phrase),
-                                Cell.Tone.WARNING))));
+        members.forEach(status -> TimersText.describe(status.getTimers())
+                .forEach(phrase ->
+                        page.line(new Cell("%s: %s".formatted(path(status.getMember()), phrase), Cell.Tone.WARNING))));
         response.getMembersList().stream()
                 .filter(status -> status.getTimers().hasClaim())
                 .map(status -> TimersText.nextStep(status.getTimers().getClaim()))
                 .distinct()
                 .forEach(page::line);
+    }
+
+    /** Returns the configured members, then the deleted ones. */
+    private static List<MemberStatus> all(ListMembersResponse response) {
+        return Stream.concat(response.getMembersList().stream(), response.getDeletedMembersList().stream())
+                .toList();
+    }
+
+    /** Returns the argument that names the member in a command. */
+    private static String path(Member member) {
+        return member.getPool() + "/"
+                + (member.getAdmin() == AdminState.ADMIN_STATE_RETIRED ? member.getAddress() : member.getName());
+    }
+
+    private static Cell admin(MemberStatus status) {
+        Member member = status.getMember();
+        if (member.getAdmin() == AdminState.ADMIN_STATE_RETIRED) {
+            return new Cell(
+                    isDrainedOutgoing(status) ? "outgoing,drained" : status.getOutgoing() ? "outgoing" : "deleted",
+                    Cell.Tone.WARNING);
+        }
+        Cell admin = Cell.of(EnumNames.lower(AdminState.class, member.getAdminValue()));
+        return member.getAdmin() == AdminState.ADMIN_STATE_DRAINED ? admin.withTone(Cell.Tone.WARNING) : admin;
+    }
+
+    private static boolean isDrainedOutgoing(MemberStatus status) {
+        return status.getOutgoing()
+                && status.getMember().hasCeiling()
+                && status.getMember().getCeiling() == 0;
     }
 
     /** Returns how many of the observers see the member up. */
@@ -106,7 +130,15 @@ public final class MembersView implements View<ListMembersResponse> {
 
     /** Notes why a member is held down, and the observations that are not up. */
     private static void noteProblems(MemberStatus status, Table table) {
-        String name = status.getMember().getPool() + "/" + status.getMember().getName();
+        String name = path(status.getMember());
+        if (status.getMember().getAdmin() == AdminState.ADMIN_STATE_RETIRED) {
+            table.note(
+                    name
+                            + (status.getOutgoing() && !isDrainedOutgoing(status)
+                                    ? ": deleted, but serves until its replacement does"
+                                    : ": deleted; only its established connections continue"),
+                    Cell.Tone.WARNING);
+        }
         if (!status.getHeldDown().isEmpty()) {
             table.note("%s: held down: %s".formatted(name, status.getHeldDown()), Cell.Tone.WARNING);
         }

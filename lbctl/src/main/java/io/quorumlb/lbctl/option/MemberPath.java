@@ -14,6 +14,17 @@ import picocli.CommandLine.TypeConversionException;
 public record MemberPath(String pool, String member) {
     private static final Pattern FORMAT = Pattern.compile("([^/]+)/([^/]+)");
 
+    /** Parses a path that a node has sent. */
+    public static MemberPath of(String path) {
+        String[] parts = path.split("/", 2);
+        return new MemberPath(parts[0], parts[1]);
+    }
+
+    /** Returns true if the path names a deleted member by its address and port. No name contains a colon. */
+    public boolean isAddress() {
+        return member.contains(":");
+    }
+
     @Override
     public String toString() {
         return pool + "/" + member;

@@ -79,10 +79,6 @@ public final class PoolCreate implements WriteCommand {
         if (ForwardingText.returnsDirectly(pool.getForwarding())) {
             session.report(ForwardingText.setupHint(name));
         }
-        if (pool.getSinglePrimary()) {
-            session.report(
-                    "warning: single-primary pool %s stops forwarding while the cluster has no quorum".formatted(name));
-        }
         return written;
     }
 }

@@ -124,10 +124,10 @@ public final class CheckedWrites {
             Function<R, List<MemberPath>> members,
             Function<R, Long> revision,
             View<? super R> view) {
-        return writeAndVerifyAll(call, pools, changes, members, revision, view, List.of());
+        return writeAndVerifyAll(call, pools, changes, members, revision, view, _ -> WaitScope.NONE);
     }
 
-    /** Like the method above, but first waits until the removed members of the {@code replacing} pools are replaced. */
+    /** Like the method above, and also waits for the scope. */
     public <R extends Message> ExitCode writeAndVerifyAll(
             Function<ControlServiceBlockingStub, R> call,
             Function<R, SortedSet<String>> pools,
@@ -135,29 +135,40 @@ public final class CheckedWrites {
             Function<R, List<MemberPath>> members,
             Function<R, Long> revision,
             View<? super R> view,
-            List<String> replacing) {
+            Function<R, WaitScope> scopes) {
         try (ClusterClient client = clients.connect()) {
             R response = client.write(call);
             options.printer(console).print(response, view);
             guards.check(client, pools.apply(response), revision.apply(response));
+            WaitScope scope = scopes.apply(response);
+            List<String> replacing = scope.replacing();
             if (!replacing.isEmpty() && waits.awaitReplaced(replacing, revision.apply(response)) != ExitCode.SUCCESS) {
                 guards.check(client, replacing, revision.apply(response));
                 return ExitCode.FAILURE;
             }
             TimeBudget budget = waits.budget();
             ExitCode worst = ExitCode.SUCCESS;
-            for (String pool : pools.apply(response)) {
+            SortedSet<String> changed = pools.apply(response);
+            for (String pool : changed) {
                 ExitCode ended =
                         waits.awaitInstalled(client, budget, InstallTarget.ofRevision(pool, revision.apply(response)));
                 worst = ended.status() > worst.status() ? ended : worst;
             }
-            boolean covered = !pools.apply(response).isEmpty()
+            boolean covered = !changed.isEmpty()
                     && changes.apply(response).stream()
                             .allMatch(change -> change.getKind() == ObjectKind.OBJECT_KIND_MEMBER);
             if (worst == ExitCode.SUCCESS && !covered && revision.apply(response) > 0) {
                 worst = waits.awaitRevision(client, budget, revision.apply(response));
             }
-            return worst == ExitCode.SUCCESS ? waits.servingWait(client, budget).await(members.apply(response)) : worst;
+            for (String pool : scope.pools()) {
+                if (worst == ExitCode.SUCCESS && !changed.contains(pool)) {
+                    worst = waits.confirmInstalled(
+                            client, budget, InstallTarget.ofRevision(pool, revision.apply(response)));
+                }
+            }
+            return worst == ExitCode.SUCCESS
+                    ? waits.servingWait(client, budget).await(members.apply(response), scope.members())
+                    : worst;
         }
     }
 

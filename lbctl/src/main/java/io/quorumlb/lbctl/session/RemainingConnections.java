@@ -19,6 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Observes the connections of drained members, also in linked pools. Source NAT pools have exact counts, which include
@@ -80,7 +81,7 @@ public final class RemainingConnections {
         List<Pool> pools = cluster.readAll(PagedList.pools()).getPoolsList();
         for (Pool linked : pools) {
             members.stream()
-                    .filter(member -> member.pool().equals(linked.getFollow()))
+                    .filter(member -> member.pool().equals(linked.getFollow()) && !member.isAddress())
                     .forEach(member -> watched.add(new MemberPath(linked.getName(), member.member())));
         }
         this.countedPools = pools.stream()
@@ -132,14 +133,21 @@ public final class RemainingConnections {
     private OpenCount count(String pool) {
         List<MemberPath> members =
                 watched.stream().filter(member -> member.pool().equals(pool)).toList();
+        // A deleted member leaves the list with its last connection, and a request for its name would then fail.
+        boolean deleted = watched.stream().anyMatch(MemberPath::isAddress);
         var request = ListMembersRequest.newBuilder()
                 .setPool(pool)
-                .setName(members.size() == 1 ? members.getFirst().member() : "")
+                .setName(members.size() == 1 && !deleted ? members.getFirst().member() : "")
+                .setIncludeDeleted(deleted)
                 .setIncludeTraffic(true);
         ListMembersResponse response = cluster.readAll(PagedList.members(request.build()));
-        List<MemberStatus> found = response.getMembersList().stream()
-                .filter(status ->
-                        watched.contains(new MemberPath(pool, status.getMember().getName())))
+        List<MemberStatus> found = Stream.concat(
+                        response.getMembersList().stream()
+                                .filter(status -> watched.contains(
+                                        new MemberPath(pool, status.getMember().getName()))),
+                        response.getDeletedMembersList().stream()
+                                .filter(status -> watched.contains(
+                                        new MemberPath(pool, status.getMember().getAddress()))))
                 .toList();
         return new OpenCount(
                 found.stream()

@@ -6,14 +6,19 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.run.TimeBudget;
 import io.quorumlb.proto.v1.ExplainMemberRequest;
 import io.quorumlb.proto.v1.ExplainMemberResponse;
+import io.quorumlb.proto.v1.ListMembersRequest;
 import io.quorumlb.proto.v1.NodeProbes;
 import io.quorumlb.proto.v1.ObserverView;
 import io.quorumlb.proto.v1.ProbeOutcome;
 import io.quorumlb.proto.v1.Ruling;
 import io.quorumlb.proto.v1.WaitForGenerationResponse;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -45,6 +50,45 @@ final class ServingWait {
      * operator, and UNKNOWN if the budget expires before all members are checked.
      */
     ExitCode await(List<MemberPath> members) {
+        return await(members, Set.of());
+    }
+
+    /** Waits for the changed members, then for those of the {@linkplain WaitScope#members scope} that do not serve. */
+    ExitCode await(List<MemberPath> changed, Set<MemberPath> scope) {
+        ExitCode result = awaitEach(changed, scope::contains);
+        return result != ExitCode.SUCCESS || scope.isEmpty()
+                ? result
+                : awaitEach(
+                        idle(scope).stream()
+                                .filter(member -> !changed.contains(member))
+                                .toList(),
+                        _ -> true);
+    }
+
+    /** Returns the members of the scope, and their copies, that have no share of the traffic. */
+    private List<MemberPath> idle(Set<MemberPath> scope) {
+        ClusterReader reader = client::poll;
+        Map<String, String> sources = new HashMap<>();
+        reader.readAll(PagedList.pools()).getPoolsList().forEach(pool -> sources.put(pool.getName(), pool.getFollow()));
+        return reader
+                .readAll(PagedList.members(
+                        ListMembersRequest.newBuilder().setTroubled(true).build()))
+                .getMembersList()
+                .stream()
+                .filter(status -> status.getEffectiveWeight() == 0)
+                .map(status -> new MemberPath(
+                        status.getMember().getPool(), status.getMember().getName()))
+                .filter(member -> scope.contains(member)
+                        || scope.contains(new MemberPath(sources.getOrDefault(member.pool(), ""), member.member())))
+                .toList();
+    }
+
+    /**
+     * Waits for one member after the other.
+     *
+     * @param mayBeOut selects the members that need not serve if an operator has taken them out
+     */
+    private ExitCode awaitEach(List<MemberPath> members, Predicate<MemberPath> mayBeOut) {
         for (MemberPath member : members) {
             if (!member.equals(members.getFirst()) && !budget.remaining().isPositive()) {
                 console.printMessage(
@@ -52,7 +96,7 @@ final class ServingWait {
                                 .formatted(member));
                 return ExitCode.UNKNOWN;
             }
-            ExitCode found = await(member);
+            ExitCode found = await(member, mayBeOut.test(member) ? ExitCode.SUCCESS : ExitCode.FAILURE);
             if (found != ExitCode.SUCCESS) {
                 return found;
             }
@@ -60,7 +104,7 @@ final class ServingWait {
         return ExitCode.SUCCESS;
     }
 
-    private ExitCode await(MemberPath member) {
+    private ExitCode await(MemberPath member, ExitCode ifOut) {
         var request = ExplainMemberRequest.newBuilder()
                 .setPool(member.pool())
                 .setMember(member.member())
@@ -89,7 +133,7 @@ final class ServingWait {
                 lastReason = reason;
             }
             if (isAdministrativelyOut(found)) {
-                return ExitCode.FAILURE;
+                return ifOut;
             }
             if (last) {
                 console.printMessage("the member may serve later: raise --timeout, or see 'lbctl member explain %s'"

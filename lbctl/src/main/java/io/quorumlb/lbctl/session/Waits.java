@@ -109,6 +109,13 @@ public final class Waits {
         return VerificationView.exitCode(verification);
     }
 
+    /** Like {@link #awaitInstalled}, but prints nothing if the target is verified already. */
+    ExitCode confirmInstalled(ClusterClient client, TimeBudget budget, InstallTarget target) {
+        return new InstallWait(client, budget, console).peek(target).getProven()
+                ? ExitCode.SUCCESS
+                : awaitInstalled(client, budget, target);
+    }
+
     /** Waits until the pools have no removed member that waits for its replacement, and reports those that remain. */
     public ExitCode awaitReplaced(List<String> pools, long revision) {
         var request = ListGuardHoldsRequest.newBuilder()

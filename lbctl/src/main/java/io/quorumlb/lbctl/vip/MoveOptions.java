@@ -61,9 +61,7 @@ final class MoveOptions {
         R response = session.writeSilently(WRITE_TIMEOUT, call);
         List<VipMove> made = moves.apply(response);
         session.print(response, (_, page) -> show(made, page));
-        return dryRun || made.isEmpty() || level.compareTo(WaitLevel.COMMITTED) <= 0
-                ? ExitCode.SUCCESS
-                : await(session, made);
+        return dryRun || level.compareTo(WaitLevel.COMMITTED) <= 0 ? ExitCode.SUCCESS : await(session, made);
     }
 
     private void show(List<VipMove> moves, Page page) {
@@ -83,6 +81,7 @@ final class MoveOptions {
         }
     }
 
+    /** Without moves it checks all VIPs, because the command may repeat one whose moves have not taken effect. */
     private static ExitCode await(Session session, List<VipMove> moves) {
         ListVipsResponse last = session.waits()
                 .pollUntil(
@@ -104,12 +103,22 @@ final class MoveOptions {
         return ExitCode.SUCCESS;
     }
 
+    private static List<VipMove> inPlace(ListVipsResponse response) {
+        return response.getVipsList().stream()
+                .filter(vip -> !vip.getOwner().isEmpty())
+                .map(vip -> VipMove.newBuilder()
+                        .setAddress(vip.getAddress())
+                        .setTo(vip.getOwner())
+                        .build())
+                .toList();
+    }
+
     /** Describes the moves that have not taken effect. No node answers for a withdrawn VIP, so its owner suffices. */
     private static List<String> pending(List<VipMove> moves, ListVipsResponse response) {
         Map<String, Vip> vips = new TreeMap<>();
         response.getVipsList().forEach(vip -> vips.put(vip.getAddress(), vip));
         List<String> pending = new ArrayList<>();
-        for (VipMove move : moves) {
+        for (VipMove move : moves.isEmpty() ? inPlace(response) : moves) {
             Vip vip = vips.get(move.getAddress());
             if (vip == null) {
                 continue;

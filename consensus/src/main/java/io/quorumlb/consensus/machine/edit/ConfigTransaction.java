@@ -234,6 +234,11 @@ final class ConfigTransaction {
         return memberIndex(poolId).present.values().stream().map(members::get).toList();
     }
 
+    /** Returns a pool's retired members. */
+    List<Member> retiredMembers(int poolId) {
+        return memberIndex(poolId).retired.values().stream().map(members::get).toList();
+    }
+
     /** Returns the number of a pool's members, excluding retired ones. */
     int memberCount(int poolId) {
         return memberIndex(poolId).present.size();

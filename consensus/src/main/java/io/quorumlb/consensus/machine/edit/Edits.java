@@ -86,6 +86,10 @@ public final class Edits {
     }
 
     private static Outcome dispatch(ConfigTransaction transaction, Command.Edit edit) {
+        Optional<Outcome> outgoing = OutgoingEdits.apply(transaction, edit);
+        if (outgoing.isPresent()) {
+            return outgoing.get();
+        }
         LinkedPools.recordEdit(transaction, edit);
         return switch (edit) {
             case Command.CreateSegment(var segment) -> SegmentEdits.create(transaction, segment);

@@ -7,6 +7,7 @@ import io.quorumlb.consensus.machine.command.Outcome.Rejected;
 import io.quorumlb.consensus.machine.command.Rejections;
 import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.ObjectKind;
@@ -82,7 +83,7 @@ public final class MemberTimerCommands {
         return withTimers(state, edited, List.copyOf(steps.values()), 0);
     }
 
-    /** Changes the timers after the edits, so that both form one revision. A deleted member gets no timer. */
+    /** Changes the timers after the edits, so that both form one revision. A member that they delete gets no timer. */
     private static ApplyResult withTimers(ClusterState before, ApplyResult edited, List<Step> steps, int id) {
         if (!(edited.outcome() instanceof Outcome.Done)) {
             return edited;
@@ -93,7 +94,7 @@ public final class MemberTimerCommands {
             state.model()
                     .members()
                     .find(step.member().id())
-                    .filter(member -> !member.retired())
+                    .filter(member -> member.retired() == step.member().retired())
                     .ifPresent(member -> members.put(
                             member.id(), step.change().apply(state.timers().of(member.id()))));
         }
@@ -109,11 +110,7 @@ public final class MemberTimerCommands {
     private static Plan plan(ClusterState state, Command.Timed command) {
         return switch (command) {
             case Command.HoldMember hold -> hold(state, hold);
-            case Command.ReleaseMember release ->
-                withMember(
-                        state,
-                        release,
-                        member -> new Step(member, List.of(), timers -> timers.withHold(Optional.empty())));
+            case Command.ReleaseMember release -> setHold(state, release, Optional.empty());
             case Command.DrainMember drain -> drain(state, drain);
             case Command.RampMember ramp -> ramp(state, ramp);
             case Command.RampWeight ramp -> rampWeight(state, ramp);
@@ -132,7 +129,18 @@ public final class MemberTimerCommands {
                             .formatted(hold.reason().length(), Hold.REASON_MAX)));
         }
         var held = Optional.of(new Hold(hold.health(), after(state, hold.durationMillis()), hold.reason()));
-        return withMember(state, hold, member -> new Step(member, List.of(), timers -> timers.withHold(held)));
+        return setHold(state, hold, held);
+    }
+
+    private static Plan setHold(ClusterState state, Command.Timed command, Optional<Hold> hold) {
+        Function<Member, Plan> step = member -> new Step(
+                member,
+                List.of(),
+                timers -> timers.withHold(
+                        hold.filter(_ -> !member.retired() || OutgoingMembers.contains(state, member))));
+        return OutgoingEdits.find(state, command.pool(), command.member())
+                .map(step)
+                .orElseGet(() -> withMember(state, command, step));
     }
 
     /** Drains a member at once and replaces any earlier deadline. A run's drain becomes the caller's, so no run ends it. */

@@ -4,6 +4,7 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
@@ -58,7 +59,7 @@ public final class MemberTimerExpiry {
             return new ApplyResult(next, new Outcome.Done(0, next.revision()));
         }
         ClusterState edited = applyEdits(now, raises, deletions);
-        remaining.keySet().removeIf(id -> isDeleted(edited.model(), id));
+        remaining.keySet().removeIf(id -> isDeleted(edited, id));
         if (now.supports(Feature.DELETION_RETRY)) {
             remaining.replaceAll((id, timers) -> now.timers()
                     .of(id)
@@ -98,9 +99,10 @@ public final class MemberTimerExpiry {
         return timers.drain().filter(end -> end.untilMillis() <= clock).isPresent();
     }
 
-    private static boolean isDeleted(Model model, int id) {
-        Member member = model.members().get(id);
-        return member == null || member.retired();
+    private static boolean isDeleted(ClusterState state, int id) {
+        Member member = state.model().members().get(id);
+        // Only the hold of an outgoing member was set after its deletion.
+        return member == null || (member.retired() && !OutgoingMembers.contains(state, member));
     }
 
     private static MemberTimers remainingTimers(MemberTimers timers, long clock) {

@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.machine.state;
 
+import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.maglev.TableMember;
@@ -24,6 +25,19 @@ public final class OutgoingMembers {
                 && state.generation(member.poolId())
                         .filter(current -> !current.settings().isDeleted(member.id()))
                         .isPresent();
+    }
+
+    /** Returns true if an operator has drained the outgoing member. It stays retired, so its ceiling records that. */
+    public static boolean isDrained(Member member) {
+        return member.replacedAfter() > 0 && member.ceiling() == 0;
+    }
+
+    /** Returns the member with the administrative state that an operator sees, if it is or was outgoing. */
+    public static Member asConfigured(Member member) {
+        return member.replacedAfter() > 0
+                ? member.withAdmin(isDrained(member) ? AdminState.DRAINED : AdminState.ENABLED)
+                        .withCeiling(member.weight())
+                : member;
     }
 
     /** Returns the outgoing members of a pool. */

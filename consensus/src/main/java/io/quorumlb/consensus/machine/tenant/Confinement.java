@@ -7,6 +7,7 @@ import io.quorumlb.consensus.machine.command.Outcome.Cause;
 import io.quorumlb.consensus.machine.command.Outcome.Rejected;
 import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.DepartingMembers;
 import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.FollowedPool;
@@ -53,14 +54,16 @@ public final class Confinement {
 
     private final Caller tenant;
     private final Model before;
+    private final boolean controlsOutgoing;
 
     // These two keep the check of a large batch linear.
     private final SortedMap<Integer, SortedSet<String>> foreignMembersByPool = new TreeMap<>();
     private final SortedSet<IpAddress> checkedVips = new TreeSet<>();
 
-    private Confinement(Caller tenant, Model before) {
+    private Confinement(Caller tenant, ClusterState state) {
         this.tenant = tenant;
-        this.before = before;
+        this.before = state.model();
+        this.controlsOutgoing = state.supports(Feature.OUTGOING_MEMBER_CONTROL);
     }
 
     /**
@@ -73,7 +76,7 @@ public final class Confinement {
         if (tenant.isEmpty()) {
             return unconfined.get();
         }
-        var confinement = new Confinement(tenant.get(), state.model());
+        var confinement = new Confinement(tenant.get(), state);
         Optional<Rejected> forbidden = confinement.checkCommand(write.command());
         if (forbidden.isPresent()) {
             return new ApplyResult(state, forbidden.get());
@@ -196,9 +199,9 @@ public final class Confinement {
     private SortedSet<String> foreignMembers(Pool pool) {
         return foreignMembersByPool.computeIfAbsent(
                 pool.id(),
-                id -> before.presentMembersOf(id).stream()
-                        .filter(this::isForeign)
-                        .map(member -> name(before, member))
+                id -> before.membersOf(id).stream()
+                        .filter(member -> isForeign(member) && (!member.retired() || controlsOutgoing))
+                        .map(member -> name(before, member.poolId(), DepartingMembers.reference(member)))
                         .collect(Collectors.toCollection(TreeSet::new)));
     }
 
@@ -339,9 +342,11 @@ public final class Confinement {
     }
 
     private static String name(Model model, ConfigObject object) {
-        return object instanceof Member member
-                ? model.pools().find(member.poolId()).map(Pool::name).orElse("") + "/" + member.name()
-                : object.name();
+        return object instanceof Member member ? name(model, member.poolId(), member.name()) : object.name();
+    }
+
+    private static String name(Model model, int poolId, String member) {
+        return model.pools().find(poolId).map(Pool::name).orElse("") + "/" + member;
     }
 
     /** A retired member is already deleted; only its pool's table still lists it. */

@@ -10,11 +10,15 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Command.DeleteMember.Departure;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.DepartingMembers;
 import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.manifest.UndoPlan;
 import io.quorumlb.consensus.manifest.UndoPlanner;
 import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.TableMember;
 import java.time.Duration;
@@ -144,5 +148,75 @@ class OutgoingMembersTest {
                 Outcome.Rejected.class,
                 StateMachine.apply(state(), new Command.CompactPool("web", 65_536))
                         .outcome());
+    }
+
+    private static String oldMember(int id) {
+        return ClusterFixture.key(id).toString();
+    }
+
+    @Test
+    void drainedOutgoingMemberKeepsItsConnectionsAndCanReturn() {
+        replace("be", 9090);
+        cluster.admin(oldMember(1), AdminState.DRAINED);
+        long drain = state().revision();
+        assertReachesWithoutGap(List.of(2, 3, 4));
+        assertTrue(state().membersWithConnections(ClusterFixture.WEB).contains(1));
+        assertEquals(
+                state().model(),
+                SnapshotCodec.fromWire(SnapshotCodec.toWire(state())).model());
+
+        undo(drain);
+        assertReachesWithoutGap(OLD);
+
+        cluster.admin(oldMember(1), AdminState.DRAINED);
+        NEW.forEach(id -> cluster.answers(id, true));
+        assertReachesWithoutGap(NEW);
+        assertEquals(
+                OLD,
+                DepartingMembers.of(state(), ClusterFixture.WEB).stream()
+                        .map(Member::id)
+                        .toList());
+        long revision = state().revision();
+        cluster.admin(oldMember(1), AdminState.ENABLED);
+        assertEquals(revision, state().revision(), "a replaced member does not return");
+    }
+
+    @Test
+    void guardHoldsBackADrainOfAllOutgoingMembers() {
+        replace("be", 9090);
+        cluster.log.operator(new Command.Batch(OLD.stream()
+                .<Command.Edit>map(id -> Command.setMemberAdmin("web", oldMember(id), AdminState.DRAINED))
+                .toList()));
+
+        assertReachesWithoutGap(OLD);
+    }
+
+    @Test
+    void heldOutgoingMemberLosesItsConnectionsUntilTheHoldIsUndone() {
+        replace("be", 9090);
+        cluster.log.operator(new Command.HoldMember("web", oldMember(1), Health.DOWN, 600_000, ""));
+        long hold = state().revision();
+        cluster.log.operator(Command.setMemberWeight("web", "be2", 7));
+        assertReachesWithoutGap(List.of(2, 3, 4));
+        assertFalse(state().membersWithConnections(ClusterFixture.WEB).contains(1));
+        assertEquals(
+                state().timers(),
+                SnapshotCodec.fromWire(SnapshotCodec.toWire(state())).timers());
+
+        undo(hold);
+        assertReachesWithoutGap(OLD);
+    }
+
+    @Test
+    void outgoingMemberCannotBeNamedBeforeItsFeatureLevel() {
+        replace("be", 9090);
+        ClusterState older = state().withFeatureLevel(Feature.OUTGOING_MEMBER_CONTROL.level() - 1);
+
+        for (Command command : List.of(
+                Command.setMemberAdmin("web", oldMember(1), AdminState.DRAINED),
+                new Command.HoldMember("web", oldMember(1), Health.DOWN, 600_000, ""))) {
+            assertInstanceOf(
+                    Outcome.Rejected.class, StateMachine.apply(older, command).outcome());
+        }
     }
 }

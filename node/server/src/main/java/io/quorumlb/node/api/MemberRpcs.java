@@ -1,8 +1,10 @@
 package io.quorumlb.node.api;
 
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.model.Member;
 import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.config.ConfigPlanner;
+import io.quorumlb.node.api.config.NamedMemberHandler;
 import io.quorumlb.node.api.pool.ExplainHandler;
 import io.quorumlb.node.api.pool.Listings;
 import io.quorumlb.node.api.request.Commands;
@@ -14,7 +16,6 @@ import io.quorumlb.node.api.traffic.NodeReports;
 import io.quorumlb.node.api.traffic.TrafficCollector;
 import io.quorumlb.node.api.write.InferredCreates;
 import io.quorumlb.node.api.write.LinkChecks;
-import io.quorumlb.node.api.write.WarnedWrites;
 import io.quorumlb.node.api.write.WritePlan;
 import io.quorumlb.node.core.query.LinkCheck;
 import io.quorumlb.node.core.query.UnhealthyMemberFilter;
@@ -24,8 +25,13 @@ import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.CreateMemberRequest;
+import io.quorumlb.proto.v1.DrainMemberResponse;
+import io.quorumlb.proto.v1.EnableMemberResponse;
+import io.quorumlb.proto.v1.HoldMemberResponse;
 import io.quorumlb.proto.v1.ListMembersResponse;
+import io.quorumlb.proto.v1.ReleaseMemberResponse;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** The RPCs for members. */
 record MemberRpcs(
@@ -43,36 +49,75 @@ record MemberRpcs(
             return computeThreads.compute(() -> {
                 NodeState state = watch.current();
                 MonotonicTime now = rpcs.now();
-                ListMembersResponse members = Listings.members(
-                        state,
-                        ListQuery.of(request),
-                        request.getTroubled() ? new UnhealthyMemberFilter(state, now) : _ -> true,
-                        now);
+                ListQuery query = ListQuery.of(request);
+                Predicate<Member> filter = request.getTroubled() ? new UnhealthyMemberFilter(state, now) : _ -> true;
+                ListMembersResponse members = request.getIncludeDeleted()
+                        ? Listings.membersWithDeleted(state, query, filter, now)
+                        : Listings.members(state, query, filter, now);
                 return reports.map(found -> CurrentTraffic.addTo(members, state, found))
                         .orElse(members);
             });
         });
         rpcs.write(ControlServiceGrpc.getDeleteMemberMethod(), Commands::of);
-        rpcs.write(ControlServiceGrpc.getDrainMemberMethod(), MemberCommands::of);
-        rpcs.write(ControlServiceGrpc.getEnableMemberMethod(), MemberCommands::of);
-        rpcs.plan(
-                ControlServiceGrpc.getSetMemberWeightMethod(),
-                (request, _) -> WarnedWrites.of(request, watch.current().cluster()));
-        rpcs.plan(
-                ControlServiceGrpc.getSetMemberCeilingMethod(),
-                (request, _) -> WarnedWrites.of(request, watch.current().cluster()));
+        registerNamedActions();
+        rpcs.write(ControlServiceGrpc.getSetMemberWeightMethod(), MemberCommands::of);
+        rpcs.write(ControlServiceGrpc.getSetMemberCeilingMethod(), Commands::of);
         rpcs.write(ControlServiceGrpc.getSetMemberMacMethod(), Commands::of);
         rpcs.planOrDryRun(ControlServiceGrpc.getUpdateMemberMethod(), configPlanner::updateMember);
         rpcs.fromApplied(
                 ControlServiceGrpc.getExplainMemberMethod(),
                 request -> ExplainHandler.of(watch.current(), links, request, rpcs.now()));
-        rpcs.write(ControlServiceGrpc.getHoldMemberMethod(), MemberCommands::of);
-        rpcs.write(ControlServiceGrpc.getReleaseMemberMethod(), MemberCommands::of);
         rpcs.planOrDryRun(ControlServiceGrpc.getChangeMembersMethod(), configPlanner::changeMembers);
         rpcs.plan(
                 ControlServiceGrpc.getStepMemberRunMethod(),
                 (request, _) -> WritePlan.of(MemberCommands.of(request))
                         .withObjects("run " + request.getStep().getRun()));
+    }
+
+    private void registerNamedActions() {
+        rpcs.plan(
+                ControlServiceGrpc.getDrainMemberMethod(),
+                (request, _) -> NamedMemberHandler.plan(
+                        watch.current().cluster(),
+                        request.getPool(),
+                        request.getMember(),
+                        MemberCommands.of(request),
+                        (deleted, warnings) -> DrainMemberResponse.newBuilder()
+                                .addAllDeletedMembers(deleted)
+                                .addAllWarnings(warnings)
+                                .build()));
+        rpcs.plan(
+                ControlServiceGrpc.getEnableMemberMethod(),
+                (request, origin) ->
+                        // A precondition on an object applies only to a write of that one object.
+                        origin.expectedObjectRevision().isPresent()
+                                ? WritePlan.of(MemberCommands.of(request))
+                                : NamedMemberHandler.plan(
+                                        watch.current().cluster(),
+                                        request.getPool(),
+                                        request.getMember(),
+                                        MemberCommands.of(request),
+                                        (_, warnings) -> EnableMemberResponse.newBuilder()
+                                                .addAllWarnings(warnings)
+                                                .build()));
+        rpcs.plan(
+                ControlServiceGrpc.getHoldMemberMethod(),
+                (request, _) -> NamedMemberHandler.plan(
+                        watch.current().cluster(),
+                        request.getPool(),
+                        request.getMember(),
+                        MemberCommands.of(request),
+                        (_, warnings) -> HoldMemberResponse.newBuilder()
+                                .addAllWarnings(warnings)
+                                .build()));
+        rpcs.plan(
+                ControlServiceGrpc.getReleaseMemberMethod(),
+                (request, _) -> NamedMemberHandler.plan(
+                        watch.current().cluster(),
+                        request.getPool(),
+                        request.getMember(),
+                        MemberCommands.of(request),
+                        (_, _) -> ReleaseMemberResponse.getDefaultInstance()));
     }
 
     /** Waits for this node's state only if the plan depends on it, so that other requests are forwarded at once. */
@@ -86,7 +131,6 @@ record MemberRpcs(
                 MemberLabels.withTenantLabels(given, state.cluster().model()),
                 state.cluster().model());
         return InferredCreates.member(command, state)
-                .orElseGet(() -> WarnedWrites.createMember(
-                        restricted ? LinkChecks.require(state, command) : command, state.cluster()));
+                .orElseGet(() -> WritePlan.of(restricted ? LinkChecks.require(state, command) : command));
     }
 }

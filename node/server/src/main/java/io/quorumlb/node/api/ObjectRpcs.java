@@ -11,11 +11,11 @@ import io.quorumlb.node.api.request.ListQuery;
 import io.quorumlb.node.api.request.LoadBalancerCommands;
 import io.quorumlb.node.api.write.InferredCreates;
 import io.quorumlb.node.api.write.LinkChecks;
-import io.quorumlb.node.api.write.WarnedWrites;
 import io.quorumlb.node.api.write.WritePlan;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
+import io.quorumlb.proto.v1.CreateListenerRequest;
 import io.quorumlb.proto.v1.CreatePoolRequest;
 import io.quorumlb.proto.v1.Forwarding;
 import java.util.Optional;
@@ -35,18 +35,13 @@ record ObjectRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner configPlanne
                 ControlServiceGrpc.getListPoolsMethod(),
                 request -> Listings.pools(watch.current(), ListQuery.of(ObjectKind.POOL, request)));
         rpcs.planOrDryRun(ControlServiceGrpc.getUpdatePoolMethod(), configPlanner::updatePool);
-        rpcs.plan(
-                ControlServiceGrpc.getDeletePoolMethod(),
-                (request, _) -> WarnedWrites.of(request, watch.current().cluster()));
-        rpcs.plan(
-                ControlServiceGrpc.getCreateListenerMethod(), (request, _) -> WarnedWrites.of(request, rpcs.applied()));
+        rpcs.write(ControlServiceGrpc.getDeletePoolMethod(), Commands::of);
+        rpcs.plan(ControlServiceGrpc.getCreateListenerMethod(), (request, _) -> createListener(request));
         rpcs.read(
                 ControlServiceGrpc.getListListenersMethod(),
                 request -> Listings.listeners(watch.current(), ListQuery.of(ObjectKind.LISTENER, request)));
         rpcs.write(ControlServiceGrpc.getSetListenerWhenEmptyMethod(), Commands::of);
-        rpcs.plan(
-                ControlServiceGrpc.getDeleteListenerMethod(),
-                (request, _) -> WarnedWrites.of(request, watch.current().cluster()));
+        rpcs.write(ControlServiceGrpc.getDeleteListenerMethod(), Commands::of);
         rpcs.planOrDryRun(ControlServiceGrpc.getDeleteCascadeMethod(), configPlanner::deleteCascade);
         rpcs.write(ControlServiceGrpc.getSetLabelsMethod(), Commands::of);
         rpcs.write(
@@ -55,13 +50,17 @@ record ObjectRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner configPlanne
         rpcs.read(
                 ControlServiceGrpc.getListLoadBalancersMethod(),
                 request -> Listings.loadBalancers(watch.current(), ListQuery.of(ObjectKind.LOAD_BALANCER, request)));
-        rpcs.plan(
-                ControlServiceGrpc.getSetLoadBalancerMethod(),
-                (request, _) -> WarnedWrites.of(request, watch.current().cluster()));
+        rpcs.write(ControlServiceGrpc.getSetLoadBalancerMethod(), LoadBalancerCommands::set);
         rpcs.write(
                 ControlServiceGrpc.getDeleteLoadBalancerMethod(),
                 request -> new Command.DeleteLoadBalancer(Commands.requireName("name", request.getName())));
         new PrefixListRpcs(rpcs, watch).register();
+    }
+
+    private WritePlan createListener(CreateListenerRequest request) throws InterruptedException {
+        NodeState state = rpcs.applied();
+        Command.CreateListener command = Commands.of(request, state);
+        return InferredCreates.listener(command, state).orElseGet(() -> WritePlan.of(command));
     }
 
     private WritePlan createPool(CreatePoolRequest request) throws InterruptedException {

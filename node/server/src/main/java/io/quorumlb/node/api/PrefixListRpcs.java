@@ -6,7 +6,6 @@ import io.quorumlb.node.api.pool.Listings;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.ListQuery;
 import io.quorumlb.node.api.request.PrefixListCommands;
-import io.quorumlb.node.api.write.WarnedWrites;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 
@@ -17,9 +16,7 @@ record PrefixListRpcs(RpcRegistry rpcs, StateWatch watch) {
         rpcs.read(
                 ControlServiceGrpc.getListPrefixListsMethod(),
                 request -> Listings.prefixLists(watch.current(), ListQuery.of(ObjectKind.PREFIX_LIST, request)));
-        rpcs.plan(
-                ControlServiceGrpc.getUpdatePrefixListMethod(),
-                (request, _) -> WarnedWrites.of(request, watch.current().cluster()));
+        rpcs.write(ControlServiceGrpc.getUpdatePrefixListMethod(), PrefixListCommands::update);
         rpcs.write(
                 ControlServiceGrpc.getDeletePrefixListMethod(),
                 request -> new Command.DeletePrefixList(Commands.requireName("name", request.getName())));

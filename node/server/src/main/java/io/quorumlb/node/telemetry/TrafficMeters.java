@@ -63,7 +63,8 @@ final class TrafficMeters {
                     tags.and("direction", OUT),
                     of.returned().total());
         });
-        view.members().forEach(of -> {
+        // A deleted member may have the name of its replacement.
+        view.members().stream().filter(of -> !of.member().retired()).forEach(of -> {
             Tags tags = tags(of.listener()).and("member", of.member().name(), "pool", pool(of));
             of.opened()
                     .ifPresent(opened -> connectionMeters(

@@ -1,5 +1,6 @@
 package io.quorumlb.node.wire;
 
+import io.quorumlb.consensus.machine.state.DepartingMembers;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
@@ -73,7 +74,7 @@ public final class CountersCodec {
                 .forEach(entry -> counters.addLeaving(LeavingMember.newBuilder()
                         .setPool(poolName(model, entry.member().poolId()))
                         .setMemberId(entry.member().id())
-                        .setMember(entry.member().name())
+                        .setMember(DepartingMembers.reference(entry.member()))
                         .setConnections(entry.connections())));
         return counters.build();
     }
@@ -113,7 +114,7 @@ public final class CountersCodec {
                 .setListener(entry.listener().name())
                 .setPool(poolName(model, entry.member().poolId()))
                 .setMemberId(entry.member().id())
-                .setMember(entry.member().name())
+                .setMember(DepartingMembers.reference(entry.member()))
                 .setAddress(entry.member().key().toString())
                 .setForwarding(WireEnums.FORWARDING.toWire(
                         model.forwardingOf(entry.member().poolId())))

@@ -1,6 +1,8 @@
 package io.quorumlb.node.wire;
 
 import com.google.protobuf.Message;
+import io.quorumlb.consensus.machine.state.DepartingMembers;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Member;
@@ -91,7 +93,7 @@ public final class RevisionChanges {
         }
     }
 
-    /** Adds the member changes. A retired member counts as deleted, and timer changes are reported as member fields. */
+    /** Adds the member changes. A member that retires counts as deleted, and timer changes are reported as member fields. */
     private void addMembers() {
         IdMap<Member> old = before.model().members();
         IdMap<Member> now = after.model().members();
@@ -101,8 +103,20 @@ public final class RevisionChanges {
             ids.addAll(after.timers().members().keySet());
         }
         for (int id : ids) {
-            Optional<Member> previous = Optional.ofNullable(old.get(id)).filter(member -> !member.retired());
-            Optional<Member> current = Optional.ofNullable(now.get(id)).filter(member -> !member.retired());
+            Member was = old.get(id);
+            Member is = now.get(id);
+            if (was != null && is != null && was.retired() && is.retired()) {
+                add(
+                        ObjectKind.MEMBER,
+                        _ -> path(is),
+                        Optional.of(OutgoingMembers.asConfigured(was)),
+                        Optional.of(OutgoingMembers.asConfigured(is)),
+                        ModelCodec::toWire,
+                        timers(before.timers().of(id), after.timers().of(id)));
+                continue;
+            }
+            Optional<Member> previous = Optional.ofNullable(was).filter(member -> !member.retired());
+            Optional<Member> current = Optional.ofNullable(is).filter(member -> !member.retired());
             boolean copy = current.or(() -> previous).filter(this::isLinkedCopy).isPresent();
             if (copy
                     && (current.isEmpty()
@@ -134,7 +148,7 @@ public final class RevisionChanges {
 
     private String path(Member member) {
         Model model = after.model().pools().containsKey(member.poolId()) ? after.model() : before.model();
-        return ModelCodec.toWire(member, model).getPool() + "/" + member.name();
+        return ModelCodec.toWire(member, model).getPool() + "/" + DepartingMembers.reference(member);
     }
 
     private <T> void add(

@@ -164,8 +164,43 @@ class ApplyConflictsTest {
                 Code.ABORTED,
                 "read it again and retry",
                 () -> site.apply(changed(wanted -> wanted.getMembersBuilder(0).setWeight(50))));
-        assertEquals(205, weight.get());
+        assertEquals(450, weight.get());
         assertEquals(100, site.exported().getMembers(0).getWeight());
+    }
+
+    private static Site newPool() {
+        return Site.newBuilder()
+                .addPools(SITE.getPools(0).toBuilder().setName("shop"))
+                .build();
+    }
+
+    @Test
+    void newServiceSucceedsAlthoughAnotherWritePrecedesEachAttempt() {
+        var _ = site.apply(SITE);
+        AtomicInteger proposals = new AtomicInteger();
+        site.node.log.answer(command -> {
+            if (command instanceof Command.Requested) {
+                site.node.commit(Command.setMemberWeight("web", "be2", proposals.incrementAndGet()));
+            }
+            return site.node.commit(command);
+        });
+
+        assertEquals(List.of("CREATE POOL shop"), describe(site.apply(newPool())));
+        assertEquals(2, proposals.get());
+    }
+
+    @Test
+    void newServiceThatAnotherClientCreatesMeanwhileIsNoChange() {
+        var _ = site.apply(SITE);
+        AtomicInteger proposals = new AtomicInteger();
+        site.node.log.answer(command -> {
+            if (command instanceof Command.Requested write && proposals.incrementAndGet() <= 2) {
+                site.node.commit(proposals.get() == 1 ? Command.setMemberWeight("web", "be2", 7) : write.command());
+            }
+            return site.node.commit(command);
+        });
+
+        assertEquals(List.of(), describe(site.apply(newPool())));
     }
 
     @Test

@@ -261,7 +261,8 @@ class BulkWritesTest {
         assertEquals(revision + 1, deleted.getRevision());
         assertEquals(preview.getChangesList(), deleted.getChangesList());
         assertEquals(List.of("http", "https", "smtp", "tls", "web", "web/a", "web/b"), names(deleted.getChangesList()));
-        assertEquals(2, deleted.getWarningsCount());
+        assertEquals(3, deleted.getWarningsCount());
+        assertTrue(deleted.getWarnings(2).contains("listener smtp loses its fallback pool"));
         assertTrue(deleted.getWarnings(0).contains("listener http on 10.99.0.20 out of service"));
         Listener smtp = cluster.exported().getListeners(0);
         assertEquals(List.of("smtp", ""), List.of(smtp.getName(), smtp.getFallbackPool()));

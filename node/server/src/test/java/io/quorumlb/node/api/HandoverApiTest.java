@@ -20,19 +20,16 @@ import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.node.api.pool.Listings;
 import io.quorumlb.node.api.request.ListQuery;
-import io.quorumlb.node.api.write.ForwardingWarnings;
-import io.quorumlb.node.api.write.WarnedWrites;
+import io.quorumlb.node.api.write.Warnings;
 import io.quorumlb.node.core.ClusterFixture;
 import io.quorumlb.node.core.FakeLog;
 import io.quorumlb.node.core.NodeCore;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
-import io.quorumlb.proto.v1.CreateMemberResponse;
 import io.quorumlb.proto.v1.ListPoolsRequest;
 import io.quorumlb.proto.v1.RunningHandover;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -79,8 +76,7 @@ class HandoverApiTest {
     }
 
     private List<String> warnings(Command command) {
-        return ForwardingWarnings.between(
-                node(), StateMachine.apply(log.state(), command).state());
+        return Warnings.between(node(), StateMachine.apply(log.state(), command).state());
     }
 
     @Test
@@ -99,19 +95,12 @@ class HandoverApiTest {
         Traffic range = Traffic.range(Protocol.TCP, 80, 90);
         log.operator(move(range));
         Command sameServer = member("g2", "10.20.0.2:9090");
-        assertEquals(
-                Optional.empty(),
-                WarnedWrites.createMember(sameServer, log.state()).response());
+        assertEquals(List.of(), warnings(sameServer));
         log.operator(new Command.CreateListener(
                 "green",
                 TestObjects.listener(0, "other", IpAddress.parse("10.99.0.11"), Protocol.TCP, 80, 0)
                         .withTraffic(range)));
-        List<String> warnings = assertInstanceOf(
-                        CreateMemberResponse.class,
-                        WarnedWrites.createMember(sameServer, log.state())
-                                .response()
-                                .orElseThrow())
-                .getWarningsList();
+        List<String> warnings = warnings(sameServer);
         assertEquals(1, warnings.size());
         assertTrue(
                 warnings.getFirst().contains("in pool web, because the switches could not tell"), warnings::toString);

@@ -90,7 +90,8 @@ class MemberReplacementTest {
                 response.getChanges(0).getDetailsList().toString().contains("10.20.0.2:80 -> 10.30.0.2:80"),
                 response::toString);
         assertEquals(
-                List.of("this manifest replaces web/a because of a new address; connections to the old address end"),
+                List.of(
+                        "this manifest replaces web/a because of a new address; the old address gets no new connections"),
                 response.getWarningsList());
         Member moved = members().getFirst();
         assertEquals(

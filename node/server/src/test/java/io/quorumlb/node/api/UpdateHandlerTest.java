@@ -209,7 +209,7 @@ class UpdateHandlerTest {
         assertEquals(List.of("weight 100 -> 0"), details(response.getChangesList()));
         assertEquals("web", response.getPools(0).getPool());
         assertTrue(response.getPools(0).getUnguarded().getMoved() > 0);
-        assertTrue(response.getWarnings(0).contains("web/be1 falls to 0"), response.getWarnings(0));
+        assertTrue(response.getWarnings(0).contains("web/be1 falls from 100 to 0"), response.getWarnings(0));
         assertEquals(writes, writes().size());
     }
 

@@ -54,7 +54,7 @@ class WriteSafeguardsTest {
     @Test
     void removingAServingListenerWarns() {
         var warning = List.of(
-                "this change takes the serving listener www on 10.99.0.10 out of service and withdraws the VIP; 'lbctl undo' reverts it");
+                "this change takes the serving listener www on 10.99.0.10 out of service and withdraws the VIP, which ends its connections; 'lbctl undo' reverts it");
         assertEquals(warning, warnings("Apply", "prune: true dry_run: true"));
         assertEquals(warning, warnings("DeleteListener", "name: 'www'"));
     }

@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.forwarding;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.DepartingMembers;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Listener;
@@ -30,7 +31,7 @@ import java.util.stream.Collectors;
  * with an object created later. If both lead to the same ports, their listeners share them as if they had one pool.
  * Otherwise the configured object wins.
  */
-final class DeletedMembers {
+public final class DeletedMembers {
     private final ClusterState cluster;
     private final SortedMap<IpAddress, ReplyKeyIndex> taken = new TreeMap<>();
 
@@ -82,6 +83,24 @@ final class DeletedMembers {
         return new Resolved(pools, claims.sharedServers());
     }
 
+    /** Returns the deleted members of NAT pools that have traffic in the replicated state, but lose a conflict. */
+    public static List<Member> displaced(ClusterState cluster) {
+        List<Member> deleted = cluster.model().pools().values().stream()
+                .filter(pool -> pool.forwarding() == Forwarding.NAT)
+                .flatMap(pool -> DepartingMembers.inTables(cluster, pool.id()).values().stream()
+                        .map(member -> DepartingMembers.unnamed(cluster, pool.id(), member)))
+                .toList();
+        if (deleted.isEmpty()) {
+            return deleted;
+        }
+        var claims = new DeletedMembers(cluster);
+        claims.claimConfigured(
+                deleted.stream().map(member -> member.key().address()).collect(Collectors.toCollection(TreeSet::new)));
+        return deleted.stream()
+                .filter(member -> !claims.tryClaimReplyKeys(member.poolId(), member.id(), member.key()))
+                .toList();
+    }
+
     /** Deleted members come before configured ones, and older members before newer ones. */
     private SortedMap<MemberKey, List<Integer>> sharedServers() {
         SortedMap<MemberKey, List<Integer>> pools = new TreeMap<>();
@@ -106,16 +125,21 @@ final class DeletedMembers {
                 .filter(member -> !isConfigured(model, member))
                 .map(ServedMember::address)
                 .collect(Collectors.toCollection(TreeSet::new));
-        for (Member member : model.members().values()) {
+        claimConfigured(addresses);
+        return pools.stream()
+                .map(pool -> pool.with(pool.members().stream()
+                        .filter(member ->
+                                isConfigured(model, member) || tryClaimReplyKeys(pool.id(), member.id(), member.key()))
+                        .toList()))
+                .toList();
+    }
+
+    private void claimConfigured(SortedSet<IpAddress> addresses) {
+        for (Member member : cluster.model().members().values()) {
             if (!member.retired() && addresses.contains(member.key().address())) {
                 keys(member).forEach(at(member.key().address())::add);
             }
         }
-        return pools.stream()
-                .map(pool -> pool.with(pool.members().stream()
-                        .filter(member -> isConfigured(model, member) || tryClaimReplyKeys(pool, member))
-                        .toList()))
-                .toList();
     }
 
     private ReplyKeyIndex at(IpAddress address) {
@@ -126,12 +150,12 @@ final class DeletedMembers {
      * Claims the reply keys of a deleted member. Returns false, and claims nothing, if they conflict with another
      * member's.
      */
-    private boolean tryClaimReplyKeys(ServedPool pool, ServedMember member) {
-        boolean otherFamily = cluster.model().forwardingOf(pool.id()) != Forwarding.TUNNEL
-                && cluster.listenersReaching(pool.id()).stream()
+    private boolean tryClaimReplyKeys(int pool, int id, MemberKey member) {
+        boolean otherFamily = cluster.model().forwardingOf(pool) != Forwarding.TUNNEL
+                && cluster.listenersReaching(pool).stream()
                         .anyMatch(listener ->
                                 listener.vip().family() != member.address().family());
-        var departed = new Member(member.id(), pool.id(), 0, "departed", member.key(), 0, AdminState.RETIRED);
+        var departed = new Member(id, pool, 0, "departed", member, 0, AdminState.RETIRED);
         if (otherFamily) {
             return false;
         }

@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.install;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.DepartingMembers;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -43,31 +45,35 @@ public final class TrafficCounters {
         ClusterState cluster = step.log().cluster();
         // No counter may be dropped before the node has caught up with the configuration.
         boolean known = step.log().caughtUp();
+        SortedMap<Integer, Member> departing = departing(cluster);
         step.setCounters(step.counters()
                 .read(
-                        step.counters().counters().read(snapshot, counted -> !known || exists(cluster, counted)),
+                        step.counters()
+                                .counters()
+                                .read(snapshot, counted -> !known || exists(cluster, departing, counted)),
                         step.now));
     }
 
-    private static boolean exists(ClusterState cluster, FlowCounterKey counted) {
+    private static boolean exists(ClusterState cluster, SortedMap<Integer, Member> departing, FlowCounterKey counted) {
         Model model = cluster.model();
+        IntPredicate present = id -> member(model, departing, id).isPresent();
         return switch (counted) {
             case FlowCounterKey.Filtered(int listener) -> model.listeners().containsKey(listener);
             case FlowCounterKey.Received(int listener) -> model.listeners().containsKey(listener);
             case FlowCounterKey.Forwarded(int listener, int member) ->
-                model.listeners().containsKey(listener) && present(model, member);
+                model.listeners().containsKey(listener) && present.test(member);
             case FlowCounterKey.Opened(int listener, int member) ->
-                model.listeners().containsKey(listener) && (member == 0 || present(model, member));
+                model.listeners().containsKey(listener) && (member == 0 || present.test(member));
             case FlowCounterKey.Replied(var reply) -> listener(cluster, reply).isPresent();
             case FlowCounterKey.Returned(int member, var reply) ->
-                present(model, member) && listener(cluster, reply).isPresent();
+                present.test(member) && listener(cluster, reply).isPresent();
             case FlowCounterKey.Echoed _, FlowCounterKey.Copies _ -> true;
             case FlowCounterKey.Older _ -> false;
-            case FlowCounterKey.Heard(int member) -> mayLeave(cluster, member);
-            case FlowCounterKey.Ended(int member) -> mayLeave(cluster, member);
+            case FlowCounterKey.Heard(int member) -> mayLeave(cluster, member(model, departing, member));
+            case FlowCounterKey.Ended(int member) -> mayLeave(cluster, member(model, departing, member));
             case FlowCounterKey.Dropped drop ->
                 (drop.poolId() == 0 || model.pools().containsKey(drop.poolId()))
-                        && (drop.memberId() == 0 || present(model, drop.memberId()));
+                        && (drop.memberId() == 0 || present.test(drop.memberId()));
         };
     }
 
@@ -75,21 +81,28 @@ public final class TrafficCounters {
      * A member that serves again briefly still has the connections that were counted before. With source NAT they are
      * counted again in the next drain.
      */
-    private static boolean mayLeave(ClusterState cluster, int memberId) {
-        return cluster.model()
-                .members()
-                .find(memberId)
-                .filter(member ->
-                        !member.retired() && cluster.model().forwardingOf(member.poolId()) != Forwarding.SOURCE_NAT)
+    private static boolean mayLeave(ClusterState cluster, Optional<Member> counted) {
+        return counted.filter(member -> cluster.model().forwardingOf(member.poolId()) != Forwarding.SOURCE_NAT)
                 .filter(member -> cluster.isInHandover(member.poolId()))
                 .isPresent();
     }
 
-    private static boolean present(Model model, int memberId) {
+    /** Returns a configured or a departing member. */
+    private static Optional<Member> member(Model model, SortedMap<Integer, Member> departing, int memberId) {
         return model.members()
                 .find(memberId)
                 .filter(member -> !member.retired())
-                .isPresent();
+                .or(() -> Optional.ofNullable(departing.get(memberId)));
+    }
+
+    /** Returns the deleted members that still have traffic, by ID. Counters name them by address. */
+    private static SortedMap<Integer, Member> departing(ClusterState cluster) {
+        SortedMap<Integer, Member> members = new TreeMap<>();
+        for (int pool : cluster.model().pools().keySet()) {
+            DepartingMembers.inTables(cluster, pool)
+                    .forEach((id, member) -> members.put(id, DepartingMembers.unnamed(cluster, pool, member)));
+        }
+        return members;
     }
 
     /** Returns the listener that matches the reply flow; of nested port ranges, the narrowest. */
@@ -132,6 +145,13 @@ public final class TrafficCounters {
         SortedMap<Integer, RatedCount> answered = new TreeMap<>();
         SortedMap<Pair, RatedCount> returned = new TreeMap<>();
         SortedMap<FlowCounterKey.Reply, Optional<Listener>> listeners = new TreeMap<>();
+        SortedMap<Integer, Member> departing = departing(cluster);
+        SortedMap<Integer, List<Member>> departingByPool = new TreeMap<>();
+        departing
+                .values()
+                .forEach(member -> departingByPool
+                        .computeIfAbsent(member.poolId(), _ -> new ArrayList<>())
+                        .add(member));
         List<OfDrop> drops = new ArrayList<>();
         List<OfLeaving> leaving = new ArrayList<>();
         for (FlowCounterKey counted : counters.counters().totals().keySet()) {
@@ -150,7 +170,8 @@ public final class TrafficCounters {
                     drops.add(new OfDrop(
                             drop, pool(model, drop.poolId()), member(model, drop.memberId()), counters.rated(drop)));
                 case FlowCounterKey.Heard(int member) ->
-                    leaving(cluster, member)
+                    member(model, departing, member)
+                            .filter(found -> isLeaving(cluster, found))
                             .ifPresent(found -> leaving.add(new OfLeaving(found, openConnections(counters, member))));
                 case FlowCounterKey.Received _,
                         FlowCounterKey.Filtered _,
@@ -179,7 +200,9 @@ public final class TrafficCounters {
                     opened(counters, listener, 0, TrafficRates.countsConnections(cluster, listener))));
             ofVips.merge(listener.vip(), both, OfVip::plus);
             for (int pool : cluster.poolsReachedBy(listener)) {
-                for (Member member : model.presentMembersOf(pool)) {
+                List<Member> members = new ArrayList<>(model.presentMembersOf(pool));
+                members.addAll(departingByPool.getOrDefault(pool, List.of()));
+                for (Member member : members) {
                     ofMembers.add(new OfMember(
                             listener,
                             member,
@@ -221,14 +244,11 @@ public final class TrafficCounters {
                 total.applyAsLong(CopyEvent.RECEIVED));
     }
 
-    private static Optional<Member> leaving(ClusterState cluster, int memberId) {
-        return cluster.model()
-                .members()
-                .find(memberId)
-                .filter(member -> cluster.generation(member.poolId())
-                        .flatMap(generation -> generation.member(memberId))
-                        .filter(known -> known.effectiveWeight() == 0)
-                        .isPresent());
+    private static boolean isLeaving(ClusterState cluster, Member member) {
+        return cluster.generation(member.poolId())
+                .flatMap(generation -> generation.member(member.id()))
+                .map(known -> known.effectiveWeight() == 0)
+                .orElse(member.retired());
     }
 
     private static long openConnections(CounterState counters, int member) {

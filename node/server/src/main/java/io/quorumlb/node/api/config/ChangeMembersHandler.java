@@ -22,7 +22,9 @@ final class ChangeMembersHandler {
     private ChangeMembersHandler() {}
 
     static WritePlan plan(ChangeMembersRequest request, PlanContext context) {
-        List<Selected> selected = MemberSelection.of(request, context.state());
+        MemberSelection.Result selection = MemberSelection.of(request, command(request, "any", "any"), context.state());
+        List<Selected> selected = selection.configured();
+        DepartingChanges departing = selection.departing();
         // Linked pools mirror their source pool's administrative state. If the caller names one, the state machine's
         // rejection points to the source pool.
         boolean skipsLinked = (request.hasDrain() || request.hasEnable())
@@ -51,13 +53,15 @@ final class ChangeMembersHandler {
                 case Command other -> edits.add((Command.Edit) other);
             }
         }
-        ConfigChange change = context.simulate(new Command.Batch(edits, timers));
+        ConfigChange change = context.simulate(departing.with(edits, timers));
         List<ObjectChange> objects = change.objects();
         return change.plan(ChangeMembersResponse.newBuilder()
                         .addAllChanges(objects)
                         .addAllPools(change.pools(objects))
                         .addAllMembers(selected.stream().map(Selected::path).toList())
-                        .addAllWarnings(change.warnings()))
+                        .addAllDeletedMembers(departing.paths())
+                        .addAllWarnings(change.warnings())
+                        .addAllWarnings(departing.warnings()))
                 .withObjects(AuditChanges.objects(objects));
     }
 

@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.node.api.pool.PoolChanges;
-import io.quorumlb.node.api.write.ForwardingWarnings;
 import io.quorumlb.node.api.write.Warnings;
 import io.quorumlb.node.api.write.WritePlan;
 import io.quorumlb.node.wire.RevisionChanges;
@@ -15,7 +14,6 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * A valid command and its simulated result, from which the parts of a response are derived.
@@ -28,25 +26,9 @@ record ConfigChange(PlanContext context, Command command, ClusterState after) {
         return RevisionChanges.between(context.cluster().configuration(), after.configuration());
     }
 
-    /** Returns a message for each serving listener that the change takes out of service or disrupts. */
+    /** Returns the consequences that the caller may not intend. */
     List<String> warnings() {
-        return Stream.of(
-                        Warnings.lostServices(context.cluster(), after),
-                        ForwardingWarnings.between(context.state(), after),
-                        MonitorWarnings.between(context.model(), after.model()),
-                        omittedSecrets())
-                .flatMap(List::stream)
-                .toList();
-    }
-
-    /** An undo or a mask can set a check whose secret a restored backup lacked. */
-    private List<String> omittedSecrets() {
-        var pools = after.model().pools();
-        return pools.changedSince(context.model().pools()).stream()
-                .flatMap(id -> pools.find(id).stream())
-                .flatMap(pool -> pool.monitor().check().omittedSecret().stream()
-                        .map(reason -> "every probe of pool %s fails, because %s".formatted(pool.name(), reason)))
-                .toList();
+        return Warnings.between(context.state(), after);
     }
 
     /** Predicts the slot tables of the pools that the changed objects belong to; empty unless this is a dry run. */

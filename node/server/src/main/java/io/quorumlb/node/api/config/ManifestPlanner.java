@@ -44,7 +44,7 @@ public final class ManifestPlanner {
         LabelSelector selector = ListQuery.selector(request.getLabelSelector());
         Optional<LabelSelector> pruned = Optional.of(selector).filter(_ -> request.getPrune());
         Manifest given = ManifestCodec.fromWire(
-                ProbeSecrets.resolveMasks(ServiceOmissions.complete(request, model), model), state);
+                ProbeSecrets.resolveMasks(ServiceOmissions.complete(request, state.cluster()), model), state);
         ForwardingInference.Result completed = ForwardingInference.complete(
                 withSegments(given, model, pruned),
                 request.getSite().getPoolsList().stream()

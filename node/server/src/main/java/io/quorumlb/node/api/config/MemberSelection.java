@@ -1,5 +1,7 @@
 package io.quorumlb.node.api.config;
 
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.DepartingMembers;
 import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
@@ -19,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Finds the members that match a selector. */
@@ -33,11 +36,19 @@ final class MemberSelection {
     }
 
     /**
-     * Returns the matching members, sorted by pool and name. An inherited label never causes a deletion.
+     * The matching members.
      *
+     * @param configured sorted by pool and name
+     */
+    record Result(List<Selected> configured, DepartingChanges departing) {}
+
+    /**
+     * Returns the matching members. An inherited label never causes a deletion.
+     *
+     * @param action the request's command for any one member
      * @throws io.grpc.StatusRuntimeException if the selector is empty or invalid, or nothing matches
      */
-    static List<Selected> of(ChangeMembersRequest request, NodeState state) {
+    static Result of(ChangeMembersRequest request, Command action, NodeState state) {
         MemberSelector selector = request.getSelector();
         boolean deletes = request.getDrain().getFinalAction() == DrainAction.DRAIN_ACTION_DELETE;
         LabelSelector labels = ListQuery.selector(selector.getLabelSelector());
@@ -53,23 +64,32 @@ final class MemberSelection {
         Collection<Pool> pools = selector.getPool().isEmpty()
                 ? model.pools().values()
                 : List.of(Listings.pool(state, "selector.pool", selector.getPool()));
+        Predicate<Member> matches = member -> labels.matches(MemberLabels.selectable(member, model))
+                && (!deletes || labels.matches(member.meta().labels()))
+                && (hosts.isEmpty() || hosts.contains(member.key().address()));
         List<Selected> selected = pools.stream()
                 .flatMap(pool -> model.presentMembersOf(pool.id()).stream()
-                        .filter(member -> labels.matches(MemberLabels.selectable(member, model)))
-                        .filter(member ->
-                                !deletes || labels.matches(member.meta().labels()))
-                        .filter(member ->
-                                hosts.isEmpty() || hosts.contains(member.key().address()))
+                        .filter(matches)
                         .map(member -> new Selected(pool, member)))
                 .sorted(Comparator.comparing(Selected::path))
                 .toList();
-        if (selected.isEmpty()) {
+        var departing = new DepartingChanges(
+                state.cluster(),
+                action,
+                pools.stream()
+                        .flatMap(pool -> DepartingChanges.reach(state.cluster(), action, pool).stream())
+                        .map(Pool::id)
+                        .distinct()
+                        .flatMap(pool -> DepartingMembers.of(state.cluster(), pool).stream())
+                        .filter(matches)
+                        .toList());
+        if (selected.isEmpty() && departing.paths().isEmpty()) {
             throw ApiErrors.notFound(
                     "selector",
                     "no member matches %s: 'lbctl member list -o wide' shows addresses and labels"
                             .formatted(describe(selector)));
         }
-        return selected;
+        return new Result(selected, departing);
     }
 
     private static String describe(MemberSelector selector) {

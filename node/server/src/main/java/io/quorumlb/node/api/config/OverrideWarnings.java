@@ -7,15 +7,13 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.revision.MemberTimers;
+import io.quorumlb.node.api.write.WarningList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Finds the side effects of a manifest: ended drains, holds and ramps, replaced members and enabled load balancers. */
 final class OverrideWarnings {
-    private static final int LISTED_MAX = 10;
-
     private OverrideWarnings() {}
 
     /** Returns at most one message for each kind of setting. */
@@ -80,7 +78,7 @@ final class OverrideWarnings {
                 warnings,
                 "ends the drain of %s by adding its host as a new member; give that one 'admin: drained'",
                 renamed);
-        add(warnings, "replaces %s because of a new address; connections to the old address end", replaced);
+        add(warnings, "replaces %s because of a new address; the old address gets no new connections", replaced);
         add(warnings, "ends the hold on %s by deleting the member; a new member at that address is not held", holds);
         add(warnings, "ends the ramp of %s; omit weight to let a ramp finish", ramps);
         add(
@@ -103,10 +101,8 @@ final class OverrideWarnings {
     }
 
     static void add(List<String> warnings, String message, List<String> names) {
-        if (!names.isEmpty()) {
-            String listed = names.stream().sorted().limit(LISTED_MAX).collect(Collectors.joining(", "))
-                    + (names.size() > LISTED_MAX ? " and " + (names.size() - LISTED_MAX) + " more" : "");
-            warnings.add("this manifest " + message.replace("%s", listed));
-        }
+        var list = new WarningList("this manifest ");
+        names.forEach(name -> list.add(message, name));
+        warnings.addAll(list.messages());
     }
 }

@@ -48,7 +48,7 @@ final class RollbackHandler {
             edits.add(new Command.PreparePoolUpgrade(pool.name(), target.algorithm(), target.slots()));
         }
         ConfigChange change = context.simulate(new Command.Batch(edits));
-        var response = RollbackPoolResponse.newBuilder().addAllMembers(members);
+        var response = RollbackPoolResponse.newBuilder().addAllMembers(members).addAllWarnings(change.warnings());
         change.after()
                 .model()
                 .pool(pool.name())

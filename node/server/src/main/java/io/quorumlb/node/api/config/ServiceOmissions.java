@@ -1,5 +1,7 @@
 package io.quorumlb.node.api.config;
 
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.manifest.ExactServices;
 import io.quorumlb.consensus.manifest.Manifest;
 import io.quorumlb.consensus.manifest.ManifestDiff;
@@ -32,7 +34,7 @@ final class ServiceOmissions {
      * Returns the request's manifest, in which the members of exact services have the default weight unless they give
      * one, and the drain of the member that has their address now.
      */
-    static Site complete(ApplyRequest request, Model model) {
+    static Site complete(ApplyRequest request, ClusterState cluster) {
         Set<String> pools =
                 request.getSite().getPoolsList().stream().map(Pool::getName).collect(Collectors.toSet());
         Map<String, Set<MemberKey>> drained = new HashMap<>();
@@ -43,7 +45,7 @@ final class ServiceOmissions {
                         "exact_services names '%s', but the manifest has no such pool: add the service, or omit its name"
                                 .formatted(service));
             }
-            drained.computeIfAbsent(service, _ -> drainedAddresses(model, service));
+            drained.computeIfAbsent(service, _ -> drainedAddresses(cluster, service));
         }
         if (drained.isEmpty()) {
             return request.getSite();
@@ -64,9 +66,10 @@ final class ServiceOmissions {
         return site.build();
     }
 
-    private static Set<MemberKey> drainedAddresses(Model model, String pool) {
-        return model.pool(pool).stream()
-                .flatMap(found -> model.presentMembersOf(found.id()).stream())
+    private static Set<MemberKey> drainedAddresses(ClusterState cluster, String pool) {
+        return cluster.model().pool(pool).stream()
+                .flatMap(found -> OutgoingMembers.andPresent(cluster, found.id()).stream())
+                .map(OutgoingMembers::asConfigured)
                 .filter(member -> member.admin() == io.quorumlb.consensus.model.AdminState.DRAINED)
                 .map(member -> member.key())
                 .collect(Collectors.toSet());

@@ -98,7 +98,6 @@ final class UpdateHandler {
                 UpdateMemberResponse.newBuilder()
                         .addAllChanges(objects)
                         .addAllPools(change.pools(objects))
-                        .addAllWarnings(warnings(pool, member, patch))
                         .addAllWarnings(change.warnings()));
     }
 
@@ -114,18 +113,6 @@ final class UpdateHandler {
     private static WritePlan plan(ConfigChange change, ConfigObject target, Message.Builder response) {
         WritePlan plan = change.plan(response);
         return change.command() instanceof Command.Batch ? plan : plan.validWhileUnchanged(target);
-    }
-
-    private static List<String> warnings(Pool pool, Member member, Patch<Member> patch) {
-        boolean zeroed = patch.get(MemberFields.CEILING)
-                .or(() -> patch.get(MemberFields.WEIGHT))
-                .filter(limit -> limit == 0)
-                .isPresent();
-        return zeroed && member.ceiling() > 0
-                ? List.of(
-                        "the effective weight of %s/%s falls to 0, so it gets no new connections; 'lbctl undo' reverts it"
-                                .formatted(pool.name(), member.name()))
-                : List.of();
     }
 
     /**

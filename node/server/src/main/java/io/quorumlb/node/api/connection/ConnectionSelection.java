@@ -4,6 +4,7 @@ import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.DepartingMembers;
 import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
@@ -28,6 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A request's filter, resolved against the committed state and confined to the caller's listeners.
@@ -67,7 +69,7 @@ record ConnectionSelection(
                 .map(name -> model.pool(name)
                         .orElseThrow(() -> ApiErrors.notFound("filter.pool", new ObjectRef(ObjectKind.POOL, name))));
         SortedSet<Integer> members =
-                pool.map(found -> members(model, found, request.getMember())).orElseGet(TreeSet::new);
+                pool.map(found -> members(cluster, found, request.getMember())).orElseGet(TreeSet::new);
         Optional<NodeId> node = given(request.getNode()).map(name -> NodeNames.find("filter.node", name, nodes));
         SortedMap<IpAddress, NodeId> owners = owners(cluster);
         SortedSet<IpAddress> sources = sources(owners, source, node);
@@ -128,11 +130,19 @@ record ConnectionSelection(
         return port;
     }
 
-    private static SortedSet<Integer> members(Model model, Pool pool, String name) {
+    private static SortedSet<Integer> members(ClusterState cluster, Pool pool, String name) {
         List<Member> members = name.isEmpty()
-                ? model.membersOf(pool.id())
-                : List.of(model.member(pool.id(), name)
-                        .orElseThrow(() -> ApiErrors.notFound("filter.member", ObjectRef.member(pool.name(), name))));
+                ? Stream.concat(
+                                cluster.model().membersOf(pool.id()).stream(),
+                                DepartingMembers.of(cluster, pool.id()).stream())
+                        .toList()
+                : cluster.model()
+                        .member(pool.id(), name)
+                        .map(List::of)
+                        .orElseGet(() -> DepartingMembers.named(cluster, pool.id(), name));
+        if (members.isEmpty() && !name.isEmpty()) {
+            throw ApiErrors.notFound("filter.member", ObjectRef.member(pool.name(), name));
+        }
         return members.stream().map(Member::id).collect(Collectors.toCollection(TreeSet::new));
     }
 

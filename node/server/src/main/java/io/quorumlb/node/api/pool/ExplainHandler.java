@@ -1,6 +1,8 @@
 package io.quorumlb.node.api.pool;
 
 import io.quorumlb.consensus.machine.command.ObjectRef;
+import io.quorumlb.consensus.machine.state.DepartingMembers;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
@@ -28,6 +30,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.MemberCommands;
+import io.quorumlb.node.api.request.MemberLabels;
 import io.quorumlb.node.core.leader.GenerationProposer;
 import io.quorumlb.node.core.leader.HealthHistory;
 import io.quorumlb.node.core.report.MissingObservations;
@@ -52,6 +55,7 @@ import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /** Handles ExplainMember: reports the observations, verdict and generation behind a member's share of the traffic. */
 public final class ExplainHandler {
@@ -81,9 +85,12 @@ public final class ExplainHandler {
             NodeState state, PeerLinks links, ExplainMemberRequest request, MonotonicTime now) {
         Pool pool = Listings.pool(state, "pool", Commands.requireName("pool", request.getPool()));
         String name = Commands.requireName("member", request.getMember());
-        Member member = state.cluster().model().presentMembersOf(pool.id()).stream()
-                .filter(candidate -> candidate.name().equals(name))
-                .findFirst()
+        Member member = state.cluster()
+                .model()
+                .member(pool.id(), name)
+                .or(() -> DepartingMembers.named(state.cluster(), pool.id(), name).reversed().stream()
+                        .filter(deleted -> !MemberLabels.lacksTenantLabels(deleted))
+                        .findFirst())
                 .orElseThrow(() -> ApiErrors.notFound("member", ObjectRef.member(pool.name(), name)));
         return new ExplainHandler(state, pool, member, now).explain(links);
     }
@@ -158,13 +165,13 @@ public final class ExplainHandler {
         Plan plan = GenerationProposer.plan(state, pool, now);
         EligibilityReason ruling = HealthHistory.eligibility(state, pool, member, now);
         response.setRuling(EligibilityText.WIRE.toWire(ruling))
-                .setRulingDetail(
-                        isHeld(ruling, plan)
+                .setRulingDetail((isHeld(ruling, plan)
                                 ? EligibilityText.held(ruling, pool)
                                 : EligibilityText.of(ruling, pool)
                                         + share(ruling)
                                         + connections(ruling)
                                         + missingVotes(ruling))
+                        + deletion())
                 .addAllHolds(plan.holds().stream().map(ReportCodec::toWire).toList())
                 .setPenalty(penalty.points())
                 .setHeldDown(penalty.heldDown())
@@ -182,6 +189,20 @@ public final class ExplainHandler {
         if (plan instanceof Plan.Commit commit) {
             response.setNextEffectiveWeight(commit.command().effectiveWeights().getOrDefault(member.id(), 0));
         }
+    }
+
+    /** Describes the traffic of a deleted member, or the outgoing member whose name a configured one has taken. */
+    private String deletion() {
+        if (member.retired()) {
+            return OutgoingMembers.contains(state.cluster(), member)
+                    ? "; it is deleted, but outgoing until its replacement serves"
+                    : "; it keeps its established connections";
+        }
+        return OutgoingMembers.of(state.cluster(), pool.id()).stream()
+                .filter(old -> old.name().equals(member.name()) && !MemberLabels.lacksTenantLabels(old))
+                .map(old -> "; it replaces the outgoing member %s/%s"
+                        .formatted(pool.name(), DepartingMembers.reference(old)))
+                .collect(Collectors.joining());
     }
 
     private String missingVotes(EligibilityReason ruling) {

@@ -3,6 +3,8 @@ package io.quorumlb.node.api.pool;
 import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.edit.Compaction;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.DepartingMembers;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
@@ -43,11 +45,13 @@ import io.quorumlb.proto.v1.MemberShare;
 import io.quorumlb.proto.v1.MemberStatus;
 import io.quorumlb.proto.v1.PoolMonitor;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Builds list responses from this node's applied state. */
 public final class Listings {
@@ -139,17 +143,37 @@ public final class Listings {
      */
     public static ListMembersResponse members(
             NodeState state, ListQuery query, Predicate<Member> filter, MonotonicTime now) {
+        return members(state, query, configured(state, query), filter, now);
+    }
+
+    /** Like {@link #members}, and also lists the deleted members that still have traffic. */
+    public static ListMembersResponse membersWithDeleted(
+            NodeState state, ListQuery query, Predicate<Member> filter, MonotonicTime now) {
         ClusterState cluster = state.cluster();
-        var page = query.page(
-                query.scope().isEmpty()
-                        ? cluster.model().members().values().stream()
-                                .filter(member -> !member.retired())
-                                .toList()
-                        : cluster.model()
-                                .presentMembersOf(
-                                        pool(state, "pool", query.scope()).id()),
-                filter,
-                member -> MemberLabels.selectable(member, cluster.model()));
+        Collection<Integer> pools = query.scope().isEmpty()
+                ? cluster.model().pools().keySet()
+                : List.of(pool(state, "pool", query.scope()).id());
+        List<Member> all = Stream.concat(
+                        configured(state, query).stream(),
+                        pools.stream().flatMap(pool -> DepartingMembers.of(cluster, pool).stream()))
+                .sorted(Comparator.comparingInt(Member::id))
+                .toList();
+        return members(state, query, all, filter, now);
+    }
+
+    private static List<Member> configured(NodeState state, ListQuery query) {
+        Model model = state.cluster().model();
+        return query.scope().isEmpty()
+                ? model.members().values().stream()
+                        .filter(member -> !member.retired())
+                        .toList()
+                : model.presentMembersOf(pool(state, "pool", query.scope()).id());
+    }
+
+    private static ListMembersResponse members(
+            NodeState state, ListQuery query, List<Member> all, Predicate<Member> filter, MonotonicTime now) {
+        ClusterState cluster = state.cluster();
+        var page = query.page(all, filter, member -> MemberLabels.selectable(member, cluster.model()));
         Collection<Member> members = page.objects();
         SortedMap<Integer, Integer> slots = new TreeMap<>();
         SortedMap<Integer, Integer> weights = new TreeMap<>();
@@ -162,13 +186,20 @@ public final class Listings {
                 }));
         var response =
                 ListMembersResponse.newBuilder().setRevision(cluster.revision()).setNextPageToken(page.next());
-        members.forEach(member -> response.addMembers(optionalFields(state, member, now)
-                .setMember(ModelCodec.toWire(member, cluster.model()))
-                .setEffectiveWeight(weights.getOrDefault(member.id(), 0))
-                .setSlots(slots.getOrDefault(member.id(), 0))
-                .setKeepsConnections(RetentionRules.keepsAfterFailure(cluster, member))
-                .setHeldDown(weights.getOrDefault(member.id(), 0) == 0 ? heldDown(state, member, now) : "")
-                .addAllObservations(observationsByNode(state, member, now))));
+        for (Member member : members) {
+            MemberStatus.Builder status = optionalFields(state, member, now)
+                    .setMember(ModelCodec.toWire(member, cluster.model()))
+                    .setEffectiveWeight(weights.getOrDefault(member.id(), 0))
+                    .setSlots(slots.getOrDefault(member.id(), 0))
+                    .setKeepsConnections(RetentionRules.keepsAfterFailure(cluster, member))
+                    .setHeldDown(weights.getOrDefault(member.id(), 0) == 0 ? heldDown(state, member, now) : "")
+                    .addAllObservations(observationsByNode(state, member, now));
+            if (member.retired()) {
+                response.addDeletedMembers(status.setOutgoing(OutgoingMembers.contains(cluster, member)));
+            } else {
+                response.addMembers(status);
+            }
+        }
         return response.build();
     }
 

@@ -2,8 +2,10 @@ package io.quorumlb.node.api.request;
 
 import com.google.protobuf.Message;
 import io.quorumlb.consensus.machine.command.ObjectRef;
+import io.quorumlb.consensus.machine.state.DepartingMembers;
 import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.LabelSelector;
+import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.proto.v1.ListMembersRequest;
@@ -136,14 +138,13 @@ public record ListQuery(ObjectKind kind, String scope, LabelSelector selector, S
     /** Returns the requested page of the objects that pass the filter, selected by the given labels. */
     public <T extends ConfigObject> Page<T> page(
             List<T> objects, Predicate<T> filter, Function<T, Map<String, String>> labels) {
-        if (!name.isEmpty()
-                && objects.stream().noneMatch(object -> object.name().equals(name))) {
+        if (!name.isEmpty() && objects.stream().noneMatch(this::hasName)) {
             throw ApiErrors.notFound(
                     "name", scope.isEmpty() ? new ObjectRef(kind, name) : ObjectRef.member(scope, name));
         }
         Stream<T> matching = objects.stream()
                 .filter(object -> object.id() > after)
-                .filter(object -> name.isEmpty() || object.name().equals(name))
+                .filter(object -> name.isEmpty() || hasName(object))
                 .filter(object -> selector.matches(labels.apply(object)))
                 .filter(filter);
         // Fetching one extra object shows whether there is another page.
@@ -151,5 +152,11 @@ public record ListQuery(ObjectKind kind, String scope, LabelSelector selector, S
         return found.size() <= size
                 ? new Page<>(found, "")
                 : new Page<>(found.subList(0, size), token(found.get(size - 1).id()));
+    }
+
+    private boolean hasName(ConfigObject object) {
+        return object.name().equals(name)
+                || (object instanceof Member member
+                        && DepartingMembers.reference(member).equals(name));
     }
 }

@@ -16,7 +16,6 @@ import io.quorumlb.proto.v1.GetTrafficRequest;
 import io.quorumlb.proto.v1.GetTrafficResponse;
 import io.quorumlb.proto.v1.ListMembersResponse;
 import io.quorumlb.proto.v1.ListServicesResponse;
-import io.quorumlb.proto.v1.MemberStatus;
 import io.quorumlb.proto.v1.MemberTraffic;
 import io.quorumlb.proto.v1.NodeStatus;
 import io.quorumlb.proto.v1.NodeTraffic;
@@ -28,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.stream.Stream;
 
 /** Handles GetTraffic, and adds the same figures to the lists of services, members and nodes. */
 public final class CurrentTraffic {
@@ -130,15 +130,13 @@ public final class CurrentTraffic {
         Map<Integer, TrafficSum> sums = reports.byMember(selection::contains);
         SortedSet<Integer> pools = selection.pools();
         var response = list.toBuilder().setTrafficSource(reports.source());
-        for (MemberStatus.Builder status : response.getMembersBuilderList()) {
-            state.cluster()
-                    .model()
-                    .members()
-                    .find(status.getMember().getId())
-                    .filter(member -> pools.contains(member.poolId()))
-                    .ifPresent(member -> status.setTraffic(
-                            reports.toWire(sum(sums, member.id()), selection.figures(List.of(member.poolId())))));
-        }
+        Stream.concat(response.getMembersBuilderList().stream(), response.getDeletedMembersBuilderList().stream())
+                .forEach(status -> state.cluster()
+                        .model()
+                        .pool(status.getMember().getPool())
+                        .filter(pool -> pools.contains(pool.id()))
+                        .ifPresent(pool -> status.setTraffic(reports.toWire(
+                                sum(sums, status.getMember().getId()), selection.figures(List.of(pool.id()))))));
         return response.build();
     }
 

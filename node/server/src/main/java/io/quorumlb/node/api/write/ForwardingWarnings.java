@@ -48,12 +48,10 @@ public final class ForwardingWarnings {
         if (!state.settings().bgp() && !state.settings().isWitness()) {
             found.findUnannouncedVips(state.settings().self());
         }
-        found.warnings.addAll(FilterWarnings.between(found.before, found.after));
         found.findModeChanges();
         found.findSinglePrimaries();
         found.findOverflowChanges();
         found.findListenerChanges();
-        found.warnings.addAll(FormerPoolWarnings.between(state.cluster(), after));
         found.findUnpreparedMembers();
         found.findRemovedSources();
         int more = found.warnings.size() - LISTED_MAX;

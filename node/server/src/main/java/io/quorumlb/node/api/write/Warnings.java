@@ -3,168 +3,50 @@ package io.quorumlb.node.api.write;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
-import io.quorumlb.consensus.model.Listener;
-import io.quorumlb.consensus.model.LoadBalancer;
-import io.quorumlb.consensus.model.Member;
-import io.quorumlb.consensus.model.Model;
-import io.quorumlb.consensus.model.ObjectKind;
-import io.quorumlb.consensus.model.Pool;
-import io.quorumlb.maglev.TableMember;
-import io.quorumlb.net.IpAddress;
-import io.quorumlb.net.Traffic;
-import java.util.HashMap;
+import io.quorumlb.node.core.state.NodeState;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.Set;
-import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the consequences of a write that its caller may not intend. They are reported in the response and reject
- * nothing.
+ * Finds the consequences of a write that its caller may not intend, by comparing the states before and after it. Every
+ * write and dry run reports them in its response. They reject nothing.
  */
 public final class Warnings {
-    private static final int LISTED_MAX = 20;
-
     private Warnings() {}
 
-    /** The address and ports at which clients reach a listener. A renamed listener keeps its frontend. */
-    private record Frontend(IpAddress vip, Traffic traffic) {
-        static Frontend of(Listener listener) {
-            return new Frontend(
-                    listener.vip(),
-                    listener.traffic() instanceof Traffic.Ports(var protocol, var ports, var _)
-                            ? new Traffic.Ports(protocol, ports, OptionalInt.empty())
-                            : listener.traffic());
+    /** Returns the warnings for a change from the node's state to the given one, the gravest first. */
+    public static List<String> between(NodeState state, ClusterState after) {
+        ClusterState before = state.cluster();
+        return Stream.of(
+                        OutageWarnings.between(before, after),
+                        ConnectionWarnings.between(before, after),
+                        ForwardingWarnings.between(state, after),
+                        FormerPoolWarnings.between(before, after),
+                        ProtectionWarnings.between(before.model(), after.model()),
+                        MemberWarnings.between(before, after),
+                        MonitorWarnings.between(before.model(), after.model()))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** Returns the plan with its warnings in the response. A simulated plan has them already. */
+    static WritePlan addTo(WritePlan plan, WriteMethod<?, ?> method, NodeState state) {
+        if (plan.simulated() || !method.hasWarnings() || !changesServices(plan.command())) {
+            return plan;
         }
+        // A command that this state rejects changes nothing, and so has no warning.
+        List<String> warnings = between(
+                state,
+                StateMachine.applyCommitted(state.cluster(), plan.command()).state());
+        return warnings.isEmpty() ? plan : plan.withResponse(method.withWarnings(plan.response(), warnings));
     }
 
-    /** Returns a message for each serving listener that a command deletes or disables. */
-    public static List<String> lostServices(ClusterState before, Command command) {
-        return lostServices(before, StateMachine.apply(before, command).state());
-    }
-
-    /** Returns a message for each serving listener whose address is no longer served, or that loses all its members. */
-    public static List<String> lostServices(ClusterState before, ClusterState after) {
-        return Stream.concat(removed(before, after.model()).stream(), emptied(before, after).stream())
-                .toList();
-    }
-
-    private static List<String> emptied(ClusterState before, ClusterState after) {
-        Predicate<Listener> couldServe = canServe(before, before);
-        Predicate<Listener> canServe = canServe(before, after);
-        List<Listener> emptied = after.model().listeners().values().stream()
-                .filter(listener -> isEnabled(after.model(), listener) && !canServe.test(listener))
-                .filter(listener -> before.model()
-                        .listeners()
-                        .find(listener.id())
-                        .filter(old -> isServing(before, old) && couldServe.test(old))
-                        .isPresent())
-                .toList();
-        if (emptied.size() > LISTED_MAX) {
-            return List.of(
-                    "this change leaves %d serving listeners without eligible members, among them %s; 'lbctl undo' reverts it"
-                            .formatted(emptied.size(), emptied.getFirst().name()));
-        }
-        return emptied.stream()
-                .map(listener ->
-                        "this change leaves the serving listener %s on %s without eligible members; 'lbctl undo' reverts it"
-                                .formatted(listener.name(), listener.vip()))
-                .toList();
-    }
-
-    /** Returns a test for whether a listener's pool or fallback pool has a member that can serve in the later state. */
-    private static Predicate<Listener> canServe(ClusterState before, ClusterState after) {
-        Map<Integer, Boolean> byPool = new HashMap<>();
-        return listener -> Stream.concat(
-                        Stream.of(listener.poolId()), after.model().fallbackOf(listener).map(Pool::id).stream())
-                .anyMatch(pool -> byPool.computeIfAbsent(pool, _ -> canServe(before, after, pool)));
-    }
-
-    /** A member that the change adds or enables is assumed to be healthy; a member that is down now, to stay down. */
-    private static boolean canServe(ClusterState before, ClusterState after, int pool) {
-        Set<Integer> eligible = before.generation(pool).stream()
-                .flatMap(generation -> generation.eligible().stream())
-                .map(TableMember::id)
-                .collect(Collectors.toSet());
-        return after.model().presentMembersOf(pool).stream()
-                .filter(after::acceptsTraffic)
-                .anyMatch(member -> eligible.contains(member.id())
-                        || before.model()
-                                .members()
-                                .find(member.id())
-                                .filter(before::acceptsTraffic)
-                                .isEmpty());
-    }
-
-    private static List<String> removed(ClusterState before, Model after) {
-        Set<Frontend> remaining = after.listeners().values().stream()
-                .filter(listener -> isEnabled(after, listener))
-                .map(Frontend::of)
-                .collect(Collectors.toSet());
-        Set<IpAddress> vips = remaining.stream().map(Frontend::vip).collect(Collectors.toSet());
-        List<Listener> lost = before.model().listeners().values().stream()
-                .filter(listener -> !remaining.contains(Frontend.of(listener)) && isServing(before, listener))
-                .toList();
-        if (lost.size() > LISTED_MAX) {
-            return List.of(
-                    "this change takes %d serving listeners out of service, among them %s; 'lbctl undo' reverts it"
-                            .formatted(lost.size(), lost.getFirst().name()));
-        }
-        return lost.stream()
-                .map(listener ->
-                        "this change takes the serving listener %s on %s out of service%s; 'lbctl undo' reverts it"
-                                .formatted(
-                                        listener.name(),
-                                        listener.vip(),
-                                        vips.contains(listener.vip())
-                                                ? ""
-                                                : before.model().needsRoute(listener.vip())
-                                                        ? " and withdraws the VIP"
-                                                        : " and releases the VIP"))
-                .toList();
-    }
-
-    private static boolean isEnabled(Model model, Listener listener) {
-        return listener.loadBalancer()
-                .flatMap(model::loadBalancer)
-                .filter(loadBalancer -> loadBalancer.state() == LoadBalancer.State.DISABLED)
-                .isEmpty();
-    }
-
-    private static boolean isServing(ClusterState cluster, Listener listener) {
-        Optional<Integer> fallback =
-                listener.fallback().flatMap(cluster.model()::pool).map(Pool::id);
-        return isEnabled(cluster.model(), listener)
-                && (hasEligibleMembers(cluster, listener.poolId())
-                        || fallback.filter(pool -> hasEligibleMembers(cluster, pool))
-                                .isPresent());
-    }
-
-    private static boolean hasEligibleMembers(ClusterState cluster, int pool) {
-        return cluster.generation(pool)
-                .filter(generation -> !generation.eligible().isEmpty())
-                .isPresent();
-    }
-
-    /**
-     * Returns a message if a field of a member falls to 0. The API cannot tell that from a request that omits the
-     * field.
-     *
-     * @param path pool and member, for example {@code web/be1}
-     * @param value reads the field
-     */
-    static List<String> zeroed(Model before, String path, String field, int requested, ToIntFunction<Member> value) {
-        return requested == 0
-                        && before.object(ObjectKind.MEMBER, path).orElse(null) instanceof Member member
-                        && value.applyAsInt(member) > 0
-                ? List.of(
-                        "%s of %s falls from %d to 0, so it gets no new connections (a request without '%s' means 0); 'lbctl undo' reverts it"
-                                .formatted(field, path, value.applyAsInt(member), field))
-                : List.of();
+    /** Changes of the cluster's membership have their own guards and warnings. */
+    private static boolean changesServices(Command command) {
+        return command instanceof Command.Edit
+                || command instanceof Command.Batch
+                || command instanceof Command.Timed
+                || command instanceof Command.PromoteMember
+                || command instanceof Command.CompactPool;
     }
 }

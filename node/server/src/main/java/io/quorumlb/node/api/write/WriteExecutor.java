@@ -50,6 +50,7 @@ public final class WriteExecutor {
     private final ReadConsistency reads;
     private final WriteProposer writes;
     private final AddressGate addresses;
+    private final PlanningTurns turns = new PlanningTurns();
 
     public WriteExecutor(StateWatch watch, ReadConsistency reads, WriteProposer writes, AddressGate addresses) {
         this.watch = watch;
@@ -64,6 +65,20 @@ public final class WriteExecutor {
         WritePlan plan(Q request, Origin origin) throws InterruptedException;
     }
 
+    /**
+     * New services do not conflict with each other, so after a conflict their next plan is proposed without a
+     * precondition. A read barrier replaces its other purpose: to confirm that the plan saw all earlier writes.
+     */
+    private enum Shortcut {
+        NEEDS_BARRIER,
+        READY,
+        UNAVAILABLE;
+
+        boolean covers(WritePlan plan) {
+            return this != UNAVAILABLE && plan.onlyCreatesServices();
+        }
+    }
+
     /** A write that is not committed, and the origin that it would have. */
     public record Planned(WritePlan plan, Origin origin) {}
 
@@ -76,7 +91,7 @@ public final class WriteExecutor {
                 .withRequest(new RequestId(UUID.randomUUID().toString()));
         WritePlan plan = ScopedValue.where(DRY_RUN, true).call(() -> planner.plan(request, origin));
         var _ = addresses.check(options, origin).require(plan.command());
-        return new Planned(plan, origin);
+        return new Planned(Warnings.addTo(plan, method, watch.current()), origin);
     }
 
     /** Returns true while the calling thread plans a dry run. */
@@ -87,9 +102,18 @@ public final class WriteExecutor {
     /** Commits a request, unless an earlier attempt did, and returns its response. */
     public <Q extends Message, A> A execute(WriteMethod<Q, A> method, Q request, Planner<Q> planner)
             throws InterruptedException {
+        try (PlanningTurns.Attempts attempts = turns.start()) {
+            return execute(method, request, planner, attempts);
+        }
+    }
+
+    private <Q extends Message, A> A execute(
+            WriteMethod<Q, A> method, Q request, Planner<Q> planner, PlanningTurns.Attempts attempts)
+            throws InterruptedException {
         WriteOptions options = method.options(request);
         Origin origin = Commands.origin(options, method.digest(request));
         boolean confirmed = false;
+        Shortcut shortcut = method.prunes(request) ? Shortcut.UNAVAILABLE : Shortcut.NEEDS_BARRIER;
         AddressGate.Check addressCheck = addresses.check(options, origin);
         for (int attempt = 1; ; attempt++) {
             ClusterState planned = watch.current().cluster();
@@ -105,6 +129,8 @@ public final class WriteExecutor {
                     case PROBED -> true;
                     case UNKNOWN -> attempt == 1 && catchUp();
                 };
+                // The address probes come first, so that those of parallel writes overlap.
+                waited |= plan.competesWithAllWrites(origin) && !shortcut.covers(plan) && attempts.joinOthers();
                 if (waited && isOutdated(planned)) {
                     continue;
                 }
@@ -124,15 +150,32 @@ public final class WriteExecutor {
                         .orElseThrow(() -> stale ? ApiErrors.unconfirmed(rejection) : rejection);
                 return response(method, request, origin, first, Optional.empty());
             }
-            Command.Requested entry = entry(plan, origin);
+            plan = Warnings.addTo(plan, method, watch.current());
+            boolean unconditional = shortcut == Shortcut.READY && shortcut.covers(plan);
+            Command.Requested entry = entry(unconditional ? plan.validAtAnyRevision() : plan, origin);
             switch (plan.simulated() ? writes.propose(entry) : checkAndPropose(entry)) {
                 case Outcome.Done done -> {
                     addressCheck.onCommitted();
                     return response(method, request, origin, done, Optional.of(plan));
                 }
-                case Outcome.Rejected rejection ->
-                    writes.awaitNewerRevision(
-                            rejection, origin, plan.basis().orElseThrow(() -> ApiErrors.rejected(rejection)), attempt);
+                case Outcome.Rejected _
+                when unconditional -> {
+                    // A plan from the newer state gives the request's own error, or finds its objects in place.
+                    shortcut = Shortcut.UNAVAILABLE;
+                    boolean _ = tryCatchUp();
+                }
+                case Outcome.Rejected rejection -> {
+                    if (plan.basis().isEmpty() || !isOnlyOutdated(rejection, origin) || !attempts.mayFollow(attempt)) {
+                        throw ApiErrors.rejected(rejection);
+                    }
+                    writes.awaitNewerRevision(plan.basis().getAsLong());
+                    if (shortcut.covers(plan) && tryCatchUp()) {
+                        shortcut = Shortcut.READY;
+                        attempts.close();
+                    } else {
+                        attempts.awaitNextTurn();
+                    }
+                }
             }
         }
     }
@@ -246,6 +289,14 @@ public final class WriteExecutor {
                 .lookup(origin.request())
                 .filter(stored -> stored.content().equals(origin.content()))
                 .map(RequestCache.CachedResult::done);
+    }
+
+    /** Returns true if the plan's precondition failed, and not one of the caller. */
+    private static boolean isOnlyOutdated(Outcome.Rejected rejection, Origin origin) {
+        return rejection.cause() == Outcome.Cause.CHANGED
+                && origin.expectedRevision().isEmpty()
+                && (origin.expectedObjectRevision().isEmpty()
+                        || !rejection.field().equals("options.expected_object_revision"));
     }
 
     private static boolean isMalformed(StatusRuntimeException rejection) {

@@ -89,6 +89,23 @@ public final class WriteMethod<Q extends Message, A> {
                 .orElse(responsePrototype);
     }
 
+    /** Returns true if the request deletes whatever it does not list, and so depends on all objects. */
+    boolean prunes(Q request) {
+        return field(request, "prune").filter(request::hasField).isPresent();
+    }
+
+    boolean hasWarnings() {
+        return field(responsePrototype, "warnings").isPresent();
+    }
+
+    /** Returns the response, or else an empty one, with further warnings. */
+    Message withWarnings(Optional<Message> response, List<String> warnings) {
+        FieldDescriptor field = field(responsePrototype, "warnings").orElseThrow();
+        Message.Builder message = response.orElse(responsePrototype).toBuilder();
+        warnings.forEach(warning -> message.addRepeatedField(field, warning));
+        return message.build();
+    }
+
     /** Returns the response to a dry run, which carries the revision that the plan is based on. */
     @SuppressWarnings("unchecked") // The prototype is the method's.
     public A dryRunResponse(WritePlan plan) {

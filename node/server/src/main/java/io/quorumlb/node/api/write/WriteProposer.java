@@ -4,7 +4,6 @@ import io.grpc.Context;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
-import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.api.call.ReadConsistency;
@@ -23,9 +22,6 @@ import java.util.function.LongSupplier;
 public final class WriteProposer {
     /** Maximum wait to apply a newer revision. Short enough to leave the caller time to try another node. */
     private static final Duration CATCH_UP_MAX = Duration.ofSeconds(2);
-
-    /** Maximum number of plans per request, when concurrent writes or this node's lag invalidate them. */
-    private static final int ATTEMPTS = 5;
 
     /** An election takes a second or two. */
     private static final Duration RETRY_MAX = Duration.ofSeconds(5);
@@ -123,17 +119,9 @@ public final class WriteProposer {
      * write can be planned again.
      *
      * @param revision the revision that the write was planned from
-     * @param attempt the attempt number, starting at 1
-     * @throws io.grpc.StatusRuntimeException with the rejection if planning again cannot help or the attempts are used
-     *     up
+     * @throws io.grpc.StatusRuntimeException if this node does not catch up
      */
-    void awaitNewerRevision(Outcome.Rejected rejection, Origin origin, long revision, int attempt)
-            throws InterruptedException {
-        if (rejection.cause() != Outcome.Cause.CHANGED
-                || origin.expectedRevision().isPresent()
-                || attempt >= ATTEMPTS) {
-            throw ApiErrors.rejected(rejection);
-        }
+    void awaitNewerRevision(long revision) throws InterruptedException {
         if (!watch.await(state -> state.cluster().revision() != revision, CATCH_UP_MAX)) {
             throw ApiErrors.logNotApplied(revision);
         }

@@ -1,4 +1,4 @@
-package io.quorumlb.node.api.config;
+package io.quorumlb.node.api.write;
 
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
@@ -37,6 +37,12 @@ final class MonitorWarnings {
     private static List<String> of(Pool pool, Model model) {
         HealthMonitor monitor = ModelCodec.toWire(pool).getMonitor();
         List<String> warnings = new ArrayList<>();
+        // An undo or a mask can set a check whose secret a restored backup lacked.
+        pool.monitor()
+                .check()
+                .omittedSecret()
+                .ifPresent(reason ->
+                        warnings.add("every probe of pool %s fails, because %s".formatted(pool.name(), reason)));
         if (Stream.concat(monitor.getHeadersMap().values().stream(), monitor.getStepsList().stream())
                 .anyMatch(VARIABLE.asPredicate())) {
             warnings.add(
