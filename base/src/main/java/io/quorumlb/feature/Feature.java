@@ -120,6 +120,9 @@ public enum Feature {
 
     /** A pool records the parts of its service, which may have a port pool for each TCP port. */
     SERVICE_RECORDS(5),
+    /** An outgoing member can be drained and held. */
+    OUTGOING_MEMBER_CONTROL(5),
+
     /** An owned VIP may have preferred nodes. */
     PREFERRED_NODES(5);
 

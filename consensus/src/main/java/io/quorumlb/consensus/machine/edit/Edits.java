@@ -91,6 +91,10 @@ public final class Edits {
         if (derived.isPresent()) {
             return derived.get();
         }
+        Optional<Outcome> outgoing = OutgoingEdits.apply(transaction, edit);
+        if (outgoing.isPresent()) {
+            return outgoing.get();
+        }
         LinkedPools.recordEdit(transaction, edit);
         return switch (edit) {
             case Command.CreateSegment(var segment) -> SegmentEdits.create(transaction, segment);

@@ -7,6 +7,7 @@ import io.quorumlb.consensus.machine.command.Outcome.Rejected;
 import io.quorumlb.consensus.machine.command.Rejections;
 import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.Member;
@@ -94,7 +95,7 @@ public final class MemberTimerCommands {
         return withTimers(state, edited, List.copyOf(steps.values()), 0);
     }
 
-    /** Changes the timers after the edits, so that both form one revision. A deleted member gets no timer. */
+    /** Changes the timers after the edits, so that both form one revision. A member that they delete gets no timer. */
     private static ApplyResult withTimers(ClusterState before, ApplyResult edited, List<Step> steps, int id) {
         if (!(edited.outcome() instanceof Outcome.Done)) {
             return edited;
@@ -104,7 +105,7 @@ public final class MemberTimerCommands {
         for (Step step : steps) {
             step.members().stream()
                     .flatMap(member -> state.model().members().find(member.id()).stream())
-                    .filter(member -> !member.retired())
+                    .filter(member -> member.retired() == step.member().retired())
                     .forEach(member -> members.put(
                             member.id(), step.change().apply(state.timers().of(member.id()))));
         }
@@ -120,8 +121,7 @@ public final class MemberTimerCommands {
     private static Plan plan(ClusterState state, Command.Timed command) {
         return switch (command) {
             case Command.HoldMember hold -> hold(state, hold);
-            case Command.ReleaseMember release ->
-                withMember(state, release, member -> setHold(state, member, Optional.empty()));
+            case Command.ReleaseMember release -> setHold(state, release, Optional.empty());
             case Command.DrainMember drain -> drain(state, drain);
             case Command.RampMember ramp -> ramp(state, ramp);
             case Command.RampWeight ramp -> rampWeight(state, ramp);
@@ -140,16 +140,19 @@ public final class MemberTimerCommands {
                             .formatted(hold.reason().length(), Hold.REASON_MAX)));
         }
         var held = Optional.of(new Hold(hold.health(), after(state, hold.durationMillis()), hold.reason()));
-        return withMember(state, hold, member -> setHold(state, member, held));
+        return setHold(state, hold, held);
     }
 
     /** A server's hold covers all ports of its service. */
-    private static Step setHold(ClusterState state, Member member, Optional<Hold> hold) {
-        return new Step(
-                Stream.concat(Stream.of(member), FollowedPool.portCopies(state.model(), member).stream())
-                        .toList(),
+    private static Plan setHold(ClusterState state, Command.Timed command, Optional<Hold> hold) {
+        Function<Member, Plan> step = member -> new Step(
+                Stream.concat(Stream.of(member), FollowedPool.portCopies(state.model(), member).stream()).toList(),
                 List.of(),
-                timers -> timers.withHold(hold));
+                timers -> timers.withHold(
+                        hold.filter(_ -> !member.retired() || OutgoingMembers.contains(state, member))));
+        return OutgoingEdits.find(state, command.pool(), command.member())
+                .map(step)
+                .orElseGet(() -> withMember(state, command, step));
     }
 
     /** Drains a member at once and replaces any earlier deadline. A run's drain becomes the caller's, so no run ends it. */

@@ -4,6 +4,7 @@ import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.DepartingMembers;
 import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
@@ -31,6 +32,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A request's filter, resolved against the committed state and confined to the caller's listeners.
@@ -70,7 +72,7 @@ record ConnectionSelection(
                 .map(name -> model.pool(name)
                         .orElseThrow(() -> ApiErrors.notFound("filter.pool", new ObjectRef(ObjectKind.POOL, name))));
         SortedSet<Integer> members =
-                pool.map(found -> members(model, found, request.getMember())).orElseGet(TreeSet::new);
+                pool.map(found -> members(cluster, found, request.getMember())).orElseGet(TreeSet::new);
         Optional<NodeId> node = given(request.getNode()).map(name -> NodeNames.find("filter.node", name, nodes));
         SortedMap<IpAddress, NodeId> owners = owners(cluster);
         SortedSet<IpAddress> sources = sources(owners, source, node);
@@ -131,15 +133,22 @@ record ConnectionSelection(
         return port;
     }
 
-    private static SortedSet<Integer> members(Model model, Pool pool, String name) {
-        if (!name.isEmpty() && model.member(pool.id(), name).isEmpty()) {
-            throw ApiErrors.notFound("filter.member", ObjectRef.member(pool.name(), name));
-        }
-        return ServerCopies.withPortPools(model, pool).stream()
-                .flatMap(each ->
-                        name.isEmpty() ? model.membersOf(each.id()).stream() : model.member(each.id(), name).stream())
+    private static SortedSet<Integer> members(ClusterState cluster, Pool pool, String name) {
+        SortedSet<Integer> ids = ServerCopies.withPortPools(cluster.model(), pool).stream()
+                .flatMap(each -> members(cluster, each.id(), name))
                 .map(Member::id)
                 .collect(Collectors.toCollection(TreeSet::new));
+        if (ids.isEmpty() && !name.isEmpty()) {
+            throw ApiErrors.notFound("filter.member", ObjectRef.member(pool.name(), name));
+        }
+        return ids;
+    }
+
+    private static Stream<Member> members(ClusterState cluster, int pool, String name) {
+        if (name.isEmpty()) {
+            return Stream.concat(cluster.model().membersOf(pool).stream(), DepartingMembers.of(cluster, pool).stream());
+        }
+        return cluster.model().member(pool, name).map(Stream::of).orElseGet(() -> DepartingMembers.named(cluster, pool, name).stream());
     }
 
     private static SortedMap<IpAddress, NodeId> owners(ClusterState cluster) {
