@@ -19,18 +19,23 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The services that a manifest describes completely. Each is a pool, its members and the parts that it records. */
-public record ExactServices(SortedSet<String> names) {
+/**
+ * The services that a manifest describes completely. Each is a pool, its members and the parts that it records.
+ *
+ * @param drained their drained members, as {@code pool/name}, which keep their connections when they are deleted
+ */
+public record ExactServices(SortedSet<String> names, SortedSet<String> drained) {
     /** No service. */
     public static final ExactServices NONE = new ExactServices(List.of());
 
     public ExactServices {
         names = Collections.unmodifiableSortedSet(new TreeSet<>(names));
+        drained = Collections.unmodifiableSortedSet(new TreeSet<>(drained));
     }
 
     /** Takes the service names in any order. */
     public ExactServices(List<String> names) {
-        this(new TreeSet<>(names));
+        this(new TreeSet<>(names), new TreeSet<>());
     }
 
     /** Returns true if the pool belongs to one of the services. */
@@ -70,7 +75,7 @@ public record ExactServices(SortedSet<String> names) {
      * Returns the services whose deleted members may wait for their replacements. One must not if a listener begins to
      * use the members' own ports, and the member has a port that the service no longer names.
      */
-    ExactServices withoutRetargeted(Manifest current, Manifest desired) {
+    ExactServices forDeletions(Manifest current, Manifest desired) {
         SortedMap<String, Traffic> existing = new TreeMap<>();
         current.listeners()
                 .forEach(entry ->
@@ -94,7 +99,12 @@ public record ExactServices(SortedSet<String> names) {
                         .filter(named -> !named.contains(entry.member().key().port()))
                         .isPresent())
                 .forEach(entry -> waiting.remove(entry.pool()));
-        return new ExactServices(waiting);
+        return new ExactServices(
+                waiting,
+                current.members().stream()
+                        .filter(entry -> hasPool(entry.pool()) && !entry.member().acceptsTraffic())
+                        .map(Manifest::name)
+                        .collect(Collectors.toCollection(TreeSet::new)));
     }
 
     /**
@@ -111,7 +121,7 @@ public record ExactServices(SortedSet<String> names) {
             }
         }
         return edits.stream()
-                .map(edit -> edit instanceof Command.DeleteMember delete && gaining.contains(delete.pool())
+                .map(edit -> edit instanceof Command.DeleteMember delete && (gaining.contains(delete.pool()) || drained.contains(delete.pool() + "/" + delete.member()))
                         ? new Command.DeleteMember(delete.pool(), delete.member(), Departure.WHEN_REPLACED)
                         : edit)
                 .toList();

@@ -123,7 +123,7 @@ public final class ManifestDiff {
                                     deletable,
                                     replaceable.or(name -> exact.hasPool(name.substring(0, name.indexOf('/')))))
                             .changes(),
-                    exact.withoutRetargeted(all, desired));
+                    exact.forDeletions(all, desired));
         } catch (ImmutableFieldException e) {
             return new ManifestPlan.Rejected(e.rejection());
         }

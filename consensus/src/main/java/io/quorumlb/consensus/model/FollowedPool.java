@@ -57,7 +57,11 @@ public record FollowedPool(String name, int port) {
     public static List<Member> portCopies(Model model, Member member) {
         return model.pools().find(member.poolId()).stream()
                 .flatMap(pool -> model.portPoolsOf(pool.name()).stream())
-                .flatMap(pool -> model.member(pool.id(), member.name()).stream())
+                .flatMap(pool -> member.retired()
+                        // A replacement may have its name.
+                        ? model.membersOf(pool.id()).stream()
+                                .filter(copy -> copy.retired() && copy.key().address().equals(member.key().address()))
+                        : model.member(pool.id(), member.name()).stream())
                 .toList();
     }
 

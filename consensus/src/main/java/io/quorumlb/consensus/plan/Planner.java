@@ -429,7 +429,8 @@ public final class Planner {
 
     private boolean deletesMemberWithoutSlots(PoolGeneration before) {
         return deletedButEligible().stream()
-                .anyMatch(id -> before.build().slotsByMember().getOrDefault(id, 0) == 0);
+                        .anyMatch(id -> before.build().slotsByMember().getOrDefault(id, 0) == 0)
+                || OutgoingMembers.of(state, pool.id()).stream().anyMatch(OutgoingMembers::isDrained);
     }
 
     /**

@@ -69,7 +69,7 @@ public final class MemberEdits {
         });
     }
 
-    /** Deletes a member. One that serves becomes outgoing, except in a single-primary pool. */
+    /** Deletes a member. One that serves becomes outgoing, except in a single-primary pool. So does a drained one, which stays drained and keeps its connections. */
     static void replace(ConfigTransaction transaction, Pool pool, Member member) {
         ClusterState state = transaction.before();
         transaction.touched().replacing.add(pool.id());
@@ -78,6 +78,11 @@ public final class MemberEdits {
                 .isPresent();
         if (serves && state.acceptsTraffic(member) && !pool.singlePrimary()) {
             transaction.retireWhenReplaced(member);
+        } else if (!member.acceptsTraffic()
+                && !pool.singlePrimary()
+                && state.supports(Feature.OUTGOING_MEMBER_CONTROL)
+                && state.membersWithConnections(pool.id()).contains(member.id())) {
+            transaction.retireWhenReplaced(member.withCeiling(0));
         } else {
             delete(transaction, pool, member);
         }

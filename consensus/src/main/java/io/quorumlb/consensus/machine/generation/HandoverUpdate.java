@@ -87,6 +87,7 @@ public final class HandoverUpdate {
         after.model().members().changedSince(before.model().members()).stream()
                 .flatMap(id -> before.model().members().find(id).stream())
                 .filter(member -> !member.retired() && !member.acceptsTraffic() && isDeleted(member.id()))
+                .filter(member -> after.model().members().find(member.id()).filter(OutgoingMembers::isDrained).isEmpty())
                 .forEach(member -> cut.add(member.id()));
         if (!cut.isEmpty()) {
             handovers = handovers.withCut(after.history().values().stream()

@@ -164,6 +164,11 @@ final class SlotHandovers {
         before.eligible().stream()
                 .filter(member -> next.settings().isDeleted(member.id()) || outgoing.contains(member.id()))
                 .forEach(member -> deleted.put(member.id(), member));
+        if (state.supports(Feature.OUTGOING_MEMBER_CONTROL)) {
+            before.members().stream()
+                    .filter(member -> outgoing.contains(member.id()) && before.keepsConnections(member.id()))
+                    .forEach(member -> deleted.put(member.id(), member));
+        }
         // A member that was re-created at the same address and receives traffic no longer counts as deleted.
         next.eligible().forEach(member -> deleted.remove(member.id()));
         deleted.keySet().removeAll(next.retention().released());

@@ -153,7 +153,8 @@ class MinimalManifestTest {
                   members: [192.0.2.21]
                 """;
         Site.Builder site = ManifestReader.read("f", text).toBuilder();
-        assertTrue(minimal(export(apply(EMPTY, site.build()))).endsWith(text.substring(text.indexOf("services:"))));
+        String exported = minimal(export(apply(EMPTY, site.build())));
+        assertEquals(text.substring(text.indexOf("services:")), exported.substring(exported.indexOf("services:")));
         site.getPoolsBuilder(0).getServiceBuilder().addAllListeners(List.of("web", "web.443", "web.993"));
         assertTrue(minimal(export(apply(EMPTY, site.build()))).contains("  checkPorts: false\n"));
     }

@@ -47,7 +47,7 @@ public final class ServedPools {
         List<ServedMember> members = Stream.concat(
                         generation.members().stream()
                                 .filter(member ->
-                                        !deleted.containsKey(member.id()) && !isRetired(cluster.model(), member)),
+                                        !deleted.containsKey(member.id()) && !isRetired(cluster, member)),
                         deleted.values().stream())
                 .map(member -> member(cluster.model(), macs, member, before, installedMacs))
                 .toList();
@@ -69,9 +69,12 @@ public final class ServedPools {
      * A retired member without connections only keeps its position in the base table. Its address may be in use
      * elsewhere.
      */
-    private static boolean isRetired(Model model, TableMember member) {
-        Member configured = model.members().get(member.id());
-        return configured != null && configured.retired() && member.effectiveWeight() == 0;
+    private static boolean isRetired(ClusterState cluster, TableMember member) {
+        Member configured = cluster.model().members().get(member.id());
+        return configured != null
+                && configured.retired()
+                && member.effectiveWeight() == 0
+                && !(OutgoingMembers.isDrained(configured) && OutgoingMembers.contains(cluster, configured));
     }
 
     /** Falls back to the MAC address read from the switch until neighbour resolution provides one. */
