@@ -17,6 +17,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -102,7 +103,8 @@ public record ExactServices(SortedSet<String> names, SortedSet<String> drained) 
         return new ExactServices(
                 waiting,
                 current.members().stream()
-                        .filter(entry -> hasPool(entry.pool()) && !entry.member().acceptsTraffic())
+                        .filter(entry ->
+                                hasPool(entry.pool()) && !entry.member().acceptsTraffic())
                         .map(Manifest::name)
                         .collect(Collectors.toCollection(TreeSet::new)));
     }
@@ -121,7 +123,9 @@ public record ExactServices(SortedSet<String> names, SortedSet<String> drained) 
             }
         }
         return edits.stream()
-                .map(edit -> edit instanceof Command.DeleteMember delete && (gaining.contains(delete.pool()) || drained.contains(delete.pool() + "/" + delete.member()))
+                .map(edit -> edit instanceof Command.DeleteMember delete
+                                && (gaining.contains(delete.pool())
+                                        || drained.contains(delete.pool() + "/" + delete.member()))
                         ? new Command.DeleteMember(delete.pool(), delete.member(), Departure.WHEN_REPLACED)
                         : edit)
                 .toList();

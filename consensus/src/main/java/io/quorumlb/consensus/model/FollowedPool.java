@@ -60,7 +60,10 @@ public record FollowedPool(String name, int port) {
                 .flatMap(pool -> member.retired()
                         // A replacement may have its name.
                         ? model.membersOf(pool.id()).stream()
-                                .filter(copy -> copy.retired() && copy.key().address().equals(member.key().address()))
+                                .filter(copy -> copy.retired()
+                                        && copy.key()
+                                                .address()
+                                                .equals(member.key().address()))
                         : model.member(pool.id(), member.name()).stream())
                 .toList();
     }

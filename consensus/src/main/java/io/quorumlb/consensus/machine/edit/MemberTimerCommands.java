@@ -146,7 +146,8 @@ public final class MemberTimerCommands {
     /** A server's hold covers all ports of its service. */
     private static Plan setHold(ClusterState state, Command.Timed command, Optional<Hold> hold) {
         Function<Member, Plan> step = member -> new Step(
-                Stream.concat(Stream.of(member), FollowedPool.portCopies(state.model(), member).stream()).toList(),
+                Stream.concat(Stream.of(member), FollowedPool.portCopies(state.model(), member).stream())
+                        .toList(),
                 List.of(),
                 timers -> timers.withHold(
                         hold.filter(_ -> !member.retired() || OutgoingMembers.contains(state, member))));

@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.machine.generation;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
@@ -87,7 +88,11 @@ public final class HandoverUpdate {
         after.model().members().changedSince(before.model().members()).stream()
                 .flatMap(id -> before.model().members().find(id).stream())
                 .filter(member -> !member.retired() && !member.acceptsTraffic() && isDeleted(member.id()))
-                .filter(member -> after.model().members().find(member.id()).filter(OutgoingMembers::isDrained).isEmpty())
+                .filter(member -> after.model()
+                        .members()
+                        .find(member.id())
+                        .filter(OutgoingMembers::isDrained)
+                        .isEmpty())
                 .forEach(member -> cut.add(member.id()));
         if (!cut.isEmpty()) {
             handovers = handovers.withCut(after.history().values().stream()

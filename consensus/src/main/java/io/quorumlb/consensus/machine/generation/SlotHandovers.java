@@ -11,6 +11,7 @@ import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolHandover;
 import io.quorumlb.consensus.pool.Remembered;
 import io.quorumlb.consensus.pool.TableCache;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.Forwarding;

@@ -440,7 +440,8 @@ public record ClusterState(
             for (TableMember member : current.members()) {
                 boolean present = model.members()
                         .find(member.id())
-                        .filter(known -> !known.retired() || (OutgoingMembers.isDrained(known) && OutgoingMembers.contains(this, known)))
+                        .filter(known -> !known.retired()
+                                || (OutgoingMembers.isDrained(known) && OutgoingMembers.contains(this, known)))
                         .isPresent();
                 if (member.effectiveWeight() > 0 || (present && current.isDraining(member.id()))) {
                     ids.add(member.id());

@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.forwarding;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Segment;
@@ -46,8 +47,7 @@ public final class ServedPools {
 
         List<ServedMember> members = Stream.concat(
                         generation.members().stream()
-                                .filter(member ->
-                                        !deleted.containsKey(member.id()) && !isRetired(cluster, member)),
+                                .filter(member -> !deleted.containsKey(member.id()) && !isRetired(cluster, member)),
                         deleted.values().stream())
                 .map(member -> member(cluster.model(), macs, member, before, installedMacs))
                 .toList();

@@ -148,7 +148,10 @@ record ConnectionSelection(
         if (name.isEmpty()) {
             return Stream.concat(cluster.model().membersOf(pool).stream(), DepartingMembers.of(cluster, pool).stream());
         }
-        return cluster.model().member(pool, name).map(Stream::of).orElseGet(() -> DepartingMembers.named(cluster, pool, name).stream());
+        return cluster.model()
+                .member(pool, name)
+                .map(Stream::of)
+                .orElseGet(() -> DepartingMembers.named(cluster, pool, name).stream());
     }
 
     private static SortedMap<IpAddress, NodeId> owners(ClusterState cluster) {
