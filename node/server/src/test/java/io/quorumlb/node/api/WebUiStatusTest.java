@@ -105,8 +105,7 @@ class WebUiStatusTest extends WebUiFixture {
                     100,
                     TimeUnit.MILLISECONDS);
             browser.await(
-                    "#problems",
-                    "unreachable\\s+node n3\\s+never seen\\s+degrades www\\s+the cluster would not survive the loss of n1 or n2");
+                    "#problems", "the cluster would not survive the loss of n1.*node n3\\s+never seen\\s+degrades www");
             browser.await("#redundancy", "would not survive the loss of n1 or n2");
             assertEquals("1", evaluate("document.querySelector('main').innerText.match(/never seen/g).length"));
         }
