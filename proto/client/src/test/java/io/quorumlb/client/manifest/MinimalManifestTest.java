@@ -149,7 +149,7 @@ class MinimalManifestTest {
                 - {name: lan, prefix: 192.0.2.0/24, gateways: [n1=192.0.2.251]}
                 services:
                 - name: web
-                  vip: 192.0.2.50:80:8080,443:8443,993
+                  vip: '192.0.2.50:80:8080,443:8443,993'
                   members: [192.0.2.21]
                 """;
         Site.Builder site = ManifestReader.read("f", text).toBuilder();
