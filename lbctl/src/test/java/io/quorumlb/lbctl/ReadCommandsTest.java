@@ -227,6 +227,7 @@ class ReadCommandsTest {
                 ListMembersRequest.newBuilder()
                         .setPool("web")
                         .setIncludeTraffic(true)
+                        .setIncludeDeleted(true)
                         .build(),
                 node.onlyRequest());
         CommandResult.at(node, "member list web").endsWith(ExitCode.SUCCESS);
@@ -234,6 +235,7 @@ class ReadCommandsTest {
                 ListMembersRequest.newBuilder()
                         .setPool("web")
                         .setIncludeTraffic(true)
+                        .setIncludeDeleted(true)
                         .build(),
                 node.requests().getLast());
         CommandResult.at(node, "pool slots web").endsWith(ExitCode.SUCCESS);

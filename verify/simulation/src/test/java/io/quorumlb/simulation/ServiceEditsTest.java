@@ -33,7 +33,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -244,7 +243,7 @@ class ServiceEditsTest {
     /** Uses every connection through another node than the one that opened it. */
     private void requireConnections() {
         connections.forEach((port, open) -> open.forEach(connection -> {
-            Supplier<String> which = () -> "port %d to %s after %s".formatted(port, connection.socket(), history);
+            String which = "port %d to %s after %s".formatted(port, connection.socket(), history);
             assertEquals(
                     new Fate.Delivered(), connection.request(cluster.followers().getFirst(), ACK), which);
             assertEquals(new Fate.Delivered(), connection.reply(ACK), which);
