@@ -51,7 +51,11 @@ class UndoPlannerTest {
         static Requested of(Model model) {
             SortedMap<String, Integer> ceilings = new TreeMap<>();
             model.members().values().stream()
-                    .filter(member -> !member.retired())
+                    .filter(member -> !member.retired()
+                            && !model.pools()
+                                    .find(member.poolId())
+                                    .orElseThrow()
+                                    .portPool())
                     .forEach(member -> ceilings.put(member.poolId() + "/" + member.name(), member.ceiling()));
             return new Requested(Manifest.of(model), ceilings);
         }

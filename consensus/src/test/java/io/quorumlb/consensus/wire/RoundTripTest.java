@@ -129,7 +129,7 @@ class RoundTripTest {
             var message = ModelCodec.toWire(it, model);
             assertEquals(
                     Optional.of(message.getPool()),
-                    model.pools().find(it.poolId()).map(Pool::name));
+                    model.pools().find(it.poolId()).map(Pool::configuredName));
             assertEquals(it.withIds(it.id(), 0), ModelCodec.fromWire(message));
         });
     }

@@ -43,6 +43,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -296,7 +297,12 @@ class BatchTest {
     /** What edits do one after another, if none is refused, they do as one; but for the revisions. */
     @SeededTest(200)
     void batchEqualsItsPartsInSequence(long seed) {
-        ClusterState start = freed(RandomCommands.state(seed, 150));
+        // A port pool cannot be unlinked, and its copies would get other IDs in a batch.
+        ClusterState start = freed(LongStream.iterate(seed, next -> next + 100)
+                .mapToObj(next -> RandomCommands.state(next, 150))
+                .filter(drawn -> drawn.model().pools().values().stream().noneMatch(Pool::portPool))
+                .findFirst()
+                .orElseThrow());
         var source = new RandomCommands(seed + 1_000);
         List<Command.Edit> parts = new ArrayList<>();
         ClusterState singly = start;
