@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.proto.v1.AdminState;
+import io.quorumlb.proto.v1.ExplainMemberResponse;
 import io.quorumlb.proto.v1.Health;
 import io.quorumlb.proto.v1.ListMembersResponse;
 import io.quorumlb.proto.v1.ListServicesResponse;
@@ -97,24 +99,61 @@ class ServicePortsViewTest {
     }
 
     @Test
+    void explainStartsWithTheDeadPortAndFails() {
+        var response = ExplainMemberResponse.newBuilder().setEffectiveWeight(100);
+        response.getMemberBuilder().setPool("web").setName("a");
+        response.addOtherPortsBuilder().getMemberBuilder().setPool("web.443").setName("a");
+        node.answers("ExplainMember", response.build());
+        String out = CommandResult.at(node, "member explain web/a")
+                .endsWith(ExitCode.FAILURE)
+                .out();
+        assertTrue(out.matches("(?s)web.443/a [^\\n]*weight 0 .*other ports:\\nweb/a [^\\n]*weight 100 .*"), out);
+    }
+
+    @Test
+    void memberListHasARowForEachPort() {
+        var response = ListMembersResponse.newBuilder();
+        var status = response.addMembersBuilder();
+        status.getMemberBuilder().setPool("web").setName("a");
+        status.addOtherPortsBuilder().getMemberBuilder().setPool("web.443").setName("a");
+        node.answers("ListMembers", response.build());
+        String out = CommandResult.at(node, "member list web")
+                .endsWith(ExitCode.SUCCESS)
+                .out();
+        assertEquals(
+                List.of("POOL", "web", "web.443"),
+                out.lines().map(line -> line.split(" ")[0]).toList());
+    }
+
+    @Test
     void showListsAServerOnceWithTheStateOfEachPort() {
         serve(port(80, ServiceState.SERVICE_STATE_SERVING, 1), port(443, ServiceState.SERVICE_STATE_DOWN, 0));
+        var members = ListMembersResponse.newBuilder();
+        var server = members.addMembersBuilder();
+        members.addDeletedMembersBuilder()
+                .setOutgoing(true)
+                .getMemberBuilder()
+                .setPool("web")
+                .setAddress("10.0.0.2:80")
+                .setAdmin(AdminState.ADMIN_STATE_RETIRED);
         for (boolean up : List.of(true, false)) {
-            var members = ListMembersResponse.newBuilder();
-            var status = members.addMembersBuilder().setEffectiveWeight(up ? 100 : 0);
-            status.getMemberBuilder().setName("a").setAddress(up ? "10.0.0.1:80" : "10.0.0.1:443");
+            var status = (up ? server : server.addOtherPortsBuilder()).setEffectiveWeight(up ? 100 : 0);
+            status.getMemberBuilder()
+                    .setPool(up ? "web" : "web.443")
+                    .setName("a")
+                    .setAddress(up ? "10.0.0.1:80" : "10.0.0.1:443");
             status.addObservationsBuilder()
                     .setObserver("n1")
                     .setHealth(up ? Health.HEALTH_UP : Health.HEALTH_DOWN)
                     .setDetail("refused");
-            node.answers("ListMembers", members.build());
         }
+        node.answers("ListMembers", members.build());
         String out = CommandResult.at(node, "service show web")
                 .endsWith(ExitCode.SUCCESS)
                 .out();
         assertTrue(
                 out.matches(
-                        "(?s)service web is degraded.*PORTS\\na +10.0.0.1 [^\\n]* 443 down; 80 serving\\na on port 443: refused, seen by n1\\n"),
+                        "(?s)service web is degraded.*PORTS\\na +10.0.0.1 [^\\n]* 443 down; 80 serving\\na on port 443: refused, seen by n1\\nweb/10.0.0.2:80: deleted, but serves until its replacement does\\n"),
                 out);
     }
 }

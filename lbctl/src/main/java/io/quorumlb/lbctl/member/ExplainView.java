@@ -21,14 +21,34 @@ import io.quorumlb.proto.v1.NodeProbes;
 import io.quorumlb.proto.v1.ObserverView;
 import io.quorumlb.proto.v1.ProbeOutcome;
 import io.quorumlb.proto.v1.Suspicion;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Shows the explanation of a member's state, one fact per line. */
 final class ExplainView implements View<ExplainMemberResponse> {
+    /** Returns the explanations of all ports of a member, the one with the least effective weight first. */
+    static List<ExplainMemberResponse> worstFirst(ExplainMemberResponse response) {
+        return Stream.concat(Stream.of(response), response.getOtherPortsList().stream())
+                .sorted(Comparator.comparingInt(ExplainMemberResponse::getEffectiveWeight))
+                .toList();
+    }
+
     @Override
     public void show(ExplainMemberResponse response, Page page) {
+        List<ExplainMemberResponse> ports = worstFirst(response);
+        showDetails(ports.getFirst(), page);
+        if (ports.size() > 1) {
+            page.blankLine().line("other ports:");
+            ports.stream().skip(1).forEach(port -> page.line(headline(port)));
+        }
+        page.blankLine().line("reported by %s".formatted(response.getAnsweredBy()));
+    }
+
+    private static Cell headline(ExplainMemberResponse response) {
         Member member = response.getMember();
-        page.line(new Cell(
+        return new Cell(
                 "%s/%s (%s) has effective weight %d of %d in generation %d"
                         .formatted(
                                 member.getPool(),
@@ -37,7 +57,12 @@ final class ExplainView implements View<ExplainMemberResponse> {
                                 response.getEffectiveWeight(),
                                 member.getWeight(),
                                 response.getGeneration()),
-                response.getEffectiveWeight() > 0 ? Cell.Tone.GOOD : Cell.Tone.BAD));
+                response.getEffectiveWeight() > 0 ? Cell.Tone.GOOD : Cell.Tone.BAD);
+    }
+
+    private static void showDetails(ExplainMemberResponse response, Page page) {
+        Member member = response.getMember();
+        page.line(headline(response));
         page.line("reason: " + response.getRulingDetail());
         if (!ForwardingText.isNat(response.getForwardingValue())) {
             page.line("forwarding: %s%s"
@@ -80,7 +105,6 @@ final class ExplainView implements View<ExplainMemberResponse> {
             page.line(ForwardingText.setupHint(member.getPool()));
         }
         response.getObserversList().forEach(observer -> showObserver(response, observer, page));
-        page.blankLine().line("reported by %s".formatted(response.getAnsweredBy()));
     }
 
     private static String describeProbe(ExplainMemberResponse response) {

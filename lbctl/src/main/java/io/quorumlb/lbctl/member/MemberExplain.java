@@ -28,6 +28,8 @@ public final class MemberExplain implements SessionCommand {
                 .setMember(path.member())
                 .build();
         var response = session.show(stub -> stub.explainMember(request), new ExplainView());
-        return response.getEffectiveWeight() > 0 ? ExitCode.SUCCESS : ExitCode.FAILURE;
+        return ExplainView.worstFirst(response).getFirst().getEffectiveWeight() > 0
+                ? ExitCode.SUCCESS
+                : ExitCode.FAILURE;
     }
 }

@@ -85,9 +85,10 @@ public final class MembersView implements View<ListMembersResponse> {
                 .forEach(page::line);
     }
 
-    /** Returns the configured members, then the deleted ones. */
+    /** Returns the configured members, each with its other ports, then the deleted ones. */
     private static List<MemberStatus> all(ListMembersResponse response) {
         return Stream.concat(response.getMembersList().stream(), response.getDeletedMembersList().stream())
+                .flatMap(status -> Stream.concat(Stream.of(status), status.getOtherPortsList().stream()))
                 .toList();
     }
 
@@ -128,16 +129,19 @@ public final class MembersView implements View<ListMembersResponse> {
         return observation.getHealth() == Health.HEALTH_UP;
     }
 
+    /** Describes the traffic that a deleted member still has. */
+    public static String deletion(MemberStatus status) {
+        return path(status.getMember())
+                + (status.getOutgoing() && !isDrainedOutgoing(status)
+                        ? ": deleted, but serves until its replacement does"
+                        : ": deleted; only its established connections continue");
+    }
+
     /** Notes why a member is held down, and the observations that are not up. */
     private static void noteProblems(MemberStatus status, Table table) {
         String name = path(status.getMember());
         if (status.getMember().getAdmin() == AdminState.ADMIN_STATE_RETIRED) {
-            table.note(
-                    name
-                            + (status.getOutgoing() && !isDrainedOutgoing(status)
-                                    ? ": deleted, but serves until its replacement does"
-                                    : ": deleted; only its established connections continue"),
-                    Cell.Tone.WARNING);
+            table.note(deletion(status), Cell.Tone.WARNING);
         }
         if (!status.getHeldDown().isEmpty()) {
             table.note("%s: held down: %s".formatted(name, status.getHeldDown()), Cell.Tone.WARNING);

@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl.service;
 
+import io.quorumlb.lbctl.member.MembersView;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Table;
@@ -8,9 +9,12 @@ import io.quorumlb.lbctl.output.TrafficText;
 import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.Health;
 import io.quorumlb.proto.v1.ListMembersResponse;
+import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.MemberObservation;
 import io.quorumlb.proto.v1.MemberStatus;
+import io.quorumlb.service.ServiceAddresses;
+import io.quorumlb.service.ServiceStatuses;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,9 +58,14 @@ final class ServersView {
      * Adds the table to a page.
      *
      * @param servers the members of the service's pool, with their traffic on all ports
-     * @param ports the members of each pool that serves ports, by the names of these
+     * @param listeners the listeners whose ports are shown
      */
-    static void show(ListMembersResponse servers, Map<String, ListMembersResponse> ports, Page page) {
+    static void show(ListMembersResponse servers, List<Listener> listeners, Page page) {
+        Map<String, String> portsByPool = listeners.stream()
+                .collect(Collectors.groupingBy(
+                        ServiceStatuses::servingPool,
+                        LinkedHashMap::new,
+                        Collectors.mapping(ServiceAddresses.portNames(listeners), Collectors.joining(","))));
         var table = new Table("MEMBER", "HOST", ">WEIGHT", ">CONNS", ">NEW/S", ">TRAFFIC", "PORTS")
                 .optional("NEW/S", "TRAFFIC", "CONNS", "WEIGHT");
         List<String> notes = new ArrayList<>();
@@ -64,9 +73,8 @@ final class ServersView {
             Member member = server.getMember();
             SortedMap<State, List<String>> byState = new TreeMap<>();
             Map<String, List<String>> byProblem = new LinkedHashMap<>();
-            ports.forEach((port, pool) -> pool.getMembersList().stream()
-                    .filter(copy -> copy.getMember().getName().equals(member.getName())
-                            && host(copy.getMember()).equals(host(member)))
+            portsByPool.forEach((pool, port) -> Stream.concat(Stream.of(server), server.getOtherPortsList().stream())
+                    .filter(copy -> copy.getMember().getPool().equals(pool))
                     .forEach(copy -> {
                         byState.computeIfAbsent(State.of(copy), _ -> new ArrayList<>())
                                 .add(port);
@@ -87,6 +95,7 @@ final class ServersView {
                     notes.add("%s on port %s: %s".formatted(member.getName(), String.join(",", some), text)));
             TimersText.describe(server.getTimers()).forEach(text -> notes.add(member.getName() + ": " + text));
         }
+        servers.getDeletedMembersList().forEach(deleted -> notes.add(MembersView.deletion(deleted)));
         page.table(table);
         TrafficText.showNotes(servers.getTrafficSource(), page);
         notes.forEach(note -> page.line(new Cell(note, Cell.Tone.WARNING)));

@@ -20,10 +20,7 @@ import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.ServiceStatus;
 import io.quorumlb.service.ServiceAddresses;
 import io.quorumlb.service.ServiceStatuses;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -41,9 +38,6 @@ public final class ServiceShow implements SessionCommand {
     /** Read together with the status, so that {@code --watch} refreshes both. */
     private ListMembersResponse members = ListMembersResponse.getDefaultInstance();
 
-    /** The members of each pool that holds the health of some ports, by the names of these; empty without port pools. */
-    private final Map<String, ListMembersResponse> ports = new LinkedHashMap<>();
-
     @Override
     public ExitCode run(Session session) {
         session.show(this::read, this::show);
@@ -53,24 +47,12 @@ public final class ServiceShow implements SessionCommand {
     private ListServicesResponse read(ControlServiceBlockingStub stub) {
         ListServicesResponse all = stub.listServices(ListServicesRequest.getDefaultInstance());
         List<ServiceStatus> own = ServiceFilter.select(all.getServicesList(), name);
-        List<Listener> listeners = ServiceStatuses.listeners(own);
-        String pool = listeners.getFirst().getPool();
-        var request = ListMembersRequest.newBuilder().setPageSize(MEMBERS_MAX);
-        members = stub.listMembers(
-                request.clone().setPool(pool).setIncludeTraffic(true).build());
-        ports.clear();
-        if (listeners.stream().anyMatch(listener -> !listener.getPortPool().isEmpty())) {
-            listeners.stream()
-                    .collect(Collectors.groupingBy(
-                            ServiceStatuses::servingPool,
-                            LinkedHashMap::new,
-                            Collectors.mapping(ServiceAddresses.portNames(listeners), Collectors.joining(","))))
-                    .forEach((serving, names) -> ports.put(
-                            names,
-                            serving.equals(pool)
-                                    ? members
-                                    : stub.listMembers(request.setPool(serving).build())));
-        }
+        members = stub.listMembers(ListMembersRequest.newBuilder()
+                .setPool(own.getFirst().getListener().getPool())
+                .setPageSize(MEMBERS_MAX)
+                .setIncludeTraffic(true)
+                .setIncludeDeleted(true)
+                .build());
         return all.toBuilder().clearServices().addAllServices(own).build();
     }
 
@@ -118,10 +100,12 @@ public final class ServiceShow implements SessionCommand {
         if (listener.getFragments()) {
             page.line("fragments: on");
         }
-        if (ports.isEmpty()) {
+        List<Listener> listeners = ServiceStatuses.listeners(response.getServicesList());
+        if (listeners.stream().allMatch(port -> port.getPortPool().isEmpty())
+                && members.getMembersList().stream().allMatch(member -> member.getOtherPortsCount() == 0)) {
             new MembersView().show(members, page.blankLine());
         } else {
-            ServersView.show(members, ports, page.blankLine());
+            ServersView.show(members, listeners, page.blankLine());
         }
         if (!members.getNextPageToken().isEmpty()) {
             page.line("for all members: lbctl member list --pool " + listener.getPool());

@@ -45,6 +45,10 @@ public final class RemainingConnections {
     private final String subject;
     private final Set<MemberPath> watched;
     private final Set<String> countedPools;
+
+    /** The copies in port pools, whose connections the count of their configured member includes. */
+    private final Set<MemberPath> countedWithOriginal;
+
     private final Duration quiet;
     private final LongSupplier nanoTime;
     private long startNanos;
@@ -84,6 +88,11 @@ public final class RemainingConnections {
                     .filter(member -> member.pool().equals(linked.getFollow()) && !member.isAddress())
                     .forEach(member -> watched.add(new MemberPath(linked.getName(), member.member())));
         }
+        Set<String> portPools =
+                pools.stream().filter(Pool::getPortPool).map(Pool::getName).collect(Collectors.toSet());
+        this.countedWithOriginal = watched.stream()
+                .filter(member -> portPools.contains(member.pool()) && !members.contains(member))
+                .collect(Collectors.toSet());
         this.countedPools = pools.stream()
                 .filter(pool -> pool.getForwarding() == Forwarding.FORWARDING_SOURCE_NAT)
                 .map(Pool::getName)
@@ -142,10 +151,12 @@ public final class RemainingConnections {
                 .setIncludeTraffic(true);
         ListMembersResponse response = cluster.readAll(PagedList.members(request.build()));
         List<MemberStatus> found = Stream.concat(
-                        response.getMembersList().stream()
-                                .filter(status -> watched.contains(
-                                        new MemberPath(pool, status.getMember().getName()))),
+                        response.getMembersList().stream().filter(status -> {
+                            var path = new MemberPath(pool, status.getMember().getName());
+                            return watched.contains(path) && !countedWithOriginal.contains(path);
+                        }),
                         response.getDeletedMembersList().stream()
+                                .filter(status -> status.getMember().getPool().equals(pool))
                                 .filter(status -> watched.contains(
                                         new MemberPath(pool, status.getMember().getAddress()))))
                 .toList();

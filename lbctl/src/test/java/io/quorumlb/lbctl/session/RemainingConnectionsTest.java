@@ -82,6 +82,25 @@ class RemainingConnectionsTest {
     }
 
     @Test
+    void connectionsOfAPortPoolCountOnce() {
+        var pools = ListPoolsResponse.newBuilder();
+        var web = Pool.newBuilder().setName("web").setForwarding(Forwarding.FORWARDING_SOURCE_NAT);
+        pools.addPools(web)
+                .addPools(web.clone().setName("web.443").setFollow("web").setPortPool(true));
+        Deque<Message> responses = new ArrayDeque<>(List.of(pools.build()));
+        for (Pool pool : pools.getPoolsList()) {
+            var members = ListMembersResponse.newBuilder();
+            var status = members.addMembersBuilder();
+            status.getMemberBuilder().setPool(pool.getName()).setName("be1");
+            status.getTrafficBuilder().setOpenConnections(pool.getPortPool() ? 2 : 5);
+            responses.add(members.build());
+        }
+        assertEquals(
+                "web/be1 has 5 open connections",
+                observe(responses, () -> 0).sample().text());
+    }
+
+    @Test
     void countThatLacksANodeIsNotExact() {
         assertEquals(new RemainingConnections.Sample(false, true, "web/be1 has 2 open connections"), sample(2));
         assertEquals(

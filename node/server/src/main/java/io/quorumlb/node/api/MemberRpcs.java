@@ -51,9 +51,11 @@ record MemberRpcs(
                 MonotonicTime now = rpcs.now();
                 ListQuery query = ListQuery.of(request);
                 Predicate<Member> filter = request.getTroubled() ? new UnhealthyMemberFilter(state, now) : _ -> true;
-                ListMembersResponse members = request.getIncludeDeleted()
+                ListMembersResponse page = request.getIncludeDeleted()
                         ? Listings.membersWithDeleted(state, query, filter, now)
                         : Listings.members(state, query, filter, now);
+                ListMembersResponse members =
+                        query.scope().isEmpty() ? page : Listings.withOtherPorts(state, page, now);
                 return reports.map(found -> CurrentTraffic.addTo(members, state, found))
                         .orElse(members);
             });

@@ -78,6 +78,15 @@ class ErrorHintsTest {
     }
 
     @Test
+    void addressInPlaceOfAListGetsItsPrefix() {
+        var request = SampleRequests.LISTENER.toBuilder();
+        request.getListenerBuilder().setName("tls").setPort(443).setDenyList("203.0.113.7");
+        refuses(
+                "prefix list '203.0.113.7' does not exist: to match this address in a service, write 203.0.113.7/32",
+                () -> node.api().createListener(request.build()));
+    }
+
+    @Test
     void concurrentlyCreatedObjectGetsARetryHint() {
         var refusal = ApiErrors.notFound("name", ObjectRef.pool("web"));
         assertEquals(

@@ -8,6 +8,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.quorumlb.proto.v1.ExplainMemberResponse;
 import io.quorumlb.proto.v1.GetServiceResponse;
 import io.quorumlb.proto.v1.ListMembersResponse;
 import io.quorumlb.proto.v1.ListPoolsResponse;
@@ -190,6 +191,24 @@ class ServiceRpcsTest {
         assertEquals(List.of(true, true, true), holds());
         call("ReleaseMember", "pool: 'web' member: 'a'");
         assertEquals(List.of(false, false, false), holds());
+    }
+
+    @Test
+    void listAndExplanationOfAMemberCoverItsOtherPorts() {
+        call("CreateService", web("80:8080,443:8443", MEMBER));
+        var listed = (ListMembersResponse) call("ListMembers", "pool: 'web'");
+        var explained = (ExplainMemberResponse) call("ExplainMember", "pool: 'web' member: 'a'");
+        assertEquals(1, listed.getMembersCount());
+        assertEquals(
+                List.of("web.443"),
+                listed.getMembers(0).getOtherPortsList().stream()
+                        .map(port -> port.getMember().getPool())
+                        .toList());
+        assertEquals(
+                List.of(explained.getProbedAddress().replace(":8080", ":8443")),
+                explained.getOtherPortsList().stream()
+                        .map(ExplainMemberResponse::getProbedAddress)
+                        .toList());
     }
 
     private List<Boolean> holds() {

@@ -16,6 +16,7 @@ import io.quorumlb.text.Suggestions;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -27,6 +28,9 @@ public final class ErrorHints {
     private static final int NAMES_MAX = 10;
 
     private static final int SEARCHED_MAX = 5_000;
+
+    /** The only addresses that are also valid names. */
+    private static final Pattern IPV4_ADDRESS = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}");
 
     private ErrorHints() {}
 
@@ -53,6 +57,11 @@ public final class ErrorHints {
 
     private static Optional<String> withHint(String message, RejectionDetail detail, Model model) {
         return switch (detail) {
+            case RejectionDetail.Missing(ObjectRef object)
+            when object.kind() == ObjectKind.PREFIX_LIST
+                    && IPV4_ADDRESS.matcher(object.simpleName()).matches() ->
+                Optional.of(
+                        message + ": to match this address in a service, write %s/32".formatted(object.simpleName()));
             case RejectionDetail.Missing(ObjectRef object) ->
                 Optional.of(message + hint(object.simpleName(), names(object, model)));
             case RejectionDetail.Taken taken ->

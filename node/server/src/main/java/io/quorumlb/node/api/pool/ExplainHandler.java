@@ -31,6 +31,7 @@ import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.MemberCommands;
 import io.quorumlb.node.api.request.MemberLabels;
+import io.quorumlb.node.api.request.ServerCopies;
 import io.quorumlb.node.core.leader.GenerationProposer;
 import io.quorumlb.node.core.leader.HealthHistory;
 import io.quorumlb.node.core.report.MissingObservations;
@@ -66,6 +67,7 @@ public final class ExplainHandler {
     private final Pool pool;
     private final Member member;
     private final MonotonicTime now;
+    private final SortedMap<NodeId, CompletableFuture<NodeProbes>> pending = new TreeMap<>();
     private final ExplainMemberResponse.Builder response = ExplainMemberResponse.newBuilder();
 
     private ExplainHandler(NodeState state, Pool pool, Member member, MonotonicTime now) {
@@ -92,12 +94,22 @@ public final class ExplainHandler {
                         .filter(deleted -> !MemberLabels.lacksTenantLabels(deleted))
                         .findFirst())
                 .orElseThrow(() -> ApiErrors.notFound("member", ObjectRef.member(pool.name(), name)));
-        return new ExplainHandler(state, pool, member, now).explain(links);
+        Model model = state.cluster().model();
+        // All requests start at once, so that a slow node costs one timeout.
+        ExplainHandler first = new ExplainHandler(state, pool, member, now).askNodes(links);
+        List<ExplainHandler> otherPorts = member.retired()
+                ? List.of()
+                : ServerCopies.portPools(model, pool.name()).stream()
+                        .flatMap(port -> model.member(port.id(), name).stream()
+                                .map(copy -> new ExplainHandler(state, port, copy, now).askNodes(links)))
+                        .toList();
+        ExplainMemberResponse.Builder response = first.explain();
+        otherPorts.forEach(port -> response.addOtherPorts(port.explain()));
+        return response.build();
     }
 
-    private ExplainMemberResponse explain(PeerLinks links) {
+    private ExplainHandler askNodes(PeerLinks links) {
         NodeId self = state.settings().self();
-        SortedMap<NodeId, CompletableFuture<NodeProbes>> pending = new TreeMap<>();
         for (NodeId node : state.settings().nodes()) {
             pending.put(
                     node,
@@ -105,14 +117,18 @@ public final class ExplainHandler {
                             ? CompletableFuture.completedFuture(ProbesCodec.toWire(state, member.id(), now))
                             : links.call(node, PeerRequest.probes(member.id()), PEER_TIMEOUT));
         }
-        response.setAnsweredBy(self.value())
+        return this;
+    }
+
+    private ExplainMemberResponse.Builder explain() {
+        response.setAnsweredBy(state.settings().self().value())
                 .setMember(ModelCodec.toWire(member, state.cluster().model()));
         addForwarding();
         addDecision();
         addHistory();
         // Each future completes by its deadline.
-        addVotes(pending);
-        return response.build();
+        addVotes();
+        return response;
     }
 
     private void addForwarding() {
@@ -139,7 +155,7 @@ public final class ExplainHandler {
                         .toString();
     }
 
-    private void addVotes(SortedMap<NodeId, CompletableFuture<NodeProbes>> pending) {
+    private void addVotes() {
         List<Observation> observations = new Observations(state, now).of(member.id());
         List<Observation> fresh = Verdicts.fresh(observations, state.settings().voters(), pool.monitor());
         int up = (int) fresh.stream().filter(vote -> vote.health() == Health.UP).count();

@@ -6,8 +6,10 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.DepartingMembers;
 import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.GatewayId;
+import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.plan.FlapPenalty;
 import io.quorumlb.consensus.plan.RetentionRules;
@@ -25,6 +27,7 @@ import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.ListQuery;
 import io.quorumlb.node.api.request.MemberCommands;
 import io.quorumlb.node.api.request.MemberLabels;
+import io.quorumlb.node.api.request.ServerCopies;
 import io.quorumlb.node.core.report.MissingObservations;
 import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.state.NodeState;
@@ -46,7 +49,10 @@ import io.quorumlb.proto.v1.MemberStatus;
 import io.quorumlb.proto.v1.PoolMonitor;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -146,19 +152,42 @@ public final class Listings {
         return members(state, query, configured(state, query), filter, now);
     }
 
-    /** Like {@link #members}, and also lists the deleted members that still have traffic. */
+    /** Like {@link #members}, and also lists the deleted members that still have traffic, on any port. */
     public static ListMembersResponse membersWithDeleted(
             NodeState state, ListQuery query, Predicate<Member> filter, MonotonicTime now) {
         ClusterState cluster = state.cluster();
         Collection<Integer> pools = query.scope().isEmpty()
                 ? cluster.model().pools().keySet()
-                : List.of(pool(state, "pool", query.scope()).id());
+                : ServerCopies.withPortPools(cluster.model(), pool(state, "pool", query.scope())).stream()
+                        .map(Pool::id)
+                        .toList();
         List<Member> all = Stream.concat(
                         configured(state, query).stream(),
                         pools.stream().flatMap(pool -> DepartingMembers.of(cluster, pool).stream()))
                 .sorted(Comparator.comparingInt(Member::id))
                 .toList();
         return members(state, query, all, filter, now);
+    }
+
+    /** Adds the status of each member's copies in port pools to a page of one pool. */
+    public static ListMembersResponse withOtherPorts(NodeState state, ListMembersResponse page, MonotonicTime now) {
+        if (page.getMembersCount() == 0) {
+            return page;
+        }
+        Model model = state.cluster().model();
+        var response = page.toBuilder();
+        Map<String, MemberStatus.Builder> byName = new HashMap<>();
+        response.getMembersBuilderList()
+                .forEach(status -> byName.put(status.getMember().getName(), status));
+        for (Pool port :
+                ServerCopies.portPools(model, page.getMembers(0).getMember().getPool())) {
+            var query = new ListQuery(ObjectKind.MEMBER, port.name(), LabelSelector.ALL, "", byName.size(), 0);
+            for (MemberStatus copy : members(state, query, member -> byName.containsKey(member.name()), now)
+                    .getMembersList()) {
+                Objects.requireNonNull(byName.get(copy.getMember().getName())).addOtherPorts(copy);
+            }
+        }
+        return response.build();
     }
 
     private static List<Member> configured(NodeState state, ListQuery query) {

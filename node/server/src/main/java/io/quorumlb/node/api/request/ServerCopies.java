@@ -21,9 +21,14 @@ public final class ServerCopies {
 
     /** Returns a pool and its port pools. */
     public static List<Pool> withPortPools(Model model, Pool pool) {
-        return Stream.concat(
-                        Stream.of(pool),
-                        FollowedPool.linkedPools(model, pool.name()).stream().filter(Pool::portPool))
+        return Stream.concat(Stream.of(pool), portPools(model, pool.name()).stream())
+                .toList();
+    }
+
+    /** Returns the port pools of a pool. */
+    public static List<Pool> portPools(Model model, String pool) {
+        return FollowedPool.linkedPools(model, pool).stream()
+                .filter(Pool::portPool)
                 .toList();
     }
 
