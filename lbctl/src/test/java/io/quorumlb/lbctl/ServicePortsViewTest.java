@@ -122,7 +122,7 @@ class ServicePortsViewTest {
                 .out();
         assertEquals(
                 List.of("POOL", "web", "web.443"),
-                out.lines().map(line -> line.split(" ")[0]).toList());
+                out.lines().map(line -> line.split(" ", 2)[0]).toList());
     }
 
     @Test
