@@ -32,6 +32,6 @@ public record ConntrackEntry(
 
     /** Returns true if the entry changes an address or a port. */
     public boolean isTranslated() {
-        return !reply.equals(original.reversed());
+        return !reply.isReverseOf(original);
     }
 }

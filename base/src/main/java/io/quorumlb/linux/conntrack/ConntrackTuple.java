@@ -13,4 +13,13 @@ public record ConntrackTuple(
     public ConntrackTuple reversed() {
         return new ConntrackTuple(destination, source, protocol, destinationPort, sourcePort);
     }
+
+    /** Compares with {@link #reversed}, without the record's own {@code equals}, which the C1 compiler does not inline. */
+    boolean isReverseOf(ConntrackTuple other) {
+        return sourcePort == other.destinationPort
+                && destinationPort == other.sourcePort
+                && protocol == other.protocol
+                && source.equals(other.destination)
+                && destination.equals(other.source);
+    }
 }

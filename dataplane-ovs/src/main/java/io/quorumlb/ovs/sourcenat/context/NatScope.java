@@ -124,7 +124,8 @@ public final class NatScope {
 
     /** Returns the ID of a request's source NAT listener; 0 if it has none. */
     public int listenerId(Tuple request) {
-        return listener(request).map(ServedListener::id).orElse(0);
+        Optional<ServedListener> listener = listener(request);
+        return listener.isPresent() ? listener.get().id() : 0;
     }
 
     /** Returns the listeners that use source NAT. */

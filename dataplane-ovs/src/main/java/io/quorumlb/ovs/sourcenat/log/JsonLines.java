@@ -9,6 +9,8 @@ import java.nio.ByteBuffer;
 import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Encodes records as lines of JSON in ASCII. It runs for every connection, so it writes bytes into one buffer. */
 @SuppressWarnings("EnumOrdinal") // the arrays are built from values()
@@ -39,11 +41,21 @@ final class JsonLines {
     private static final byte[][] REASONS = fields("reason", LogRecord.Reason.values());
     private static final byte[] RECORDS = ascii("\",\"records\":");
 
+    /** The three digits of each octet. */
+    private static final byte[] TRIPLES = ascii(IntStream.range(1000, 1256)
+            .mapToObj(number -> Integer.toString(number).substring(1))
+            .collect(Collectors.joining()));
+
     private final String node;
     private byte[] bytes = new byte[LINE_BYTES_MAX];
     private int size;
     private long day = Long.MIN_VALUE;
     private byte[] date = {};
+
+    /** The start of the previous line, up to the node's name. The records of one step have the same time. */
+    private byte[] head = {};
+
+    private long headTime = Long.MIN_VALUE;
 
     JsonLines(String node) {
         this.node = node;
@@ -117,10 +129,17 @@ final class JsonLines {
         if (needed > bytes.length) {
             bytes = Arrays.copyOf(bytes, 2 * needed);
         }
+        if (time == headTime) {
+            put(head);
+            return;
+        }
+        int start = size;
         put(TIME);
         putTime(time);
         put(NODE);
         putText(node);
+        head = Arrays.copyOfRange(bytes, start, size);
+        headTime = time;
     }
 
     private void putTime(long epochMillis) {
@@ -145,7 +164,7 @@ final class JsonLines {
         put(key);
         if (address instanceof Ipv4Address ipv4) {
             for (int shift = Integer.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
-                putNumber(ipv4.bits() >>> shift & 0xff);
+                putOctet(ipv4.bits() >>> shift & 0xff);
                 put(shift > 0 ? '.' : ':');
             }
         } else {
@@ -155,6 +174,16 @@ final class JsonLines {
             put(':');
         }
         putNumber(port);
+    }
+
+    private void putOctet(int value) {
+        if (value >= 100) {
+            bytes[size++] = TRIPLES[3 * value];
+        }
+        if (value >= 10) {
+            bytes[size++] = TRIPLES[3 * value + 1];
+        }
+        bytes[size++] = TRIPLES[3 * value + 2];
     }
 
     private void putText(String text) {

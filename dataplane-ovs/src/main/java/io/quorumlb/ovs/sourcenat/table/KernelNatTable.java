@@ -119,11 +119,17 @@ public final class KernelNatTable implements NatTable {
 
     @Override
     public List<Optional<NatConnection>> complete(List<ClientSide> clients) throws DatapathException {
-        List<Optional<ConntrackEntry>> entries =
-                get(memberSide, clients.stream().map(ClientSide::translated).toList());
+        List<Get> requests = new ArrayList<>(clients.size());
+        for (ClientSide side : clients) {
+            requests.add(new Get(memberSide, Tuples.toConntrack(side.translated())));
+        }
         List<Optional<NatConnection>> found = new ArrayList<>(clients.size());
-        for (int index = 0; index < clients.size(); index++) {
-            found.add(join(Optional.of(clients.get(index)), entries.get(index).filter(ConntrackEntry::isTranslated)));
+        for (Response response : execute(requests)) {
+            ConntrackEntry entry = response.entry().orElse(null);
+            found.add(
+                    entry != null && entry.isTranslated()
+                            ? Optional.of(new NatConnection(clients.get(found.size()), Tuples.of(entry.reply())))
+                            : Optional.empty());
         }
         return found;
     }

@@ -11,8 +11,6 @@ import io.quorumlb.ovs.sourcenat.log.LogDestination;
 import io.quorumlb.ovs.sourcenat.log.LoggedServices;
 import io.quorumlb.ovs.sourcenat.log.RotatedFile;
 import java.time.InstantSource;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 /** Supplies the connection log with the services that the latest configuration selects. For one thread. */
 final class LoggedPools implements Supplier<Optional<LoggedServices>> {
     private final Supplier<Model> models;
-
-    /** The results for {@link #model}, by listener and member. */
-    private final Map<Long, Optional<LoggedServices.Names>> names = new HashMap<>();
 
     private @Nullable Model model;
     private Optional<LoggedServices> services = Optional.empty();
@@ -51,10 +46,8 @@ final class LoggedPools implements Supplier<Optional<LoggedServices>> {
         Model latest = models.get();
         if (latest != model) {
             model = latest;
-            names.clear();
             services = Pool.LOGGED.anyIn(latest.pools())
-                    ? Optional.of((listener, member) -> names.computeIfAbsent(
-                            (long) listener << Integer.SIZE | member, _ -> find(latest, listener, member)))
+                    ? Optional.of(LoggedServices.cached((listener, member) -> find(latest, listener, member)))
                     : Optional.empty();
         }
         return services;

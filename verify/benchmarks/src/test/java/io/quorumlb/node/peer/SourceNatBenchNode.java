@@ -54,9 +54,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -84,12 +82,8 @@ public final class SourceNatBenchNode {
             PoolTimeout.UDP_IDLE_DEFAULT.plus(Sweep.UDP_REFRESH),
             ConntrackTimeouts.MEMBER_TIME_WAIT);
 
-    /** Like a node, it finds the names of a connection in a map. */
-    private static final Map<Long, Optional<LoggedServices.Names>> NAMES = new HashMap<>();
-
-    private static final LoggedServices LOGGED = (listener, member) -> NAMES.computeIfAbsent(
-            (long) listener << Integer.SIZE | member,
-            _ -> Optional.of(new LoggedServices.Names("web", "web/be" + member)));
+    private static final LoggedServices LOGGED =
+            LoggedServices.cached((_, member) -> Optional.of(new LoggedServices.Names("web", "web/be" + member)));
 
     private final SwitchIntent intent;
     private final PeerLinks links;
