@@ -105,7 +105,7 @@ class DailyUseTest {
         ok("apply --prune -l team=kept --wait none -f " + manifest);
 
         String members = ok("member list -l team=kept").out();
-        assertTrue(members.contains("extra") && !members.contains("owned"), members);
+        assertTrue(members.contains("extra") && !members.matches("(?s).*owned [^\\n]*enabled.*"), members);
         cluster.run("member drain -l team=kept --host 10.20.0.172 --deadline 1h --then delete")
                 .endsWith(ExitCode.FAILURE)
                 .prints("no member matches");

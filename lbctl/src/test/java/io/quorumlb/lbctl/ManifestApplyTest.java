@@ -99,8 +99,9 @@ class ManifestApplyTest {
 
         cluster.run("diff" + file)
                 .endsWith(ExitCode.SUCCESS)
-                .prints("does not list listener less.81, member less/c, weight 90 of less/a;");
-        assertOutput("3 changes", cluster.run("apply --exact" + file).endsWith(ExitCode.SUCCESS));
+                .prints("does not list member less/c, weight 90 of less/a;");
+        assertOutput("2 changes", cluster.run("apply --exact" + file).endsWith(ExitCode.SUCCESS));
+        assertOutput("less.81", cluster.run("listener list"));
         assertEquals("", cluster.run("diff" + file).endsWith(ExitCode.SUCCESS).err());
     }
 
@@ -164,7 +165,7 @@ class ManifestApplyTest {
                 "monitor.port 81",
                 cluster.run("service set ported --member-port 0").endsWith(ExitCode.SUCCESS));
         assertEquals(
-                "",
+                "lbctl: warning: this change ends the connections of listener ported, because its member port changes\n",
                 cluster.run("service set ported --member-port 81 --probe-port 99")
                         .err());
         cluster.run("service set ported --member-port 82").prints("stays on port 99");

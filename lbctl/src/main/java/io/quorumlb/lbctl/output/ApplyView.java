@@ -39,6 +39,7 @@ public enum ApplyView implements View<ApplyResponse> {
             "guards.flap_half_life_millis 60000",
             "guards.generation_interval_millis 200",
             "guards.settle_max_millis 3000",
+            "service.check_ports true",
             "weight 100",
             "admin enabled",
             "state enabled",
@@ -121,6 +122,8 @@ public enum ApplyView implements View<ApplyResponse> {
 
     private static List<String> fields(ObjectChange change, Function<FieldChange, String> value, Page.Width form) {
         return change.getFieldsList().stream()
+                // Each of these listeners has its own line.
+                .filter(field -> form == Page.Width.WIDE || !field.getField().equals("service.listeners"))
                 .map(field -> field.getField() + " " + value.apply(field))
                 .filter(field -> form == Page.Width.WIDE || !DEFAULT_FIELDS.contains(field))
                 .toList();
