@@ -173,8 +173,19 @@ final class BreakExcuses {
         boolean relayed = relays && (request ? relaysRequests : !mayHaveEarlierCopy());
         return copies.filter(expected -> !expected.isAt(node)
                         && !expected.canBeFetchedBy(node)
-                        && !(relayed && expected.canBeRelayedBy(node, request)))
+                        && !(relayed && expected.canBeRelayedBy(node, request))
+                        && needsEntry(node, request))
                 .map(_ -> Excuse.NO_COPY);
+    }
+
+    /** Without source NAT, a request needs it only after its slot has moved, and a reply only from a shared port. */
+    private boolean needsEntry(SimNode node, boolean request) {
+        if (connection.hasSourceNat()) {
+            return true;
+        }
+        return request
+                ? !leadsToMember(world.latest()) || connection.hasOutlivedItsSlot(node)
+                : world.settings.has(Trait.SECOND_VIP) || world.settings.has(Trait.SPARE_POOL);
     }
 
     /** The closed copy of the source port's last connection captures replies until this one's copy replaces it. */
