@@ -1,6 +1,7 @@
 package io.quorumlb.node.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.node.api.search.MemberSearch;
@@ -118,7 +119,13 @@ class ServicePortsSearchTest {
     @Test
     void serverThatServicesShareIsOneProblem() {
         node.silentMember = "10.20.0.2:";
-        Await.until("both services are degraded", () -> search("", "").getAll().getDegraded() == 2);
+        // The pools lose the server one after the other, and until then it still receives traffic.
+        Await.until("both services have lost the server", () -> {
+            SearchServicesResponse found = search("", "");
+            assertTrue(found.getCausesCount() <= 1, found::toString);
+            return found.getServicesList().stream()
+                    .allMatch(match -> match.getStatus().getServing() == 1);
+        });
         assertEquals(
                 List.of(ServiceProblem.newBuilder()
                         .setState(ServiceState.SERVICE_STATE_DEGRADED)

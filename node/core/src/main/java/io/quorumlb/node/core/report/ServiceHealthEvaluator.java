@@ -54,7 +54,7 @@ public final class ServiceHealthEvaluator {
      * The facts shared by all listeners of a pool.
      *
      * @param out the reasons that degrade the listeners
-     * @param failed the hosts of the missing members that those reasons name
+     * @param failed the hosts of the missing or failed members that those reasons name
      * @param kept notes that do not change the state
      * @param excluded notes on the members that are out of traffic on purpose
      */
@@ -336,8 +336,9 @@ public final class ServiceHealthEvaluator {
                 // Includes members that a guard keeps in traffic, so that the serving count never exceeds the total.
                 serving.size() + lacking,
                 out,
-                missing.stream()
-                        .limit(lacking > 0 ? NAMES_MAX : 0)
+                Stream.concat(
+                                missing.stream().limit(lacking > 0 ? NAMES_MAX : 0),
+                                downButEligible.stream().limit(NAMES_MAX))
                         .map(member -> member.key().address())
                         .toList(),
                 notes,
