@@ -184,6 +184,12 @@ public final class Libc {
         var _ = call("close", state -> (int) CLOSE.invokeExact(state, socket));
     }
 
+    /** Sends a signal to the calling thread, by raise(3). */
+    public static void raise(int signal) throws LinuxException {
+        MethodHandle raise = function("raise", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
+        var _ = call("raise", state -> (int) raise.invokeExact(state, signal));
+    }
+
     /** Calls ioctl(2). The kernel reads and fills the memory that the argument points to. */
     public static void ioctl(int socket, long request, MemorySegment argument) throws LinuxException {
         var _ = call("ioctl", state -> (int) IOCTL.invokeExact(state, socket, request, argument));

@@ -29,6 +29,7 @@ final class NodeSteps {
                     .with(Trait.SLOW_DISKS)
                     .times(8),
             FAULT.of("controller-stop", step -> shutDown(step, false), NODE).times(2),
+            FAULT.of("controller-restart", NodeSteps::announceRestart, NODE).times(2),
             FAULT.of("controller-dead", step -> step.onNodes(SimNode::stop, SimNode::start), NODES)
                     .times(5),
             FAULT.of("controller-frozen", step -> step.onNodes(SimNode::freeze, SimNode::thaw), NODE)
@@ -87,6 +88,12 @@ final class NodeSteps {
     private static void shutDown(RunningStep step, boolean host) {
         var shutdown = new Shutdown(step.world, step.node(), host);
         shutdown.begin();
+        step.atEnd(shutdown::startAgain);
+    }
+
+    private static void announceRestart(RunningStep step) {
+        var shutdown = new Shutdown(step.world, step.node(), false);
+        shutdown.announceRestart();
         step.atEnd(shutdown::startAgain);
     }
 

@@ -1,10 +1,12 @@
 package io.quorumlb.simulation;
 
+import io.quorumlb.node.core.departure.AnnouncedRestart;
 import io.quorumlb.node.core.departure.PlannedStop;
 import io.quorumlb.node.core.state.NodeEvent;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 
-/** A plain reboot or {@code systemctl stop}: the controller is asked to exit, and a reboot then ends the switch too. */
+/** A plain reboot, or {@code systemctl stop} or {@code restart}: the controller is asked to exit, and a reboot then ends the switch too. */
 final class Shutdown {
     private static final Duration POLL = Duration.ofMillis(10);
 
@@ -21,9 +23,20 @@ final class Shutdown {
     }
 
     void begin() {
+        begin(new NodeEvent.StopRequested(), () -> PlannedStop.isFinished(node.state()));
+    }
+
+    void announceRestart() {
+        long deadline = world.now() + AnnouncedRestart.LIMIT.toNanos();
+        begin(
+                new NodeEvent.RestartRequested(),
+                () -> world.now() >= deadline || AnnouncedRestart.isConfirmed(node.state(), node.now()));
+    }
+
+    private void begin(NodeEvent request, BooleanSupplier mayExit) {
         life = node.life();
-        node.deliver(life, new NodeEvent.StopRequested());
-        poll();
+        node.deliver(life, request);
+        poll(mayExit);
     }
 
     boolean hasExited() {
@@ -39,11 +52,11 @@ final class Shutdown {
         node.start();
     }
 
-    private void poll() {
-        if (!node.running() || node.life() != life || PlannedStop.isFinished(node.state())) {
+    private void poll(BooleanSupplier mayExit) {
+        if (!node.running() || node.life() != life || mayExit.getAsBoolean()) {
             exit();
         } else {
-            world.scheduler.after(POLL, this::poll);
+            world.scheduler.after(POLL, () -> poll(mayExit));
         }
     }
 

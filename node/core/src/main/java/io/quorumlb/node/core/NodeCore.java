@@ -2,6 +2,7 @@ package io.quorumlb.node.core;
 
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.node.core.departure.AnnouncedRestart;
 import io.quorumlb.node.core.departure.PlannedStop;
 import io.quorumlb.node.core.discovery.DnsDiscovery;
 import io.quorumlb.node.core.forwarding.RouteAnnouncement;
@@ -130,6 +131,7 @@ public final class NodeCore {
             case NodeEvent.ProbeNotSent(int memberId, long number, String error) ->
                 ProbeScheduler.onProbeNotSent(step, memberId, number, error);
             case NodeEvent.StopRequested _ -> PlannedStop.onRequested(step);
+            case NodeEvent.RestartRequested _ -> AnnouncedRestart.onRequested(step);
             case NodeEvent.EffectFailed(String effect, String error) -> Containment.effectFailed(step, effect, error);
             case NodeEvent.PeerProbeNotSent(String error) -> NetworkPolling.onSendFailure(step, error);
             case NodeEvent.GossipReceived(var from, var message) -> GossipExchange.onMessage(step, from, message);

@@ -144,7 +144,8 @@ class DigestAgreementTest {
                 "",
                 List.of(),
                 List.of(),
-                List.of());
+                List.of(),
+                false);
         long version = sequence * 2;
         var beat = new Heartbeat(
                 owner,

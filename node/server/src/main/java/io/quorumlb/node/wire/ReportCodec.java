@@ -60,6 +60,7 @@ public final class ReportCodec {
                 .setRoutes(RouteReportCodec.toWire(report.routes()))
                 .setWantsOut(report.wantsOut())
                 .setWantsIn(report.wantsIn())
+                .setRestarting(report.restarting())
                 .addAllAnswering(report.gateways().responding().stream()
                         .map(NodeId::value)
                         .toList())
@@ -137,7 +138,8 @@ public final class ReportCodec {
                 message.getDisk(),
                 ConditionCodec.fromWire(message),
                 message.getDefectsList().stream().map(DefectCodec::fromWire).toList(),
-                message.getFaultsList().stream().map(FaultCodec::fromWire).toList());
+                message.getFaultsList().stream().map(FaultCodec::fromWire).toList(),
+                message.getRestarting());
     }
 
     private static long seconds(Optional<Instant> time) {

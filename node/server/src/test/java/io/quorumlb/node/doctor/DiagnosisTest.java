@@ -109,7 +109,8 @@ class DiagnosisTest {
                 "",
                 List.of(),
                 List.of(),
-                List.of());
+                List.of(),
+                false);
         return new NodeView(node, true, Duration.ZERO, Optional.of(new NodeRecord(node, 1, 1, Duration.ZERO, report)));
     }
 

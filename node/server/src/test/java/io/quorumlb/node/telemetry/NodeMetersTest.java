@@ -123,7 +123,8 @@ class NodeMetersTest {
                 "",
                 List.of(),
                 List.of(),
-                List.of())));
+                List.of(),
+                false)));
         String text = node.meters.scrape();
 
         assertFalse(text.contains("pool=\"1\""), text);

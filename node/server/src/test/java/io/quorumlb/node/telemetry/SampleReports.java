@@ -91,7 +91,8 @@ final class SampleReports {
                 List.of(Condition.ofNode("n1", FindingCode.POOL_NOT_FORWARDED, "no gateway")
                         .about(Condition.Kind.POOL, "web")),
                 List.of(),
-                List.of());
+                List.of(),
+                false);
     }
 
     private static RatedCount packets(long packets) {

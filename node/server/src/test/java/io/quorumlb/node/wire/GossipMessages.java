@@ -265,7 +265,8 @@ public final class GossipMessages {
                         "planning",
                         "java.lang.IllegalStateException",
                         new TreeSet<>(List.of(4)))),
-                List.of());
+                List.of(),
+                random.nextBoolean());
     }
 
     private static RouteReport routes(RandomGenerator random) {

@@ -26,6 +26,12 @@ public final class ServiceReadiness {
         step.setService(step.service().withStop(Optional.of(stop)));
     }
 
+    /** Records that the controller is about to restart, which its report then shows. */
+    public static void recordRestart(StepContext step) {
+        step.setService(step.service().withRestartAnnouncedAt(Optional.of(step.now)));
+        step.markDirty();
+    }
+
     /** Requests to leave service because the controller is stopping. */
     public static void leaveForStop(StepContext step) {
         step.setService(step.service().leaving(StopState.REASON));

@@ -31,6 +31,9 @@ final class NodeEvidence {
     static final Duration GRACE = Duration.ofSeconds(3);
     /** A controller restarts in less, while its switch keeps forwarding. */
     static final Duration SILENCE_GRACE = Duration.ofSeconds(5);
+    /** The same for an announced restart, on a host that is slow or busy with an upgrade. */
+    private static final Duration RESTART_GRACE = Duration.ofSeconds(20);
+
     /** Two heartbeats. One late heartbeat on a busy host must not skew the spread of the VIPs. */
     static final Duration HEARD_LIMIT = Duration.ofSeconds(1);
     /** The time that a starting controller has to find the leader. */
@@ -96,6 +99,24 @@ final class NodeEvidence {
         };
     }
 
+    boolean isRestarting() {
+        return report.filter(NodeReport::restarting).isPresent();
+    }
+
+    /** Returns true if its last report has verified the committed configuration and all committed generations. */
+    boolean hasCommittedFlows() {
+        ClusterState cluster = step.log().cluster();
+        return report.filter(last -> last.datapath()
+                                .revision()
+                                .filter(verified -> verified.gapOfAnyPool(cluster.revision())
+                                        .isEmpty())
+                                .isPresent()
+                        && last.pools().stream()
+                                .allMatch(pool -> pool.state() == InstallState.CONVERGED
+                                        && pool.generation() == cluster.generationNumber(pool.poolId())))
+                .isPresent();
+    }
+
     boolean isLeaderless() {
         return report.filter(last -> last.leadership() instanceof Leadership.Searching)
                 .isPresent();
@@ -143,11 +164,17 @@ final class NodeEvidence {
         } else if (!heard) {
             faults.add(fault(
                     Fitness.ISOLATED,
-                    isSilentFor(SILENCE_GRACE.plus(delay)) && hearsMajority.getAsBoolean(),
-                    "is unreachable"));
+                    isSilentFor(silenceGrace(delay).plus(delay)) && hearsMajority.getAsBoolean(),
+                    isRestarting() ? "is restarting its controller" : "is unreachable"));
         }
         addReported(faults, report.get(), delay);
         return faults;
+    }
+
+    private Duration silenceGrace(Duration delay) {
+        return isRestarting() && !history.hasBeen(State.OUTDATED_IN_RESTART, delay, step.now)
+                ? RESTART_GRACE
+                : SILENCE_GRACE;
     }
 
     private void addReported(List<NodeFault> faults, NodeReport last, Duration delay) {

@@ -56,7 +56,8 @@ public final class ReportBuilder {
                         state.settings().disk(),
                         NodeConditions.of(state),
                         state.defectsInEffect(),
-                        state.service().reportedFaults())
+                        state.service().reportedFaults(),
+                        state.service().restartAnnouncedAt().isPresent())
                 .withPoolsById(PoolReports.of(state, now));
     }
 

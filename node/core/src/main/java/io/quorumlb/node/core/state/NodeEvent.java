@@ -43,6 +43,9 @@ public sealed interface NodeEvent {
     /** The controller was asked to exit, for example because its host shuts down. */
     record StopRequested() implements NodeEvent {}
 
+    /** The controller was asked to exit, and its successor will start at once. */
+    record RestartRequested() implements NodeEvent {}
+
     /** A member's probe with this number finished. */
     record ProbeFinished(int memberId, long number, ProbeResult result) implements NodeEvent {}
 

@@ -23,6 +23,7 @@ import java.util.TreeMap;
  * @param witnessGaps the members that this node cannot check as a witness
  * @param stop empty unless the controller was asked to exit
  * @param drain empty unless the node is leaving and attracts no traffic
+ * @param restartAnnouncedAt empty unless the controller is about to restart
  */
 @RecordBuilder
 public record ServiceState(
@@ -34,7 +35,8 @@ public record ServiceState(
         SortedMap<NodeId, BlindObserver> blind,
         WitnessGaps witnessGaps,
         Optional<StopState> stop,
-        Optional<DrainState> drain)
+        Optional<DrainState> drain,
+        Optional<MonotonicTime> restartAnnouncedAt)
         implements ServiceStateBuilder.With {
     public ServiceState {
         faults = Collections.unmodifiableSortedMap(faults);
@@ -50,6 +52,7 @@ public record ServiceState(
                 false,
                 new TreeMap<>(),
                 WitnessGaps.NONE,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
     }

@@ -33,6 +33,7 @@ import java.util.TreeMap;
  * @param conditions the problems that need an operator's attention
  * @param defects the exceptions that it has contained
  * @param faults the reasons why it cannot forward as committed, worst first
+ * @param restarting true if the controller has announced that it is about to restart
  */
 @RecordBuilder
 public record NodeReport(
@@ -53,7 +54,8 @@ public record NodeReport(
         String disk,
         List<Condition> conditions,
         List<Defect> defects,
-        List<NodeFault> faults)
+        List<NodeFault> faults,
+        boolean restarting)
         implements NodeReportBuilder.With {
     public NodeReport {
         pools = pools instanceof PoolReportList ? pools : List.copyOf(pools);
