@@ -178,13 +178,13 @@ final class BreakExcuses {
                 .map(_ -> Excuse.NO_COPY);
     }
 
-    /** Without source NAT, a request needs it only after its slot has moved, and a reply only from a shared port. */
+    /** Without source NAT, a request needs it only in a slot that has moved, and a reply only from a shared port. */
     private boolean needsEntry(SimNode node, boolean request) {
         if (connection.hasSourceNat()) {
             return true;
         }
         return request
-                ? !leadsToMember(world.latest()) || connection.hasOutlivedItsSlot(node)
+                ? !leadsToMember(world.latest()) || !connection.passesWithoutEntry(node)
                 : world.settings.has(Trait.SECOND_VIP) || world.settings.has(Trait.SPARE_POOL);
     }
 

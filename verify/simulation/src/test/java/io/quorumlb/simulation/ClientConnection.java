@@ -367,6 +367,14 @@ final class ClientConnection {
                 .isPresent();
     }
 
+    /** Returns true if a node without any conntrack entry would pass the connection's requests to its member. */
+    boolean passesWithoutEntry(SimNode node) {
+        Packet request = fromClient(node, ACK);
+        return socketOf(request, node.ovs.trace(request, new SimulatedConntrack()))
+                .filter(other -> other.host == host())
+                .isPresent();
+    }
+
     private List<Verdict> carry(SimNode node, Packet packet) {
         path.clear();
         List<Verdict> verdicts = world.lan.carry(node, packet, next -> {
