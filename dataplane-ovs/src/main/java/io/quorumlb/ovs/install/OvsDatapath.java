@@ -168,6 +168,9 @@ public final class OvsDatapath implements Datapath {
             var first = new SwitchReader(open, owner, zoneManager::onFlowDump);
             SwitchSnapshot snapshot = first.readAll();
             zoneManager.onNewConnection(this::control);
+            if (!marks.equals(SlotMarks.NONE)) {
+                MaskCache.enlarge(bridge);
+            }
             reader = first;
             return Optional.of(updateMarks(snapshot));
         } catch (OpenFlowException failed) {

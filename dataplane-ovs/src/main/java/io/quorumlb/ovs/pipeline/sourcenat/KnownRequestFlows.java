@@ -225,6 +225,13 @@ final class KnownRequestFlows {
         Match fin = TcpFlags.fin(family);
         firstReport(UpkeepPriority.FIRST_FIN, marked(fin, 0, CLIENT_FIN | CARRIED), CLIENT_FIN);
         upkeep(UpkeepPriority.FIN, marked(fin, 0, CLIENT_FIN), report(CLIENT_FIN));
+        if (intent.datapath() == DatapathType.SYSTEM) {
+            flows.add(
+                    UpkeepPriority.LAST_ACK,
+                    marked(TcpFlags.plainAck(family), CLOSED, 0),
+                    COOKIE,
+                    goTo(PipelineTable.SOURCE));
+        }
         Match udp = marked(Headers.transport(family, Protocol.UDP), 0, CARRIED);
         Match tcp = marked(TcpFlags.withoutSyn(family), 0, CARRIED);
         for (Match packets : List.of(

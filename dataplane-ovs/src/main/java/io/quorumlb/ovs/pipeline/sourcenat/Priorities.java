@@ -119,6 +119,9 @@ final class Priorities {
         static final Priority LATE_DATA = Priority.of(UPKEEP, 160);
 
         static final Priority CARRIED = Priority.of(UPKEEP, 150);
+        /** The last ACK. It passes like any other packet, but gets the megaflow mask of its connection's earlier ones. */
+        static final Priority LAST_ACK = Priority.of(UPKEEP, 20);
+
         static final Priority OTHER = Priority.of(UPKEEP, 10);
 
         private UpkeepPriority() {}
@@ -212,8 +215,10 @@ final class Priorities {
         static final Priority LATE_DATA = Priority.of(REPLY_UPKEEP, 110);
 
         static final Priority RESET = Priority.of(REPLY_UPKEEP, 110);
-        static final Priority FIN = Priority.of(REPLY_UPKEEP, 110);
         static final Priority CARRIED = Priority.of(REPLY_UPKEEP, 110);
+        /** It follows the others, so that a FIN gets the megaflow mask of its connection's earlier replies. */
+        static final Priority FIN = Priority.of(REPLY_UPKEEP, 105);
+
         static final Priority OTHER = Priority.of(REPLY_UPKEEP, 100);
 
         private ReplyUpkeepPriority() {}
