@@ -95,9 +95,23 @@ final class EntryParser {
     }
 
     private @Nullable ConntrackTuple tuple(int attribute) {
+        ConntrackTuple tuple = valueBytes(attribute) < Integer.BYTES * Ipv4TupleLayout.WORDS
+                ? null
+                : Ipv4TupleLayout.decode(words, attribute + 1);
+        if (tuple != null) {
+            return hasPorts(tuple.protocol()) ? tuple : null;
+        }
+        return searchTuple(attribute);
+    }
+
+    private static boolean hasPorts(int protocol) {
+        return protocol == Protocol.TCP.number() || protocol == Protocol.UDP.number();
+    }
+
+    private @Nullable ConntrackTuple searchTuple(int attribute) {
         int transport = child(attribute, CTA_TUPLE_PROTO);
         int protocol = number(child(transport, CTA_PROTO_NUM), Byte.BYTES);
-        if (protocol != Protocol.TCP.number() && protocol != Protocol.UDP.number()) {
+        if (!hasPorts(protocol)) {
             return null;
         }
         int addresses = child(attribute, CTA_TUPLE_IP);
@@ -131,7 +145,7 @@ final class EntryParser {
     }
 
     private TcpState tcpState(int tcp) {
-        return switch (number(child(tcp, CTA_PROTOINFO_TCP_STATE), Byte.BYTES)) {
+        return switch (tcp == ABSENT ? 0 : number(child(tcp, CTA_PROTOINFO_TCP_STATE), Byte.BYTES)) {
             case 0 -> TcpState.UNKNOWN;
             case Ctnetlink.TCP_ESTABLISHED -> TcpState.ESTABLISHED;
             case Ctnetlink.TCP_FIN_WAIT, Ctnetlink.TCP_CLOSE_WAIT ->

@@ -137,6 +137,10 @@ final class RequestEncoder {
     }
 
     private void tuple(int type, ConntrackTuple tuple) {
+        if (tuple.source() instanceof Ipv4Address source && tuple.destination() instanceof Ipv4Address destination) {
+            out.nested(type, Ipv4TupleLayout.encode(source, destination, tuple));
+            return;
+        }
         int start = out.startNested(type);
         int addresses = out.startNested(Ctnetlink.CTA_TUPLE_IP);
         address(Ctnetlink.CTA_IP_V4_SRC, Ctnetlink.CTA_IP_V6_SRC, tuple.source());

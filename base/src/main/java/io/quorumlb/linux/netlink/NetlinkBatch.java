@@ -145,6 +145,14 @@ public final class NetlinkBatch {
         return this;
     }
 
+    /** Adds a nested attribute whose content is encoded already. */
+    public NetlinkBatch nested(int type, int[] words) {
+        int at = append(1 + words.length);
+        out[at] = HOST.join(Integer.BYTES * (1 + words.length), type | NLA_F_NESTED);
+        System.arraycopy(words, 0, out, at + 1, words.length);
+        return this;
+    }
+
     /**
      * Starts a nested attribute, and returns the argument for {@link #endAttribute}. Frequent requests use this pair, because
      * code from the C1 compiler calls into the JVM for each lambda that captures a variable.

@@ -13,6 +13,7 @@ import io.quorumlb.ovs.sourcenat.table.NatConnection;
 import io.quorumlb.ovs.sourcenat.table.NatTable;
 import io.quorumlb.ovs.sourcenat.table.NatTable.Change;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,9 @@ public final class CopyStore {
 
     /** One minute, which is longer than a copy waits in a queue. */
     private static final int RECENT_STAMPS = 60 * 8;
+
+    /** Two seconds. */
+    private static final int NEW_STAMPS = 2 * 8;
 
     private final NatTable table;
     private final NatScope scope;
@@ -98,7 +102,8 @@ public final class CopyStore {
 
     private List<Tuple> storeIndependent(List<NatCopy> all) throws DatapathException {
         storeEnds(all.stream().filter(CopyStore::isFreshTcpEnd).toList());
-        List<NatCopy> copies = all.stream().filter(copy -> !isFreshTcpEnd(copy)).toList();
+        List<NatCopy> copies =
+                storeNew(all.stream().filter(copy -> !isFreshTcpEnd(copy)).toList());
         List<Optional<NatConnection>> byRequest =
                 table.byRequest(copies.stream().map(NatCopy::request).toList());
         List<NatCopy> others = new ArrayList<>();
@@ -130,6 +135,29 @@ public final class CopyStore {
                 .filter(client -> !client.state().isClosed())
                 .map(ClientSide::request)
                 .toList();
+    }
+
+    /** Creates the connections that were stamped just now without any lookup, since they rarely have a rival. Returns the other copies. */
+    private List<NatCopy> storeNew(List<NatCopy> copies) throws DatapathException {
+        List<NatConnection> connections = new ArrayList<>();
+        for (NatCopy copy : copies) {
+            if (isNew(copy)) {
+                connections.add(scope.connection(copy));
+            }
+        }
+        BitSet created = table.createIfAbsent(connections);
+        List<NatCopy> others = new ArrayList<>();
+        int index = 0;
+        for (NatCopy copy : copies) {
+            if (!isNew(copy) || !created.get(index++)) {
+                others.add(copy);
+            }
+        }
+        return others;
+    }
+
+    private boolean isNew(NatCopy copy) {
+        return copy.fresh() && !copy.clientFin() && !copy.memberFin() && now - copy.stamp() < NEW_STAMPS;
     }
 
     private static boolean isFreshTcpEnd(NatCopy copy) {

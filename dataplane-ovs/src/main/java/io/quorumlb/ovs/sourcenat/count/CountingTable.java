@@ -8,6 +8,7 @@ import io.quorumlb.ovs.sourcenat.table.ClientSide;
 import io.quorumlb.ovs.sourcenat.table.ConnectionState;
 import io.quorumlb.ovs.sourcenat.table.NatConnection;
 import io.quorumlb.ovs.sourcenat.table.NatTable;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -56,6 +57,16 @@ public record CountingTable(
         recorder.onCreated(connections, rejected);
         rejected.forEach(connection -> counts.onGone(connection.client().request()));
         return rejected;
+    }
+
+    @Override
+    public BitSet createIfAbsent(List<NatConnection> connections) throws DatapathException {
+        BitSet created = table.createIfAbsent(connections);
+        List<NatConnection> added = created.stream().mapToObj(connections::get).toList();
+        added.forEach(counts::onSeen);
+        added.forEach(onCreated);
+        recorder.onCreated(added, List.of());
+        return created;
     }
 
     @Override

@@ -19,7 +19,6 @@ import io.quorumlb.linux.conntrack.ConntrackRequest.Delete;
 import io.quorumlb.linux.conntrack.ConntrackRequest.Get;
 import io.quorumlb.linux.conntrack.ConntrackRequest.Update;
 import io.quorumlb.linux.conntrack.ConntrackSockets;
-import io.quorumlb.linux.conntrack.ConntrackTuple;
 import io.quorumlb.ovs.flow.ConntrackZones;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
@@ -27,6 +26,7 @@ import io.quorumlb.ovs.openflow.IncomingFrame;
 import io.quorumlb.ovs.sourcenat.table.NatTable.Change;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -105,15 +105,18 @@ public final class KernelNatTable implements NatTable {
 
     @Override
     public List<Optional<ClientSide>> clientSides(List<Tuple> requests) throws DatapathException {
-        List<Optional<ClientSide>> found = new ArrayList<>(requests.size());
-        List<ConntrackEntry> entries = new ArrayList<>();
-        for (Optional<ConntrackEntry> entry : get(clientSide, requests)) {
+        List<ConntrackEntry> entries = new ArrayList<>(requests.size());
+        List<Optional<ConntrackEntry>> responses = get(clientSide, requests);
+        for (Optional<ConntrackEntry> entry : responses) {
             if (entry.isPresent()) {
                 entries.add(entry.get());
             }
-            found.add(entry.flatMap(ClientSide::of));
         }
-        reopenHalfClosed(entries);
+        Iterator<Optional<ClientSide>> clients = clientSidesOf(entries).iterator();
+        List<Optional<ClientSide>> found = new ArrayList<>(requests.size());
+        for (Optional<ConntrackEntry> entry : responses) {
+            found.add(entry.isPresent() ? clients.next() : Optional.empty());
+        }
         return found;
     }
 
@@ -168,34 +171,71 @@ public final class KernelNatTable implements NatTable {
         return rejected;
     }
 
+    /** A client side is created only after its member side, because it alone would allocate another port. */
+    @Override
+    public BitSet createIfAbsent(List<NatConnection> connections) throws DatapathException {
+        List<Create> memberSides = new ArrayList<>(connections.size());
+        for (NatConnection connection : connections) {
+            memberSides.add(memberSideOf(connection));
+        }
+        BitSet created = new BitSet();
+        List<Create> clientSides = new ArrayList<>(connections.size());
+        List<Response> responses = execute(memberSides);
+        for (int index = 0; index < connections.size(); index++) {
+            if (responses.get(index).errno() == 0) {
+                created.set(index);
+                clientSides.add(clientSideOf(connections.get(index).client()));
+            }
+        }
+        List<Delete> reverts = new ArrayList<>();
+        int index = -1;
+        for (Response response : execute(clientSides)) {
+            index = created.nextSetBit(index + 1);
+            if (response.errno() != 0) {
+                created.clear(index);
+                reverts.add(deletion(memberSide, connections.get(index).reply()));
+            }
+        }
+        var _ = execute(reverts);
+        return created;
+    }
+
     private static boolean areCreated(List<Response> responses, int first) {
         return responses.get(first).errno() == 0 && responses.get(first + 1).errno() == 0;
     }
 
     /** The member side comes first: a request that found only the client side would allocate another port. */
     private List<Create> creation(NatConnection connection) {
+        return List.of(memberSideOf(connection), clientSideOf(connection.client()));
+    }
+
+    private Create memberSideOf(NatConnection connection) {
         ClientSide side = connection.client();
-        ConntrackTuple inner = Tuples.toConntrack(side.translated());
-        TcpState state = side.is(CLOSED) ? TcpState.CLOSED : TcpState.ESTABLISHED;
-        return List.of(
-                new Create(new ConntrackEntry(
-                        memberSide,
-                        inner,
-                        Tuples.toConntrack(connection.reply()),
-                        KNOWN,
-                        0,
-                        0,
-                        state,
-                        side.secondsLeft())),
-                new Create(new ConntrackEntry(
-                        clientSide,
-                        Tuples.toConntrack(side.request()),
-                        inner.reversed(),
-                        side.mark(),
-                        side.labelHigh(),
-                        side.labelLow(),
-                        state,
-                        side.secondsLeft())));
+        return new Create(new ConntrackEntry(
+                memberSide,
+                Tuples.toConntrack(side.translated()),
+                Tuples.toConntrack(connection.reply()),
+                KNOWN,
+                0,
+                0,
+                stateOf(side),
+                side.secondsLeft()));
+    }
+
+    private Create clientSideOf(ClientSide side) {
+        return new Create(new ConntrackEntry(
+                clientSide,
+                Tuples.toConntrack(side.request()),
+                Tuples.toConntrack(side.translated()).reversed(),
+                side.mark(),
+                side.labelHigh(),
+                side.labelLow(),
+                stateOf(side),
+                side.secondsLeft()));
+    }
+
+    private static TcpState stateOf(ClientSide side) {
+        return side.is(CLOSED) ? TcpState.CLOSED : TcpState.ESTABLISHED;
     }
 
     /**
@@ -290,17 +330,25 @@ public final class KernelNatTable implements NatTable {
         }
     }
 
-    /** Restores the entries that a retransmitted FIN or a probe's reset has closed. The next packet gives them their real timeout. */
-    private void reopenHalfClosed(List<ConntrackEntry> entries) throws DatapathException {
-        update(entries.stream()
-                .filter(entry -> entry.tcp() == TcpState.CLOSED)
-                .map(ClientSide::of)
-                .filter(Optional::isPresent)
-                .map(Optional::get)
-                .filter(side -> !side.is(CLOSED))
-                .map(side -> new Change(
-                        side, side.expiringIn((int) halfClosedTimeout.get().toSeconds())))
-                .toList());
+    /**
+     * Converts entries, and restores those that a retransmitted FIN or a probe's reset has closed. The next packet gives them
+     * their real timeout.
+     */
+    private List<Optional<ClientSide>> clientSidesOf(List<ConntrackEntry> entries) throws DatapathException {
+        List<Optional<ClientSide>> clients = new ArrayList<>(entries.size());
+        List<Change> reopened = new ArrayList<>();
+        for (ConntrackEntry entry : entries) {
+            Optional<ClientSide> client = ClientSide.of(entry);
+            clients.add(client);
+            if (entry.tcp() == TcpState.CLOSED
+                    && client.isPresent()
+                    && !client.get().is(CLOSED)) {
+                reopened.add(new Change(client.get(), client.get().expiringIn((int)
+                        halfClosedTimeout.get().toSeconds())));
+            }
+        }
+        update(reopened);
+        return clients;
     }
 
     private record KernelListing(KernelNatTable table, ConntrackDump dump) implements Listing {
@@ -312,12 +360,13 @@ public final class KernelNatTable implements NatTable {
         @Override
         public List<ClientSide> next() throws DatapathException {
             try {
-                List<ConntrackEntry> entries = dump.next();
-                table.reopenHalfClosed(entries);
-                return entries.stream()
-                        .map(ClientSide::of)
-                        .flatMap(Optional::stream)
-                        .toList();
+                List<ClientSide> clients = new ArrayList<>();
+                for (Optional<ClientSide> client : table.clientSidesOf(dump.next())) {
+                    if (client.isPresent()) {
+                        clients.add(client.get());
+                    }
+                }
+                return clients;
             } catch (LinuxException failed) {
                 throw failure(failed);
             }

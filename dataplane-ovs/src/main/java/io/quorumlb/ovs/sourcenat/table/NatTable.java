@@ -3,6 +3,7 @@ package io.quorumlb.ovs.sourcenat.table;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.openflow.IncomingFrame;
+import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -94,6 +95,16 @@ public interface NatTable extends AutoCloseable {
      * {@link ClientSide#translated}. Returns those for which the table has no room.
      */
     List<NatConnection> create(List<NatConnection> connections) throws DatapathException;
+
+    /**
+     * Creates the connections whose request and reply no entry has, and leaves no trace of the others. A table whose lookups
+     * are cheap may create none.
+     *
+     * @return for each connection, whether it was created
+     */
+    default BitSet createIfAbsent(List<NatConnection> connections) throws DatapathException {
+        return new BitSet();
+    }
 
     /** Changes connections, unless they are gone. */
     void update(List<Change> changes) throws DatapathException;

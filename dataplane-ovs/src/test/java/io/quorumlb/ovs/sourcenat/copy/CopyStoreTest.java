@@ -108,6 +108,47 @@ class CopyStoreTest {
     }
 
     @Test
+    void newCopiesMeetTheirRivalsAsOlderOnesDo() throws DatapathException {
+        store(open(4711, 80, 2000, NOW), open(4712, 80, 2001, NOW), open(4713, 80, 2002, NOW - 9));
+
+        // Rivals for the client port, for the source port, an older one, and none.
+        store(
+                open(4711, 80, 3000, NOW - 1),
+                open(5000, 80, 2001, NOW - 1),
+                open(4713, 80, 3002, NOW),
+                open(5001, 80, 3003, NOW));
+
+        assertEquals(
+                List.of("4711>2000 " + NOW, "4712>2001 " + NOW, "4713>3002 " + NOW, "5001>3003 " + NOW), connections());
+    }
+
+    @Test
+    void newCopyForAnotherMemberLeavesNoEntryBehindIfItLoses() throws DatapathException {
+        store(open(4711, 80, 2000, NOW));
+        NatCopy late = open(4711, 80, 3000, NOW - 1);
+        Tuple reply = late.reply().from(late.reply().source(), 9090);
+
+        store(new NatCopy(
+                late.request(),
+                reply,
+                MEMBER,
+                late.stamp(),
+                false,
+                false,
+                late.sender(),
+                late.link(),
+                late.seconds(),
+                true));
+
+        assertEquals(List.of("4711>2000 " + NOW), connections());
+        assertEquals(
+                "2",
+                namespace
+                        .run("sysctl", "-n", "net.netfilter.nf_conntrack_count")
+                        .strip());
+    }
+
+    @Test
     void freshCopyThatHasWaitedLeavesAConnectionThatWasOpenedMeanwhile() throws DatapathException {
         store(open(4711, 80, 2001, NOW - 8));
 
