@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from kernel.forwarders import NETLINK_NETFILTER, PIPELINES
-from kernel.network import CLONE_NEWNET, LinkEnd, Network, enter_new_namespace
+from kernel.network import CLONE_NEWNET, LinkEnd, enter_new_namespace
 from kernel.system import LIBC, BenchError, checked, run
 
 NODES = (1, 2, 3)
@@ -40,10 +40,10 @@ class Host:
 
 
 @contextlib.contextmanager
-def three_hosts() -> Iterator[tuple[list[Host], Network]]:
-    """Yields the hosts, and one packet socket that plays the clients and the members on the first host's link."""
+def three_hosts() -> Iterator[tuple[list[Host], Host, LinkEnd]]:
+    """Yields the hosts, the namespace with the other ends of their links, and a packet socket on the first one's."""
     hosts = [Host(number) for number in NODES]
-    enter_new_namespace()
+    wires = Host(0)
     links = ["link add hub up type bridge mcast_snooping 0"]
     for host in hosts:
         there = f"netns /proc/{os.getpid()}/fd/{host.namespace}"
@@ -52,6 +52,7 @@ def three_hosts() -> Iterator[tuple[list[Host], Network]]:
     run("ip -batch -", "\n".join(links))
     end = LinkEnd("wire1")
     with end.socket, contextlib.ExitStack() as namespaces:
+        namespaces.callback(os.close, wires.namespace)
         for host in hosts:
             namespaces.callback(os.close, host.namespace)
             host.enter()
@@ -60,7 +61,7 @@ def three_hosts() -> Iterator[tuple[list[Host], Network]]:
                                    link set lo up
                                    link set eth0 up
                                    link set peers up""")
-        yield hosts, Network(end, end)
+        yield hosts, wires, end
 
 
 def _is_compiler(thread: Path) -> bool:

@@ -44,7 +44,7 @@ def _fill(sender: Controller, receiver: Controller, connections: int) -> Row:
 
 def report(sizes: Sequence[int]) -> None:
     """Takes ascending numbers of connections."""
-    with three_hosts() as (hosts, _):
+    with three_hosts() as (hosts, _, _):
         for host in hosts[:2]:
             host.enter()
             run("nft -f -", USE_LABELS)

@@ -76,13 +76,6 @@ def encode(number: int, source: Endpoint, destination: Endpoint, segment: Segmen
         source.port, destination.port, seq, ack, 0x50, flags, WINDOW, -tcp_sum % 0xffff, 0) + payload
 
 
-def decode(frame: bytes) -> tuple[Endpoint, Endpoint, Segment]:
-    """Returns the source, the destination and the segment of a TCP frame without IP options or padding."""
-    to_mac, from_mac, *_, source, destination, source_port, destination_port, seq, ack, offset, flags = HEADERS.unpack_from(frame)[:-3]
-    return (Endpoint(from_mac, source, source_port), Endpoint(to_mac, destination, destination_port),
-            Segment("received", False, flags, seq, ack, frame[34 + (offset >> 4) * 4:]))
-
-
 def number_of(frame: bytes) -> int:
     return int.from_bytes(frame[18:20])
 

@@ -3,6 +3,7 @@
 import argparse
 import gc
 import platform
+import resource
 import sys
 import time
 
@@ -13,7 +14,7 @@ from kernel.network import through_forwarder
 from kernel.system import BenchError, check_clock, print_table, run
 from kernel.traffic import Traffic
 
-CLUSTER_MEASUREMENTS = ("shared-link", "connection-log", "fill", "ports")
+CLUSTER_MEASUREMENTS = ("shared-link", "shared-link-profile", "connection-log", "fill", "ports")
 TITLES = {
     "cost": "Instructions",
     "profile": "Instructions per request by kernel function",
@@ -76,6 +77,7 @@ def main() -> int:
         return 0
     gc.disable()
     check_clock()
+    resource.setrlimit(resource.RLIMIT_NOFILE, (1 << 14, 1 << 14))
     # Linux's defaults on a host with more than 4 GB.
     run("sysctl net.netfilter.nf_conntrack_buckets=262144 net.netfilter.nf_conntrack_max=262144")
     if "fill" in (arguments.measure or []):
@@ -97,9 +99,11 @@ def main() -> int:
     report(results)
     of_cluster = arguments.measure or ([] if arguments.only else ["shared-link"])
     if "shared-link" in of_cluster:
-        shared_link.report(generator)
+        shared_link.report()
+    if "shared-link-profile" in of_cluster:
+        shared_link.report_profile()
     if "connection-log" in of_cluster:
-        shared_link.report_connection_log(generator)
+        shared_link.report_connection_log()
     if "fill" in of_cluster:
         fill.report(fill.SIZES)
     if "ports" in of_cluster:

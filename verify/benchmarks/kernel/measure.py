@@ -1,5 +1,6 @@
 """The measurements. Each returns a table row for one forwarder."""
 
+import os
 import statistics
 
 from kernel import frames
@@ -90,5 +91,5 @@ def profile(traffic: Traffic) -> Row:
     # Sampling adds instructions, so the total comes from another batch.
     total = traffic.network.clients.send(requests) / requests.size
     traffic.network.members.discard()
-    samples = profiler.samples()
+    samples = profiler.instructions({os.getpid()})
     return {function: total * count / samples.total() for function, count in samples.most_common(40)}

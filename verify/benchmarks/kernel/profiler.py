@@ -2,6 +2,7 @@
 
 import bisect
 import collections
+import contextlib
 import mmap
 import os
 import struct
@@ -15,12 +16,41 @@ PERF_TYPE_SOFTWARE, PERF_COUNT_SW_CPU_CLOCK, PERF_SAMPLE_IP, PERF_SAMPLE_TID, PE
 EXCLUDE_USER, EXCLUDE_IDLE = 1 << 4, 1 << 7
 KERNEL_ADDRESSES = 1 << 63
 DATA_HEAD_OFFSET = 1024
-DATA_PAGES = 512
+DATA_PAGES = 2048
+
+
+def _kernel_function(symbols: list[str], address: int) -> str:
+    """Returns the module and the function."""
+    function, *module = symbols[bisect.bisect(symbols, f"{address + 1:016x}") - 1].split()[2:]
+    return f"{module[0].strip('[]') if module else 'kernel'}: {function}"
+
+
+class _UserSpace:
+    """Names the methods that a JVM has written to its perf map, and else the mapped files."""
+
+    def __init__(self, pid: int) -> None:
+        self.methods, self.files = [], []
+        with contextlib.suppress(FileNotFoundError):
+            for line in Path(f"/tmp/perf-{pid}.map").read_text().splitlines():
+                start, size, signature = line.split(" ", 2)
+                package, _, name = signature.partition("(")[0].split()[-1].rpartition(".")
+                part = ".".join(package.split(".")[:-1][:3]) or "JVM stubs"
+                self.methods.append((int(start, 16), int(start, 16) + int(size, 16), f"{part}: {package.rpartition('.')[2]}.{name}"))
+        for line in Path(f"/proc/{pid}/maps").read_text().splitlines():
+            first, end = (int(address, 16) for address in line.split()[0].split("-"))
+            self.files.append((first, end, Path(line.split()[-1]).name))
+        self.methods.sort()
+
+    def function(self, address: int) -> str:
+        for ranges in self.methods, self.files:
+            if (index := bisect.bisect(ranges, (address + 1,))) and address < ranges[index - 1][1]:
+                return ranges[index - 1][2]
+        return "unknown"
 
 
 class Profiler:
     def __init__(self, pid: int, period_nanos: int, exclusions: int) -> None:
-        self.pid = pid
+        self.pid, self.period = pid, period_nanos
         self.attributes = struct.pack(
             "IIQQQQQ16x", PERF_TYPE_SOFTWARE, 64, PERF_COUNT_SW_CPU_CLOCK, period_nanos, PERF_SAMPLE_IP | PERF_SAMPLE_TID, 0, exclusions)
 
@@ -30,7 +60,7 @@ class Profiler:
 
     @staticmethod
     def of_machine() -> "Profiler":
-        return Profiler(-1, 100_003, EXCLUDE_IDLE)
+        return Profiler(-1, 50_021, EXCLUDE_IDLE)
 
     def __enter__(self) -> "Profiler":
         self.event = checked(LIBC.syscall(SYS_PERF_EVENT_OPEN, self.attributes, self.pid, 0, -1, 0))
@@ -43,21 +73,21 @@ class Profiler:
         self.ring.close()
         os.close(self.event)
 
-    def samples(self) -> collections.Counter[str]:
-        """Returns the number of samples in each kernel function."""
+    def instructions(self, pids: Collection[int]) -> collections.Counter[str]:
+        """Returns the instructions of running processes by function."""
         symbols = sorted(Path("/proc/kallsyms").read_text().splitlines())
-        return collections.Counter(
-            " ".join(symbols[bisect.bisect(symbols, f"{address + 1:016x}") - 1].split()[2:]) for address, _, _ in self._samples())
+        spaces = {pid: _UserSpace(pid) for pid in pids}
+        counts: collections.Counter[str] = collections.Counter()
+        for (address, pid), count in collections.Counter(self._samples()).items():
+            if pid in spaces:
+                function = _kernel_function(symbols, address) if address >= KERNEL_ADDRESSES else spaces[pid].function(address)
+                counts[function] += count * self.period
+        return counts
 
-    def kernel_share(self, pids: Collection[int], ignored_threads: Collection[int]) -> float:
-        """Returns the part of these processes' instructions that ran in the kernel."""
-        in_kernel = [address >= KERNEL_ADDRESSES for address, pid, thread in self._samples() if pid in pids and thread not in ignored_threads]
-        return sum(in_kernel) / max(1, len(in_kernel))
-
-    def _samples(self) -> Iterator[tuple[int, int, int]]:
+    def _samples(self) -> Iterator[tuple[int, int]]:
         offset = 0
         while offset < len(self.records):
-            kind, size, address, pid, thread = struct.unpack_from("I2xHQII", self.records, offset)
+            kind, size, address, pid = struct.unpack_from("I2xHQI", self.records, offset)
             if kind == PERF_RECORD_SAMPLE:
-                yield address, pid, thread
+                yield address, pid
             offset += size

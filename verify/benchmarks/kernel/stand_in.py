@@ -74,8 +74,8 @@ class StandIn(NamedTuple):
 
 @contextlib.contextmanager
 def stand_in() -> Iterator[StandIn]:
-    with three_hosts() as (hosts, network), contextlib.ExitStack() as running:
-        cluster = StandIn(hosts, [], network.clients)
+    with three_hosts() as (hosts, _, wire), contextlib.ExitStack() as running:
+        cluster = StandIn(hosts, [], wire)
         for host in hosts:
             host.enter()
             run("nft -f -", USE_LABELS)

@@ -35,7 +35,8 @@ class Switch:
         return sum(int(handler.read_bytes().split()[0]) for handler in self._handlers)
 
     def replay(self, session: bytes) -> None:
-        """Sends OpenFlow messages that end with a barrier, and fails if the switch rejects one."""
+        """Sends OpenFlow messages that end with a barrier, and fails if the switch rejects one. Like the controller, it enlarges the mask cache."""
+        self._run("ovs-appctl dpctl/cache-set-size system@ovs-system masks-cache 4096")
         with socket.socket(socket.AF_UNIX) as connection, connection.makefile("rb") as responses:
             connection.connect(str(self.directory / "br0.mgmt"))
             connection.sendall(session)

@@ -3,7 +3,7 @@
 import functools
 import random
 import time
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 
 from kernel import frames
 from kernel.forwarders import Mode
@@ -38,8 +38,8 @@ def client_batch(numbers: range, segment: Segment, ttl: int = frames.TTL, servic
 class Traffic:
     """The clients and members of one running forwarder."""
 
-    def __init__(self, mode: Mode, network: Network, switch: Switch | None, service: Endpoint = SERVICE) -> None:
-        self.mode, self.network, self.switch, self.service = mode, network, switch, service
+    def __init__(self, mode: Mode, network: Network, switch: Switch | None) -> None:
+        self.mode, self.network, self.switch = mode, network, switch
         self.segments = [segment for segment in frames.CONNECTION if segment.from_client or self.mode != Mode.DIRECT]
         translated = self.mode in (Mode.NAT, Mode.SOURCE_NAT)
         members = (Endpoint.parse(mac, *((address, MEMBER_PORT) if translated else (VIP, VIP_PORT))) for address, mac in MEMBERS.items())
@@ -47,15 +47,11 @@ class Traffic:
         # The client and the member of each connection, as the member sees them.
         self.accepted: dict[int, tuple[Endpoint, Endpoint]] = {}
 
-    def in_order(self, segments: Sequence[Segment]) -> Sequence[Segment]:
-        """Returns a connection's segments in the order in which they can be sent."""
-        return segments
-
     def exchange(self, numbers: range, segment: Segment) -> float:
         """Sends one segment of each connection, compares every byte that arrives, and returns the instructions per packet."""
         if segment.from_client:
             sender, receiver = self.network.clients, self.network.members
-            batch = client_batch(numbers, segment, frames.TTL, self.service)
+            batch = client_batch(numbers, segment)
         else:
             sender, receiver = self.network.members, self.network.clients
             batch = Batch([frames.encode(number, self.accepted[number][1], self.accepted[number][0], segment) for number in numbers])
@@ -81,7 +77,7 @@ class Traffic:
                 raise BenchError(f"the {segment.name} of connection {number} went to {frame[:6].hex(':')}, which is not a member")
             source = GATEWAY._replace(port=frames.source_port_of(frame)) if self.mode == Mode.SOURCE_NAT else client(number)
             self.accepted[number] = source._replace(mac=GATEWAY.mac), self.members[frame[:6]]
-        source, destination = self.accepted[number] if segment.from_client else (self.service, client(number))
+        source, destination = self.accepted[number] if segment.from_client else (SERVICE, client(number))
         expected = frames.encode(number, source, destination, segment, frames.TTL - 1)
         if frame != expected:
             raise BenchError(f"the {segment.name} of connection {number} arrived as {frame.hex()}; expected {expected.hex()}")
@@ -93,10 +89,10 @@ class Traffic:
         if self.mode != Mode.ROUTED and min(shares) < len(chosen) / len(shares) / 2:
             raise BenchError(f"the members received {shares} connections; expected equal shares")
 
-    def send_first_packets(self, numbers: range, ttl: int = frames.TTL, first: Segment = frames.FIRST) -> None:
+    def send_first_packets(self, numbers: range, ttl: int = frames.TTL) -> None:
         """Sends first packets no faster than the forwarder delivers them, and fails if one is lost."""
         for part in in_batches(numbers):
-            if lost := self.count_lost([client_batch(part, first, ttl, self.service)]):
+            if lost := self.count_lost([client_batch(part, frames.FIRST, ttl)]):
                 raise BenchError(f"{lost} first packets of connections {part[0]} to {part[-1]} did not arrive")
         self.network.members.discard()
 

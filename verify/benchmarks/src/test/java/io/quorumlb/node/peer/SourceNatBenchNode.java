@@ -10,10 +10,17 @@ import io.quorumlb.consensus.model.PeerTls;
 import io.quorumlb.consensus.model.PoolTimeout;
 import io.quorumlb.linux.LinuxException;
 import io.quorumlb.linux.conntrack.ConntrackSockets;
+import io.quorumlb.linux.network.LoopbackVips;
+import io.quorumlb.linux.network.PolicyRouting;
 import io.quorumlb.linux.nftables.SlotMarkRule;
 import io.quorumlb.linux.redirect.SharedInterface;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.net.LocalVip;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.net.Traffic;
+import io.quorumlb.net.VipRouting;
 import io.quorumlb.node.access.TestCa;
 import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -23,6 +30,7 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.tls.CertificateInstaller;
 import io.quorumlb.node.tls.RenewalStore;
 import io.quorumlb.node.traffic.TrafficReporter;
+import io.quorumlb.ovs.connection.EntryCounts;
 import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.ovs.connection.Sweep;
 import io.quorumlb.ovs.flow.ConntrackTimeouts;
@@ -64,7 +72,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.management.NotificationEmitter;
+import javax.management.ObjectName;
 import javax.management.openmbean.CompositeData;
 
 /**
@@ -73,6 +83,7 @@ import javax.management.openmbean.CompositeData;
  */
 public final class SourceNatBenchNode {
     private static final List<NodeId> NODES = List.of(LoopbackPeer.N1, LoopbackPeer.N2, LoopbackPeer.N3);
+    private static final SharedInterface LINK = new SharedInterface("eth0", "qlbh-lan", "segment");
     private static final int PEER_PORT = 7402;
     private static final int MEMBERS = 4;
     private static final Duration POLL = Duration.ofMillis(50);
@@ -195,6 +206,20 @@ public final class SourceNatBenchNode {
                 await(
                         "the peers respond",
                         () -> replicator.status().peers().values().stream().noneMatch(peer -> peer.behind()));
+            case "hold-vip" -> holdVip();
+            case "await-listing" -> {
+                EntryCounts last = replicator.status().counts();
+                await(
+                        "the next listing",
+                        () -> System.identityHashCode(replicator.status().counts()) != System.identityHashCode(last));
+            }
+            case "perf-map" ->
+                ManagementFactory.getPlatformMBeanServer()
+                        .invoke(
+                                new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                                "compilerPerfmap",
+                                new Object[] {new String[0]},
+                                new String[] {String[].class.getName()});
             case "log" -> logged = Optional.of(LOGGED).filter(_ -> command[1].equals("on"));
             case "logged" -> {
                 return log.written();
@@ -228,14 +253,29 @@ public final class SourceNatBenchNode {
 
     /** Connects {@code eth0} with the switch's port {@code segment}. */
     private static void share() throws LinuxException {
-        var link = new SharedInterface("eth0", "qlbh-lan", "segment");
-        link.repairVeth();
-        link.redirect(List.of(
+        LINK.repairVeth();
+        LINK.redirect(List.of(
                 KernelBenchIntent.SHARED_VIP,
+                KernelBenchIntent.DIRECT_VIP,
+                KernelBenchIntent.PROXY_VIP,
                 KernelBenchIntent.source(1),
                 KernelBenchIntent.source(2),
                 KernelBenchIntent.source(3)));
-        new SlotMarkRule(new TreeSet<>(List.of(link.switchEnd())), new TreeSet<>(List.of(link.name()))).load();
+        new SlotMarkRule(new TreeSet<>(List.of(LINK.switchEnd())), new TreeSet<>(List.of(LINK.name()))).load();
+    }
+
+    /** Makes the host a member of the proxy's pool. */
+    private static void holdVip() throws LinuxException {
+        LoopbackVips.add(KernelBenchIntent.PROXY_VIP);
+        LINK.deliverFrom(Stream.of(1, 2, 3).map(KernelBenchIntent::mac).toList());
+        PolicyRouting.set(VipRouting.of(List.of(new LocalVip(
+                KernelBenchIntent.PROXY_VIP,
+                LINK.name(),
+                IpAddress.parse("10.20.0.11"),
+                Optional.empty(),
+                List.of(new LocalVip.Listener(Traffic.port(Protocol.TCP, 80), LocalVip.Role.SERVING)),
+                List.of(LINK.name()),
+                Optional.of(new LocalVip.NextHop(LINK.name(), IpAddress.parse("10.20.0.254")))))));
     }
 
     /** Stores further connections until there are so many. */

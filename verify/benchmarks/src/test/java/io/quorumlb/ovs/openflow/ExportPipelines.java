@@ -51,7 +51,7 @@ public final class ExportPipelines {
         for (int node = 1; node <= 3; node++) {
             Files.write(
                     directory.resolve("shared-n" + node + ".openflow"),
-                    encodeSession(KernelBenchIntent.onSharedLink(node)));
+                    encodeSession(KernelBenchIntent.withDirectPools(node)));
         }
     }
 

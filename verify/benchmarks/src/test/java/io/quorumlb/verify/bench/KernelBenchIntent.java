@@ -25,6 +25,7 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import io.quorumlb.ovs.testbed.TrackingFixture;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,6 +42,12 @@ import java.util.stream.Stream;
 public final class KernelBenchIntent {
     /** The VIP on the shared link. */
     public static final IpAddress SHARED_VIP = IpAddress.parse("10.20.0.100");
+
+    /** The VIP of a {@code direct} pool on that link. */
+    public static final IpAddress DIRECT_VIP = IpAddress.parse("10.20.0.101");
+
+    /** The VIP of a proxy on the first node. */
+    public static final IpAddress PROXY_VIP = IpAddress.parse("10.20.0.102");
 
     private static final int POOL = 1;
     private static final int SLOTS = 1024;
@@ -77,7 +84,7 @@ public final class KernelBenchIntent {
                 .with(new Replication(TrackingFixture.TAG, paths, paths, false));
     }
 
-    /** Returns the intent of node 1, 2 or 3 of {@code kernel/shared_link.py}, where the first one owns the VIP. */
+    /** Returns the intent of node 1, 2 or 3 of {@code kernel/balancers.py}, where the first one owns the VIP. */
     public static SwitchIntent onSharedLink(int node) {
         SwitchIntent dedicated = of(Forwarding.SOURCE_NAT).withSlotFunction(SlotFunction.PACKET_MARK);
         var port = new Port(3, OptionalInt.empty(), mac(node), addresses("10.20.0.1" + node));
@@ -108,6 +115,28 @@ public final class KernelBenchIntent {
                 .with(new Replication(TrackingFixture.TAG, paths, paths, false));
     }
 
+    /** Adds the services of the other two VIPs to {@link #onSharedLink}. */
+    public static SwitchIntent withDirectPools(int node) {
+        SwitchIntent intent = onSharedLink(node);
+        SortedMap<IpAddress, SegmentVip> vips = new TreeMap<>();
+        Stream.of(SHARED_VIP, DIRECT_VIP, PROXY_VIP).forEach(vip -> vips.put(vip, new SegmentVip(node == 1, 1)));
+        List<ServedListener> listeners = new ArrayList<>(intent.listeners());
+        listeners.add(TestIntents.listener(4, 2, DIRECT_VIP, Traffic.port(Protocol.TCP, MEMBER_PORT))
+                .with(Forwarding.DIRECT));
+        listeners.add(TestIntents.listener(5, 3, PROXY_VIP, Traffic.port(Protocol.TCP, VIP_PORT))
+                .with(Forwarding.DIRECT));
+        var proxy = new ServedMember(21, IpAddress.parse("10.20.0.11"), VIP_PORT, SEGMENT, Optional.of(mac(1)));
+        return intent.withSegments(new TreeMap<>(Map.of(
+                        SEGMENT,
+                        Objects.requireNonNull(intent.segments().get(SEGMENT)).withVips(vips))))
+                .with(
+                        listeners,
+                        List.of(
+                                pool(Forwarding.SOURCE_NAT, MEMBERS),
+                                pool(2, Forwarding.DIRECT, members(10, MEMBERS, MEMBER_PORT)),
+                                pool(3, Forwarding.DIRECT, List.of(proxy))));
+    }
+
     /** Returns the intent of the first node on the shared link, with one member and one UDP listener. */
     static SwitchIntent withOneMember() {
         SwitchIntent intent = onSharedLink(1);
@@ -119,25 +148,32 @@ public final class KernelBenchIntent {
         return IpAddress.parse("10.20.0.25" + node);
     }
 
-    private static MacAddress mac(int node) {
+    /** Returns the MAC address of a node on the shared link. */
+    public static MacAddress mac(int node) {
         return MacAddress.parse("02:00:00:00:14:0" + node);
     }
 
     private static ServedPool pool(Forwarding mode, int size) {
-        int port = mode == Forwarding.DIRECT ? VIP_PORT : MEMBER_PORT;
-        List<ServedMember> members = IntStream.rangeClosed(1, size)
+        return pool(POOL, mode, members(0, size, mode == Forwarding.DIRECT ? VIP_PORT : MEMBER_PORT));
+    }
+
+    private static List<ServedMember> members(int idOffset, int size, int port) {
+        return IntStream.rangeClosed(1, size)
                 .mapToObj(id -> new ServedMember(
-                        id,
+                        idOffset + id,
                         IpAddress.parse("10.20.0." + id),
                         port,
                         SEGMENT,
                         Optional.of(MacAddress.parse("02:00:00:00:be:0" + id))))
                 .toList();
+    }
+
+    private static ServedPool pool(int id, Forwarding mode, List<ServedMember> members) {
         List<TableMember> shares = members.stream()
-                .map(member -> TableMember.full(member.id(), new MemberKey(member.address(), port), 1))
+                .map(member -> TableMember.full(member.id(), new MemberKey(member.address(), member.port()), 1))
                 .toList();
-        SlotTable table = SlotTable.build(PoolDefinition.of(HashAlgoVersion.V2, POOL, SLOTS, shares));
-        return TestIntents.pool(POOL, 1, table.digest(), table, members)
+        SlotTable table = SlotTable.build(PoolDefinition.of(HashAlgoVersion.V2, id, SLOTS, shares));
+        return TestIntents.pool(id, 1, table.digest(), table, members)
                 .with(mode)
                 .with(PoolTracking.IDLE);
     }
