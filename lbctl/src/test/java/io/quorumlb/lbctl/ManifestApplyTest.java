@@ -15,14 +15,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Manifests applied to the example configuration of a dev cluster. */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ManifestApplyTest {
     private RunningDevCluster cluster;
     private Path directory;
@@ -255,7 +259,9 @@ class ManifestApplyTest {
         assertEquals("", cluster.run("undo").endsWith(ExitCode.SUCCESS).err());
     }
 
+    /** It runs first, because the leader raises the revision whenever it deletes another test's outgoing member. */
     @Test
+    @Order(1)
     void staleExportIsRejectedWithAStepThatWorks() throws IOException {
         cluster.run("pool create exported --label part=stale").endsWith(ExitCode.SUCCESS);
         Path file = manifest(cluster.run("export -l part=stale").out().replace("rise: 2", "rise: 4"));
