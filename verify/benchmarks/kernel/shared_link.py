@@ -115,7 +115,7 @@ def _measure_all(name: str, balancer: Balancer, workloads: tuple[Workload, ...],
         row = measure(balancer, workload)
         row["Forwarding"] -= baseline[workload]["Forwarding"] if baseline else 0
         rows[workload] = {"Total": row["Forwarding"] + row["Switches"] + row["Daemons"]} | row
-        print(f"{workload.name}, {name}: {rows[workload]['Total']:,.0f}", file=sys.stderr)
+        print(f"{workload.name}, {name}: {', '.join(f'{part} {count:,.0f}' for part, count in rows[workload].items())}", file=sys.stderr)
     return rows
 
 
@@ -130,14 +130,6 @@ def _baselines(workloads: tuple[Workload, ...]) -> Iterator[dict[Workload, Row]]
 def report() -> None:
     baseline, stock_host = _baselines((*TCP, DNS, OTHER_UDP))
     rows: Rows = {}
-    for name, start, workloads in (
-            ("HAProxy", balancers.haproxy(), TCP),
-            ("HAProxy with splicing", balancers.haproxy(splice=True), TCP),
-            ("IPVS with SNAT", balancers.ipvs(), (SHORT, REQUESTS, BULK, DNS)),
-            ("IPVS with SNAT and sync daemon", balancers.ipvs(sync=True), (LONG,)),
-            ("IPVS, direct return", balancers.ipvs(direct=True), (SHORT, REQUESTS, BULK))):
-        with start as balancer:
-            rows[name] = _measure_all(name, balancer, workloads, baseline)
     with balancers.quorumlb() as cluster:
         rows["quorumlb"] = _measure_all("quorumlb", cluster, (*TCP, DNS, OTHER_UDP), baseline)
         name = "quorumlb, direct return"
@@ -148,6 +140,14 @@ def report() -> None:
         with balancers.own_server(cluster) as server:
             name = "quorumlb, the host's own traffic"
             rows[name] = _measure_all(name, server, (SHORT, BULK), stock_host)
+    for name, start, workloads in (
+            ("HAProxy", balancers.haproxy(), TCP),
+            ("HAProxy with splicing", balancers.haproxy(splice=True), TCP),
+            ("IPVS with SNAT", balancers.ipvs(), (SHORT, REQUESTS, BULK, DNS)),
+            ("IPVS with SNAT and sync daemon", balancers.ipvs(sync=True), (LONG,)),
+            ("IPVS, direct return", balancers.ipvs(direct=True), (SHORT, REQUESTS, BULK))):
+        with start as balancer:
+            rows[name] = _measure_all(name, balancer, workloads, baseline)
     _print(rows)
 
 

@@ -54,6 +54,17 @@ class Failures(Scenario):
             cluster.await_healthy()
             self.assert_served()
 
+    def test_controller_restart_is_announced_and_moves_nothing(self) -> None:
+        cluster.move(N2, *VIPS)
+        events = "event=restart-announced", "event=stop-requested", "event=vip-moved", "event=vip-failed-over"
+        before = [N2.log().count(event) for event in events]
+        with self.keeping_connections():
+            N2.shell("systemctl restart quorumlb-node")
+            cluster.await_healthy()
+            self.assert_served()
+        self.assertEqual([1, 0, 0, 0], [N2.log().count(event) - count for event, count in zip(events, before)])
+        self.assertIn("masks-cache: size:4096", N2.shell("ovs-appctl dpctl/cache-get-size"))
+
     def test_plain_reboot_of_the_leading_owner(self) -> None:
         cluster.move(N2, *VIPS)
         lbctl("cluster transfer-leader n2")

@@ -12,12 +12,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.Protocol;
+import io.quorumlb.node.core.departure.AnnouncedRestart;
 import io.quorumlb.node.core.forwarding.state.RouteExports;
 import io.quorumlb.node.core.query.RemainingNodes;
 import io.quorumlb.node.core.ranking.NodeRanking;
@@ -33,6 +38,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Where VIPs, gateways and routes go while faults last. Pool web has a routed VIP, and pool app the owned ones. */
@@ -159,6 +165,24 @@ class NodeRankingTest {
         assertEquals(List.of(), sim.node(N3).wanted(NodeEffect.Withdraw.class));
         sim.until(() -> !gatewayOwners(N3).contains(N3), Duration.ofSeconds(2));
         assertNothingMoves();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10.99.0.77, 19, 21", "fd00:99::77, 4, 6"})
+    void announcedRestartKeepsItsVipLongerUnlessTheClusterHasAnIpv6Vip(String otherVip, int kept, int moved) {
+        sim.log.operator(
+                new Command.CreatePool(TestObjects.pool(0, "other", HashAlgoVersion.V2, 256, ClusterFixture.MONITOR)));
+        sim.log.operator(new Command.CreateListener(
+                "other", TestObjects.listener(0, "other", IpAddress.parse(otherVip), Protocol.TCP, 80, 0)));
+        sim.run(Duration.ofSeconds(4));
+        sim.node(N3).deliver(new NodeEvent.RestartRequested());
+        sim.until(() -> AnnouncedRestart.isConfirmed(sim.node(N3).state(), sim.now()), AnnouncedRestart.LIMIT);
+
+        sim.node(N3).frozen = true;
+
+        sim.run(Duration.ofSeconds(kept));
+        assertEquals(N3, cluster.owner(OF_N3).node());
+        cluster.awaitMovedFrom(OF_N3, N3, Duration.ofSeconds(moved - kept));
     }
 
     @Test

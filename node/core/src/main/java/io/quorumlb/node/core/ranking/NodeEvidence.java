@@ -4,6 +4,7 @@ import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.core.gateway.state.NodeStability;
 import io.quorumlb.node.core.gateway.state.NodeStability.State;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
@@ -103,8 +104,15 @@ final class NodeEvidence {
         return report.filter(NodeReport::restarting).isPresent();
     }
 
+    /** The kernel datapath cannot respond to neighbour solicitations, without which a router soon gives up an IPv6 VIP. */
+    boolean needsController() {
+        return !hasCommittedFlows()
+                || step.log().cluster().model().listeners().values().stream()
+                        .anyMatch(listener -> listener.vip().family() == IpFamily.IPV6);
+    }
+
     /** Returns true if its last report has verified the committed configuration and all committed generations. */
-    boolean hasCommittedFlows() {
+    private boolean hasCommittedFlows() {
         ClusterState cluster = step.log().cluster();
         return report.filter(last -> last.datapath()
                                 .revision()
@@ -172,7 +180,7 @@ final class NodeEvidence {
     }
 
     private Duration silenceGrace(Duration delay) {
-        return isRestarting() && !history.hasBeen(State.OUTDATED_IN_RESTART, delay, step.now)
+        return isRestarting() && !history.hasBeen(State.NEEDED_IN_RESTART, delay, step.now)
                 ? RESTART_GRACE
                 : SILENCE_GRACE;
     }

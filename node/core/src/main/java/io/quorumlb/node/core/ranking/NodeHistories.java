@@ -65,7 +65,7 @@ public final class NodeHistories {
                 fresh.filter(report -> report.appliedIndex() < leaderIndex.orElseThrow()
                                 || report.condition(FindingCode.COMMITS_LOST).isPresent())
                         .isPresent();
-            case OUTDATED_IN_RESTART -> evidence.isRestarting() && !evidence.hasCommittedFlows();
+            case NEEDED_IN_RESTART -> evidence.isRestarting() && evidence.needsController();
             case IN_CONTACT ->
                 !evidence.isSilentFor(evidence.isGone() ? Duration.ZERO : REACHABLE_LIMIT)
                         || ranking.respondsWithoutController(node);

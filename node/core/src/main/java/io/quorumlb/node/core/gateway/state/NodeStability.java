@@ -25,8 +25,8 @@ public record NodeStability(SortedMap<State, MonotonicTime> since, long appliedI
         LEADERLESS,
         /** It lacks committed entries, and has applied none since. */
         BEHIND,
-        /** It has announced a restart, and its switch lacks a commit. */
-        OUTDATED_IN_RESTART,
+        /** It has announced a restart, and its switch needs the controller. */
+        NEEDED_IN_RESTART,
         /** Its controller or its switch is reachable. */
         IN_CONTACT,
         /** It is in service, follows the Raft log and has verified its switch. */
