@@ -14,7 +14,7 @@ MAVEN_TESTS = verify/tools/maven-tests $@
 ALL_SUITES := test test-system test-long test-kernel test-kubernetes test-databases test-certificates test-package test-client
 MAKEFLAGS += --no-print-directory
 BENCH := verify/benchmarks
-.PHONY: help build dev package image dist test-package test-kernel test-kubernetes test-databases test-certificates install-client test-client up down status check format docs site test test-system test-all test-long fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-core bench-reconcile bench-api bench-overload bench-node bench-compare bench-balance bench-vip bench-kubernetes chaos churn soak storms
+.PHONY: help build dev package image dist test-package test-kernel test-kubernetes test-databases test-certificates install-client test-client up down status check format docs site test test-system test-all test-long fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-core bench-reconcile bench-api bench-overload bench-node bench-restart bench-compare bench-balance bench-vip bench-kubernetes chaos churn soak storms
 
 target/versions: $(wildcard pom.xml */pom.xml */*/pom.xml)
 	@rm -rf $(DISTRIBUTIONS) && mkdir -p $(@D) && touch $@
@@ -165,6 +165,9 @@ bench-overload: ## check the running lab under API overload, with a quarter of a
 
 bench-node: ## measure idle CPU beside etcd, memory and controller restarts in the running lab (seven minutes)
 	@$(BENCH)/bench-node
+
+bench-restart: ## measure controller restarts and idle memory with the packages' class archive (as root, five minutes)
+	@$(BENCH)/bench-restart
 
 bench-compare: ## run the controller benchmarks of the previous release and of this checkout in turns, recreating the lab (as root)
 	@$(BENCH)/bench-compare

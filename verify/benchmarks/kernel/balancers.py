@@ -141,13 +141,15 @@ def ipvs(sync: bool = False, direct: bool = False) -> Iterator[Balancer]:
         states = (IP_VS_STATE_MASTER, IP_VS_STATE_BACKUP, IP_VS_STATE_BACKUP)
         for host, state in zip(link.hosts, states):
             host.enter()
-            run(f"sysctl net.ipv4.ip_forward=1 net.ipv4.vs.conntrack={not direct:d} net.ipv4.conf.all.send_redirects=0 net.ipv4.conf.eth0.send_redirects=0")
+            run(f"sysctl net.ipv4.ip_forward=1 net.ipv4.vs.conntrack={not direct:d}")
+            run("sysctl net.ipv4.conf.all.send_redirects=0 net.ipv4.conf.eth0.send_redirects=0")
             forwarders.add_ipvs_service(socket.IPPROTO_TCP, DIRECT_VIP, MEMBER_PORT, MEMBER_PORT, forwarders.IP_VS_CONN_F_DROUTE)
             for protocol, port in (socket.IPPROTO_TCP, VIP_PORT), (socket.IPPROTO_UDP, DNS_PORT), (socket.IPPROTO_UDP, QUIC_PORT):
                 forwarders.add_ipvs_service(protocol, SHARED_VIP, port, MEMBER_PORT, forwarders.IP_VS_CONN_F_MASQ)
             if sync:
                 with socket.socket() as control:
-                    control.setsockopt(socket.IPPROTO_IP, IP_VS_SO_SET_STARTDAEMON, struct.pack("i16si", state, b"peers", 1))  # struct ip_vs_daemon_user
+                    daemon = struct.pack("i16si", state, b"peers", 1)  # struct ip_vs_daemon_user
+                    control.setsockopt(socket.IPPROTO_IP, IP_VS_SO_SET_STARTDAEMON, daemon)
         link.hosts[0].enter()
         _ip(*(f"address add {address}/32 dev eth0" for address in (SHARED_VIP, DIRECT_VIP, SOURCE_ADDRESS)))
         if direct:

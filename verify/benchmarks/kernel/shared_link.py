@@ -62,7 +62,8 @@ def _check_copies(balancer: Balancer, workload: Workload, clients: list[str]) ->
     for host in balancer.hosts[1:]:
         host.enter()
         if balancer.sync_daemons:
-            copied &= {socket.inet_ntoa(bytes.fromhex(found)) for found in re.findall(r"^TCP (\w{8}) ", Path("/proc/net/ip_vs_conn").read_text(), re.M)}
+            addresses = re.findall(r"^TCP (\w{8}) ", Path("/proc/net/ip_vs_conn").read_text(), re.M)
+            copied &= {socket.inet_ntoa(bytes.fromhex(address)) for address in addresses}
         else:
             # A controller ignores the end of a connection that it lacks, so a closed entry has taken both copies.
             entries = run("conntrack -L" + (" -p tcp --state TIME_WAIT" if workload.open_seconds else ""))
