@@ -142,6 +142,7 @@ bench-install: ## measure flow installs and switch restarts beside ovs-ofctl (as
 
 bench-kernel: ## count the kernel datapath's instructions per packet beside IPVS, nftables and OVN-style flows, and the cost of source NAT (as root)
 	@$(BENCH)/bench-kernel
+	@$(BENCH)/bench-kernel --measure shared-link
 	@$(BENCH)/bench-kernel --measure fill
 	@$(BENCH)/bench-kernel --measure ports
 

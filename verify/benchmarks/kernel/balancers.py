@@ -25,7 +25,8 @@ from kernel.workloads import LONG, Address, Ends, Workload, ends
 ROUTER, NODE_ADDRESS, DIRECT_VIP, PROXY_VIP = "10.20.0.254", "10.20.0.11", "10.20.0.101", "10.20.0.102"
 IP_VS_SO_SET_STARTDAEMON, IP_VS_STATE_MASTER, IP_VS_STATE_BACKUP = 0x48b, 1, 2
 START_SECONDS = 30
-# Enough to reach all but a few of 1,024 slots.
+SLOTS = 1024
+# Enough to reach all but a few of them.
 SLOT_PACKETS = range(6000)
 # With these buffers, neither end waits for the other during a response.
 BUFFERS = "net.ipv4.tcp_rmem=4096 4194304 4194304\nnet.ipv4.tcp_wmem=4096 4194304 4194304"
@@ -62,8 +63,9 @@ class Balancer(NamedTuple):
             flush_conntrack()
 
     def reach_all_slots(self, workload: Workload) -> None:
-        """Creates the megaflows that connections share, with first packets from clients that do not exist."""
-        if not self.switches:
+        """Creates the megaflows that many connections share, with first packets from clients that do not exist."""
+        if not self.switches or workload.connections < SLOTS:
+            self.flush()
             return
         service = Endpoint.parse(SEGMENT_MAC, *self._address(workload, 0))
         first = frames.EXCHANGE[0] if workload.udp else frames.FIRST

@@ -70,7 +70,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="bench-kernel", description=__doc__)
     parser.add_argument("--only", action="append", choices=FORWARDERS, metavar="FORWARDER", help="one of %(choices)s; repeatable")
     parser.add_argument("--measure", action="append", choices=[*TITLES, *CLUSTER_MEASUREMENTS],
-                        help="repeatable; default: cost; for nat and packet_mark also megaflows and burst; without --only also shared-link")
+                        help="repeatable; default: cost; for nat and packet_mark also megaflows and burst")
     parser.add_argument("--check-arguments", action="store_true", help=argparse.SUPPRESS)
     arguments = parser.parse_args()
     if arguments.check_arguments:
@@ -97,7 +97,7 @@ def main() -> int:
             print(f"bench-kernel: {name}: {error}", file=sys.stderr)
             status = 1
     report(results)
-    of_cluster = arguments.measure or ([] if arguments.only else ["shared-link"])
+    of_cluster = arguments.measure or []
     if "shared-link" in of_cluster:
         shared_link.report()
     if "shared-link-profile" in of_cluster:

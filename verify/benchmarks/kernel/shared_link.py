@@ -75,6 +75,9 @@ def _check_copies(balancer: Balancer, workload: Workload, clients: list[str]) ->
 def _prepare(balancer: Balancer, workload: Workload) -> bool:
     """Warms the caches. Returns true if the controllers list their connections, which they have then just done."""
     lists = balancer.copies(workload) and bool(balancer.controllers)
+    for switch in balancer.switches:
+        # Those of the previous workload would expire during this one.
+        switch.delete_megaflows()
     balancer.run(workload._replace(connections=max(workload.batch, workload.connections // 4), requests=min(workload.requests, 10)))
     if lists:
         balancer.controllers[0].call("await-listing")
