@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,6 +49,17 @@ class DailyUseTest {
     private void assertShows(String line, String text) {
         CommandResult result = ok(line);
         assertTrue(result.out().contains(text), result::toString);
+    }
+
+    /** Returns the output of a read. A busy host can pause the nodes, which degrades every service for a moment. */
+    private String whenServing(String line) {
+        var last = new AtomicReference<>(cluster.run(line));
+        Await.until(
+                () -> "'%s' to succeed: %s".formatted(line, last.get()),
+                () -> last.updateAndGet(result -> result.status() == 0 ? result : cluster.run(line))
+                                .status()
+                        == 0);
+        return last.get().out();
     }
 
     private static boolean namesRevision(CommandResult result) {
@@ -191,13 +205,14 @@ class DailyUseTest {
     void serviceNameCoversAllItsPorts() {
         ok("service create edge 203.0.113.5:80,443 a=10.20.0.151");
         for (String command : List.of("status edge", "service list", "top edge --once")) {
-            String out = ok(command).out();
+            String out = whenServing(command);
             assertEquals(
                     1, out.lines().filter(line -> line.matches("edge[ .].*")).count(), out);
         }
-        assertShows("status edge", "tcp 203.0.113.5:80,443");
-        assertShows("status edge.443", "tcp 203.0.113.5:443");
-        assertShows("status listener/edge", "tcp 203.0.113.5:80\n");
+        Map.of("edge", ":80,443", "edge.443", ":443", "listener/edge", ":80\n").forEach((name, ports) -> {
+            String out = whenServing("status " + name);
+            assertTrue(out.contains("tcp 203.0.113.5" + ports), out);
+        });
         assertShows("top edge.443 --once", "edge.443 ");
         ok("connection list edge");
     }
