@@ -19,7 +19,7 @@ final class MaskCache {
 
     private MaskCache() {}
 
-    /** Enlarges the cache, unless somebody has chosen its size. All bridges of the kernel datapath share it. */
+    /** Enlarges the cache only if it still has the default size. All bridges of the kernel datapath share it. */
     static void enlarge(OvsBridge bridge) {
         try (var control = UnixControl.open(bridge.controlSocket(), bridge.timeout())) {
             if (control.call("dpctl/cache-get-size", DATAPATH)
