@@ -30,7 +30,9 @@ import io.quorumlb.consensus.revision.Revision;
 import io.quorumlb.feature.Feature;
 import java.util.Optional;
 
-/** The deterministic state machine: nodes that apply the same commands in the same order reach the same state. */
+/**
+ * The deterministic state machine: nodes that apply the same commands in the same order reach the same state. {@link StateInvariants} lists what every command preserves.
+ */
 public final class StateMachine {
     /** The field that a rejection names if its cause is a bug in this program. */
     public static final String INTERNAL_ERROR = "internal_error";
@@ -68,7 +70,9 @@ public final class StateMachine {
         ClusterState next = MemberEvents.publish(state, HandoverUpdate.after(state, applied.state()));
         next = VipEvents.publish(state, next, command);
         boolean recorded = next.revision() != state.revision() && next.supports(Feature.REVISION_HISTORY);
-        return new ApplyResult(recorded ? next.with(revision(state, next, command)) : next, applied.outcome());
+        var result = new ApplyResult(recorded ? next.with(revision(state, next, command)) : next, applied.outcome());
+        assert StateInvariants.hold(state, result);
+        return result;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.plan;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.ConnectionRetention;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Discovery;
 import io.quorumlb.consensus.model.Member;
@@ -45,7 +46,7 @@ final class GenerationReasons {
                     && member.equals(scaled(configured, view.reportedWeights()));
             if (!byReports && !before.equals(Optional.of(member))) {
                 boolean kept = decision.retention().kept().contains(member.id())
-                        && !RetentionRules.isDrained(configured, view.reportedWeights());
+                        && !ConnectionRetention.isDrained(configured, view.reportedWeights());
                 changes.add(
                         change(state, configured, before, member, view) + (kept ? " with its connections kept" : ""));
             }

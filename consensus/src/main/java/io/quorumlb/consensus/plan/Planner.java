@@ -11,7 +11,6 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.LoadWeights;
 import io.quorumlb.consensus.pool.PoolGeneration;
-import io.quorumlb.consensus.pool.Remembered;
 import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.maglev.PoolDefinition;
@@ -21,10 +20,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Plans a pool's next generation from the committed state and the voters' observations. */
+/**
+ * Plans a pool's next generation from the committed state and the voters' observations.
+ *
+ * <p>The rule: each {@linkplain Eligibility eligible} member gets its weight, and every other member gets 0. If that
+ * table differs from the current one, it is the next generation. A change of health waits for the pool's interval, and
+ * a change of the configuration must pass the disruption guard.
+ */
 public final class Planner {
     private static final int ALL = 100;
 
@@ -105,40 +109,59 @@ public final class Planner {
         }
         Eligibility.Result eligibility = Eligibility.of(state, pool, current, configured, view);
         List<TableMember> next = withoutReplaced(overConfigured(eligibility.eligible(), reported));
-        // A generation marks the start and end of panic mode even if the table is unchanged, because members admitted
-        // by panic are not healthy. So do the end of a monitor's trial and new reported weights.
-        boolean forced = eligibility.panic() != inPanic()
+        if (isCurrent(next) && !isDueWithSameTable(eligibility)) {
+            return eligibility.holds().isEmpty() ? new Plan.Keep() : new Plan.Held(eligibility.holds());
+        }
+        List<TableMember> configuredOnly = overConfigured(eligibleBefore(), reportedBefore);
+        return isCurrent(configuredOnly) && !isConverted()
+                ? planHealthChange(eligibility, next)
+                : planConfigurationChange(eligibility, next, configuredOnly);
+    }
+
+    /**
+     * A generation marks the start and end of panic mode even if the table is unchanged, because members admitted by
+     * panic are not healthy. It also records the other changes here.
+     */
+    private boolean isDueWithSameTable(Eligibility.Result eligibility) {
+        return eligibility.panic() != inPanic()
                 || eligibility.monitorTried()
                 || !reported.equals(reportedBefore)
                 || balancingEnds
                 || endsReplacement()
                 || isConverted();
-        if (isCurrent(next) && !forced) {
-            return eligibility.holds().isEmpty() ? new Plan.Keep() : new Plan.Held(eligibility.holds());
-        }
-        List<TableMember> configuredOnly = overConfigured(eligibleBefore(), reportedBefore);
-        boolean configurationChanged = !isCurrent(configuredOnly) || isConverted();
-        if (tooSoon() && !configurationChanged) {
+    }
+
+    private Plan planHealthChange(Eligibility.Result eligibility, List<TableMember> next) {
+        if (tooSoon()) {
             return new Plan.Held(with(eligibility.holds(), interval()));
         }
-        if (!configurationChanged) {
-            GenerationCause cause = cause(
-                    eligibility, (eligibility.monitorTried() && isCurrent(next)) || balancingEnds || endsReplacement());
-            return commit(eligibility, next, definition(next), cause, Basis.CONFIGURED, eligibility.holds());
-        }
-        // Evaluated without health changes, so that a held change cannot slip through when a member dies.
+        GenerationCause cause =
+                cause(eligibility, onlyEndsMonitorTrial(eligibility, next) || balancingEnds || endsReplacement());
+        return commit(eligibility, next, definition(next), cause, Basis.CONFIGURED, eligibility.holds());
+    }
+
+    /**
+     * Plans a change of the configuration, together with any change of health.
+     *
+     * @param configuredOnly the table without the changes of health, so that a held change cannot slip through when a member dies
+     */
+    private Plan planConfigurationChange(
+            Eligibility.Result eligibility, List<TableMember> next, List<TableMember> configuredOnly) {
         int needless = new TableChange(current.map(PoolGeneration::unadjusted), definition(configuredOnly))
                 .needlessMoves(exemptFromGuard());
         // Every change of a primary moves all slots, so the guard only keeps such a pool from being emptied.
         boolean disrupts = (long) needless * ALL > (long) pool.guards().movedMax() * pool.slots()
                 && !eligibility.hasCandidate()
                 && !(pool.singlePrimary() && isConverted());
-        boolean overridden = disrupts && state.overriddenGuards(pool).contains(Guard.DISRUPTION);
-        if (disrupts && !overridden) {
-            return withoutDisruption(eligibility, needless, forced);
+        if (disrupts && !state.overriddenGuards(pool).contains(Guard.DISRUPTION)) {
+            return withoutDisruption(eligibility, needless);
         }
-        GenerationCause cause = overridden ? GenerationCause.OVERRIDE : cause(eligibility, true);
+        GenerationCause cause = disrupts ? GenerationCause.OVERRIDE : cause(eligibility, true);
         return commit(eligibility, next, definition(next), cause, Basis.CONFIGURED, eligibility.holds());
+    }
+
+    private boolean onlyEndsMonitorTrial(Eligibility.Result eligibility, List<TableMember> next) {
+        return eligibility.monitorTried() && isCurrent(next);
     }
 
     /**
@@ -171,7 +194,7 @@ public final class Planner {
     }
 
     /** Holds back the configuration change, and applies health changes to the previous generation's members. */
-    private Plan withoutDisruption(Eligibility.Result eligibility, int needless, boolean forced) {
+    private Plan withoutDisruption(Eligibility.Result eligibility, int needless) {
         List<Hold> holds = with(
                 eligibility.holds(),
                 Hold.of(
@@ -179,7 +202,7 @@ public final class Planner {
                         ("the configuration would move %d of %d slots of members that are not down (limit %d %%):"
                                         + " held until the change is reduced or the guard is overridden")
                                 .formatted(needless, pool.slots(), pool.guards().movedMax())));
-        return overPrevious(eligibility, eligibility.eligible(), holds, forced);
+        return overPrevious(eligibility, eligibility.eligible(), holds, isDueWithSameTable(eligibility));
     }
 
     /**
@@ -352,6 +375,7 @@ public final class Planner {
         return configurationChanged ? GenerationCause.CONFIGURATION : GenerationCause.HEALTH;
     }
 
+    /** Plans the generation with the next number, the given effective weights, and the digest of their table. */
     private Plan commit(
             Eligibility.Result eligibility,
             List<TableMember> next,
@@ -359,55 +383,61 @@ public final class Planner {
             GenerationCause cause,
             Basis basis,
             List<Hold> holds) {
+        LoadWeights nextLoad = remainingLoadWeights(eligibility, next);
+        var change = new TableChange(current, nextLoad.adjust(definition));
+        SortedSet<Integer> byHealth = byHealth(next);
+        RetentionRules.Decision retention = RetentionRules.decide(state, pool, view, next);
+        var command = Command.CommitGeneration.of(
+                        pool.id(),
+                        number() + 1,
+                        state.revision(),
+                        next,
+                        change.after().digest())
+                .with()
+                .basis(basis)
+                .cause(refineCause(cause, next, byHealth))
+                .reason(reason(eligibility, next, cause, retention))
+                .handoverFrom(handoverFrom(change, byHealth, retention.retention()))
+                .retention(retention.retention())
+                .monitorTried(eligibility.monitorTried())
+                .reportedWeights(reported)
+                .load(nextLoad)
+                .build();
+        // Added last, because a member that panic mode keeps in traffic also keeps its connections.
+        byHealth.addAll(eligibility.panicked());
+        return new Plan.Commit(command, change.movement(), byHealth, holds);
+    }
+
+    /** Returns the part of the adjustment to the load that still applies to the next table. */
+    private LoadWeights remainingLoadWeights(Eligibility.Result eligibility, List<TableMember> next) {
         // In panic mode the members with the fewest connections are the failed ones.
         SortedSet<Integer> adjusted = new TreeSet<>();
         next.stream()
                 .filter(member -> member.effectiveWeight() > 0 && !eligibility.panic())
                 .forEach(member -> adjusted.add(member.id()));
         // Among other members the percentages give other shares, and a lost member's clients are about to reconnect.
-        boolean sameMembers = current.stream()
-                .flatMap(generation -> generation.eligible().stream())
-                .map(TableMember::id)
-                .sorted()
-                .toList()
-                .equals(List.copyOf(adjusted));
-        LoadWeights nextLoad = load.retain(_ -> sameMembers, adjusted::contains);
-        var change = new TableChange(current, nextLoad.adjust(definition));
-        SortedMap<Integer, Integer> weights = new TreeMap<>();
-        next.forEach(member -> weights.put(member.id(), member.effectiveWeight()));
-        SortedSet<Integer> byHealth = byHealth(next);
-        GenerationCause refinedCause = refineCause(cause, next, byHealth);
-        RetentionRules.Decision decision = RetentionRules.decide(state, pool, view, next);
-        // A member that panic mode keeps in traffic also keeps its connections.
-        long handoverFrom = handoverFrom(change, byHealth, decision.retention());
-        byHealth.addAll(eligibility.panicked());
-        boolean overridden = eligibility.overridden() || cause == GenerationCause.OVERRIDE;
-        String reason = isConverted()
-                ? "single-primary turned " + (pool.singlePrimary() ? "on" : "off")
-                : eligibility.monitorTried() && isCurrent(next)
-                        ? "health monitor changed"
-                        : GenerationReasons.of(state, current, next, view, decision);
-        var command = new Command.CommitGeneration(
-                pool.id(),
-                number() + 1,
-                state.revision(),
-                weights,
-                change.after().digest(),
-                (inPanic() == eligibility.panic()
-                                ? reason
-                                : (eligibility.panic() ? "panic begins: " : "panic ends: ") + reason)
-                        + (overridden ? " (guards overridden)" : ""),
-                refinedCause,
-                basis,
-                List.of(),
-                eligibility.monitorTried(),
-                handoverFrom,
-                Remembered.NOTHING,
-                0,
-                decision.retention(),
-                reported,
-                nextLoad);
-        return new Plan.Commit(command, change.movement(), byHealth, holds);
+        boolean sameMembers = adjusted.equals(eligibleBefore());
+        return load.retain(_ -> sameMembers, adjusted::contains);
+    }
+
+    /** Returns the generation's explanation for operators. */
+    private String reason(
+            Eligibility.Result eligibility,
+            List<TableMember> next,
+            GenerationCause cause,
+            RetentionRules.Decision retention) {
+        String reason;
+        if (isConverted()) {
+            reason = "single-primary turned " + (pool.singlePrimary() ? "on" : "off");
+        } else if (onlyEndsMonitorTrial(eligibility, next)) {
+            reason = "health monitor changed";
+        } else {
+            reason = GenerationReasons.of(state, current, next, view, retention);
+        }
+        if (inPanic() != eligibility.panic()) {
+            reason = (eligibility.panic() ? "panic begins: " : "panic ends: ") + reason;
+        }
+        return eligibility.overridden() || cause == GenerationCause.OVERRIDE ? reason + " (guards overridden)" : reason;
     }
 
     /**

@@ -1,17 +1,15 @@
 package io.quorumlb.consensus.plan;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.ConnectionRetention;
 import io.quorumlb.consensus.model.Member;
-import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.PoolGeneration;
-import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.consensus.revision.MemberClaim;
 import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.TableMember;
-import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.Protocol;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +19,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Decides which members outside a pool's table keep their established connections, and when they lose them. */
+/** Chooses a generation's exceptions to the rule of {@link ConnectionRetention}, from the members' health. */
 public final class RetentionRules {
     private static final String FAILS_CHECK = "it fails its check";
     private static final String HELD_DOWN = "held down by an operator";
@@ -65,51 +63,12 @@ public final class RetentionRules {
      */
     public static Retention unchanged(ClusterState state, PoolGeneration current) {
         List<Integer> enabled = state.model().presentMembersOf(current.poolId()).stream()
-                .filter(member -> current.isDraining(member.id()) && !isDrained(member, current.reportedWeights()))
+                .filter(member -> current.isDraining(member.id())
+                        && !ConnectionRetention.isDrained(member, current.reportedWeights()))
                 .map(Member::id)
                 .filter(id -> !current.retention().kept().contains(id))
                 .toList();
         return state.supports(Feature.CONNECTION_RETENTION) ? Retention.of(enabled, List.of()) : Retention.NONE;
-    }
-
-    /**
-     * Returns true if the pool's members keep their TCP connections when they fail their check. No reset ends a UDP flow,
-     * so a busy one would stay on a stopped server forever: a pool that receives only UDP keeps nothing.
-     */
-    public static boolean drainsOnFailure(ClusterState state, Pool pool) {
-        return pool.onFailure() == OnFailure.DRAIN
-                && !pool.singlePrimary()
-                && (!state.receives(pool.id(), Protocol.UDP) || state.receives(pool.id(), Protocol.TCP));
-    }
-
-    /** Returns true if a member is out of traffic because of its health, and the switches keep its connections. */
-    public static boolean keepsAfterFailure(ClusterState state, Member member) {
-        boolean tracksAll = state.model().forwardingOf(member.poolId()) == Forwarding.SOURCE_NAT;
-        return !isDrained(member, state.reportedWeights(member.poolId()))
-                && state.generation(member.poolId())
-                        .filter(current -> current.retention().kept().contains(member.id()))
-                        .filter(_ -> tracksAll || state.isInHandover(member.poolId()))
-                        .flatMap(_ -> state.model().pools().find(member.poolId()))
-                        .filter(pool -> drainsOnFailure(state, pool))
-                        .isPresent();
-    }
-
-    /** Returns true if a member outside the table still gets requests, from its UDP flows or by client affinity. */
-    public static boolean keepsClients(ClusterState state, Pool pool, Member member) {
-        return pinsClients(state, pool)
-                && state.generation(pool.id())
-                        .filter(current -> !current.serves(member.id()) && current.isDraining(member.id()))
-                        .filter(current -> !current.retention().failed().contains(member.id()))
-                        .isPresent();
-    }
-
-    private static boolean pinsClients(ClusterState state, Pool pool) {
-        return state.receives(pool.id(), Protocol.UDP) || pool.affinityTimeout().isPresent();
-    }
-
-    /** Returns true if the member reports weight 0, or an operator has taken it out other than by a hold. */
-    static boolean isDrained(Member member, ReportedWeights reported) {
-        return !member.acceptsTraffic() || member.ceiling() == 0 || reported.drains(member.id());
     }
 
     private void decide(PoolGeneration current, List<TableMember> next) {
@@ -139,8 +98,8 @@ public final class RetentionRules {
     private void decide(PoolGeneration current, Member member) {
         boolean leaves = current.serves(member.id());
         boolean heldDown = isHeldDown(member.id());
-        boolean drains = !heldDown && drainsOnFailure(state, pool);
-        boolean drained = isDrained(member, view.reportedWeights());
+        boolean drains = !heldDown && ConnectionRetention.drainsOnFailure(state, pool);
+        boolean drained = ConnectionRetention.isDrained(member, view.reportedWeights());
         boolean wasKept = current.retention().kept().contains(member.id());
         // A drained member that is enabled again stays outside the table until a majority sees it up.
         boolean waits = !leaves && !drained && !heldDown && (drains || !failsCheck(member.id()));
@@ -198,7 +157,7 @@ public final class RetentionRules {
 
     /** Releases the UDP flows and the client affinity of a member that keeps its TCP connections. */
     private void releaseFlows(PoolGeneration current, int member, String name, String reason) {
-        if (!current.retention().failed().contains(member) && pinsClients(state, pool)) {
+        if (!current.retention().failed().contains(member) && ConnectionRetention.pinsClients(state, pool)) {
             failed.add(member);
             reasons.put(
                     member,

@@ -1,10 +1,8 @@
 package io.quorumlb.consensus.pool;
 
-import io.quorumlb.maglev.TableMember;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -35,38 +33,5 @@ public record Retention(SortedSet<Integer> kept, SortedSet<Integer> released, So
     /** Returns the exceptions for the given member IDs. */
     public static Retention of(Collection<Integer> kept, Collection<Integer> released, Collection<Integer> failed) {
         return new Retention(new TreeSet<>(kept), new TreeSet<>(released), new TreeSet<>(failed));
-    }
-
-    /**
-     * Returns the exceptions of the next generation. An exception ends when its member receives traffic again or leaves
-     * the table's base.
-     *
-     * @param added the exceptions that the generation adds
-     * @param members its members
-     * @param settings their configuration
-     * @param deleted the deleted members that keep connections in a handover, which may be outside the base
-     */
-    public Retention next(Retention added, List<TableMember> members, PoolSettings settings, Set<Integer> deleted) {
-        SortedSet<Integer> nextKept = new TreeSet<>();
-        // A deleted member may be outside the base already. The handover needs its release in one generation only.
-        SortedSet<Integer> nextReleased = new TreeSet<>(added.released);
-        SortedSet<Integer> nextFailed = new TreeSet<>(failed);
-        nextFailed.retainAll(deleted);
-        nextFailed.addAll(added.failed);
-        for (TableMember member : members) {
-            int id = member.id();
-            if (failed.contains(id)) {
-                nextFailed.add(id);
-            }
-            if (member.effectiveWeight() > 0) {
-                nextReleased.remove(id);
-                nextFailed.remove(id);
-            } else if (released.contains(id) || added.released.contains(id)) {
-                nextReleased.add(id);
-            } else if ((kept.contains(id) || added.kept.contains(id)) && !settings.isDeleted(id)) {
-                nextKept.add(id);
-            }
-        }
-        return new Retention(nextKept, nextReleased, nextFailed);
     }
 }

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
-import io.quorumlb.consensus.machine.state.FailOpenPools;
+import io.quorumlb.consensus.machine.state.ConnectionRetention;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.HashAlgoVersion;
@@ -42,7 +42,7 @@ class FailOpenHandoversTest {
         web.apply(new Command.DeleteMember("web", "be2"));
         assertEquals(Optional.of(original), cluster.handover(WEB).failOpenOwners());
         assertTrue(cluster.handover(WEB).revision() > revision);
-        assertEquals(List.of(1, 3, 4), FailOpenPools.keptMembers(web.state, web.current()));
+        assertEquals(List.of(1, 3, 4), ConnectionRetention.keptByFailOpen(web.state, web.current()));
         assertEquals(web.state, SnapshotCodec.fromWire(SnapshotCodec.toWire(web.state)));
         cluster.end(WEB);
         assertFalse(web.state.isInHandover(WEB));
@@ -54,7 +54,7 @@ class FailOpenHandoversTest {
         web.commit();
         web.drain(1);
         assertEquals(Optional.of(original), cluster.handover(WEB).failOpenOwners());
-        assertEquals(List.of(), FailOpenPools.keptMembers(web.state, web.current()));
+        assertEquals(List.of(), ConnectionRetention.keptByFailOpen(web.state, web.current()));
         cluster.end(WEB);
         web.drain(2);
         assertFalse(web.state.isInHandover(WEB));

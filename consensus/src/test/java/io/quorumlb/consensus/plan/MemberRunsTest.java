@@ -14,6 +14,7 @@ import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.Outcome.Cause;
 import io.quorumlb.consensus.machine.command.RunAction;
 import io.quorumlb.consensus.machine.state.ApplyResult;
+import io.quorumlb.consensus.machine.state.ConnectionRetention;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.IpPrefix;
@@ -260,11 +261,11 @@ class MemberRunsTest {
         for (int turn = 0; turn < 2; turn++) {
             steps("a", 1, CLAIM, DRAIN);
             web.commit();
-            assertTrue(RetentionRules.keepsClients(web.state, web.pool(), member(1)));
+            assertTrue(ConnectionRetention.keepsClients(web.state, web.pool(), member(1)));
 
             steps("a", 1, move, move);
             web.commit();
-            assertFalse(RetentionRules.keepsClients(web.state, web.pool(), member(1)));
+            assertFalse(ConnectionRetention.keepsClients(web.state, web.pool(), member(1)));
             assertTrue(web.current().keepsConnections(1));
             assertInstanceOf(Plan.Keep.class, web.plan());
             steps("a", 1, ENABLE);

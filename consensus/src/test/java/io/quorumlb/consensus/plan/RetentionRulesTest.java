@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ConnectionRetention;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.pool.Health;
@@ -201,7 +202,7 @@ class RetentionRulesTest {
     void enabledMemberThatWaitedLosesItsConnectionsWhenItFails() {
         enableWithoutVerdict();
         fail(2);
-        assertFalse(RetentionRules.keepsAfterFailure(
+        assertFalse(ConnectionRetention.keepsAfterFailure(
                 web.state, web.state.model().members().find(1).orElseThrow()));
         assertEquals(
                 "connections of be1 released: the pool resets failed members",

@@ -3,7 +3,6 @@ package io.quorumlb.consensus.machine.command;
 import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.field.PoolFields;
-import io.quorumlb.consensus.machine.state.ConcurrentWrites;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.FollowedPool;
@@ -36,6 +35,7 @@ import io.quorumlb.consensus.webhook.WebhookCommand;
 import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.SlotFunction;
+import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.ConnectionReset;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.MacAddress;
@@ -371,7 +371,7 @@ public sealed interface Command {
      * Commits a pool's next generation.
      *
      * @param number the current number plus one; any other is rejected
-     * @param revision the configuration revision that it was planned from; {@link ConcurrentWrites} decides whether
+     * @param revision the configuration revision that it was planned from; {@code ConcurrentWrites} decides whether
      *     later writes invalidate it
      * @param effectiveWeights by member ID; an absent member has 0
      * @param expected the digest of the resulting table
@@ -426,27 +426,40 @@ public sealed interface Command {
             evidence = List.copyOf(evidence.subList(0, Math.min(evidence.size(), Evidence.COUNT_MAX)));
         }
 
-        /** Returns the successor of a generation that has the same table and cause. */
-        public static CommitGeneration repeating(PoolGeneration last, long revision, String reason) {
+        /** Returns a generation of the configured members that has only its table. */
+        public static CommitGeneration of(
+                int poolId, long number, long revision, List<TableMember> table, Digest expected) {
             SortedMap<Integer, Integer> weights = new TreeMap<>();
-            last.members().forEach(member -> weights.put(member.id(), member.effectiveWeight()));
+            table.forEach(member -> weights.put(member.id(), member.effectiveWeight()));
             return new CommitGeneration(
-                    last.poolId(),
-                    last.number() + 1,
+                    poolId,
+                    number,
                     revision,
                     weights,
-                    last.expected(),
-                    reason,
-                    last.cause(),
-                    Basis.PREVIOUS,
+                    expected,
+                    "",
+                    GenerationCause.CONFIGURATION,
+                    Basis.CONFIGURED,
                     List.of(),
                     false,
                     0,
                     Remembered.NOTHING,
                     0,
                     Retention.NONE,
-                    last.reportedWeights(),
-                    last.load());
+                    ReportedWeights.NONE,
+                    LoadWeights.NONE);
+        }
+
+        /** Returns the successor of a generation that has the same table and cause. */
+        public static CommitGeneration repeating(PoolGeneration last, long revision, String reason) {
+            return of(last.poolId(), last.number() + 1, revision, last.members(), last.expected())
+                    .with()
+                    .basis(Basis.PREVIOUS)
+                    .cause(last.cause())
+                    .reason(reason)
+                    .reportedWeights(last.reportedWeights())
+                    .load(last.load())
+                    .build();
         }
     }
 

@@ -8,6 +8,7 @@ import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.machine.state.ApplyResults;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.ConcurrentWrites;
+import io.quorumlb.consensus.machine.state.ConnectionRetention;
 import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.GuardOverride;
@@ -19,7 +20,6 @@ import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
 import io.quorumlb.consensus.pool.Remembered;
-import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.Forwarding;
@@ -193,16 +193,7 @@ public final class GenerationCommits {
                         : commit.handoverFrom(),
                 tracked ? Remembered.NOTHING : commit.remembered(),
                 commit.atMillis(),
-                state.generation(pool.id())
-                        .map(PoolGeneration::retention)
-                        .orElse(Retention.NONE)
-                        .next(
-                                pool.singlePrimary()
-                                        ? Primaries.releaseOthers(state, pool, members)
-                                        : commit.retention(),
-                                members,
-                                settings,
-                                state.deletedMembers(pool.id()).keySet()),
+                ConnectionRetention.next(state, pool, commit.retention(), members, settings),
                 commit.reportedWeights(),
                 commit.load(),
                 Primaries.next(state, pool, members));

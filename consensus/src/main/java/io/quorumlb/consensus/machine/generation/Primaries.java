@@ -14,12 +14,10 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.Primacy;
-import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.maglev.TableMember;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
@@ -63,19 +61,6 @@ public final class Primaries {
                                 .isPresent()
                 ? Optional.empty()
                 : Optional.of("single-primary pool '%s' admits a member only after a fence".formatted(pool.name()));
-    }
-
-    /** Returns the retention that ends the connections of all members but the primary, whatever took them out. */
-    static Retention releaseOthers(ClusterState state, Pool pool, List<TableMember> members) {
-        SortedSet<Integer> others = state.membersWithConnections(pool.id());
-        for (TableMember member : members) {
-            if (member.effectiveWeight() > 0) {
-                others.remove(member.id());
-            } else {
-                others.add(member.id());
-            }
-        }
-        return Retention.of(List.of(), others);
     }
 
     /** Returns the primacy of the pool's next generation; empty for an ordinary pool. */

@@ -4,14 +4,13 @@ import static io.quorumlb.maglev.SlotTable.NO_OWNER;
 
 import io.quorumlb.consensus.machine.command.Command.CommitGeneration;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.ConnectionRetention;
 import io.quorumlb.consensus.machine.state.FailOpenPools;
-import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolHandover;
 import io.quorumlb.consensus.pool.Remembered;
 import io.quorumlb.consensus.pool.TableCache;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.Forwarding;
@@ -47,7 +46,7 @@ final class SlotHandovers {
             return after;
         }
         PoolGeneration next = after.generation(poolId).orElseThrow();
-        SortedMap<Integer, TableMember> deleted = deleted(before, earlier.get(), next);
+        SortedMap<Integer, TableMember> deleted = ConnectionRetention.deletedAfter(before, earlier.get(), next);
         deleted.keySet().removeAll(before.handovers().cut());
         Handovers changed = after.handovers().changed(poolId, millis(after, commit));
         ClusterState begun = after.withHandovers(changed.withPool(
@@ -155,25 +154,6 @@ final class SlotHandovers {
 
     static long millis(ClusterState state, CommitGeneration commit) {
         return Math.max(commit.atMillis(), state.requests().clockMillis());
-    }
-
-    private static SortedMap<Integer, TableMember> deleted(
-            ClusterState state, PoolGeneration before, PoolGeneration next) {
-        SortedMap<Integer, TableMember> deleted = new TreeMap<>(state.deletedMembers(next.poolId()));
-        SortedSet<Integer> outgoing = new TreeSet<>();
-        OutgoingMembers.of(state, next.poolId()).forEach(member -> outgoing.add(member.id()));
-        before.eligible().stream()
-                .filter(member -> next.settings().isDeleted(member.id()) || outgoing.contains(member.id()))
-                .forEach(member -> deleted.put(member.id(), member));
-        if (state.supports(Feature.OUTGOING_MEMBER_CONTROL)) {
-            before.members().stream()
-                    .filter(member -> outgoing.contains(member.id()) && before.keepsConnections(member.id()))
-                    .forEach(member -> deleted.put(member.id(), member));
-        }
-        // A member that was re-created at the same address and receives traffic no longer counts as deleted.
-        next.eligible().forEach(member -> deleted.remove(member.id()));
-        deleted.keySet().removeAll(next.retention().released());
-        return deleted;
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.quorumlb.consensus.machine.state;
 
-import io.quorumlb.consensus.machine.edit.ObjectIds;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.Guard;
@@ -52,7 +51,7 @@ import java.util.TreeSet;
  *
  * @param revision the number of configuration changes so far
  * @param model the configuration objects
- * @param lastIds the last ID assigned per kind; see {@link ObjectIds}
+ * @param lastIds the last ID assigned per kind
  * @param history the latest generations per pool, oldest first, at most {@link #HISTORY_MAX}; the numbers have gaps
  *     where adjustments to the load were dropped
  * @param nodes the membership and service state of the nodes
@@ -430,25 +429,9 @@ public record ClusterState(
         return handovers.pools().find(poolId).map(PoolHandover::deleted).orElse(Collections.emptySortedMap());
     }
 
-    /**
-     * Returns the IDs of the members that keep their TCP connections in a pool that uses the connection table. A
-     * drained member loses them as soon as it is deleted, which needs no generation.
-     */
+    /** Returns the IDs of the members that keep their TCP connections in a pool that uses the connection table. */
     public SortedSet<Integer> membersWithConnections(int poolId) {
-        SortedSet<Integer> ids = new TreeSet<>(deletedMembers(poolId).keySet());
-        generation(poolId).ifPresent(current -> {
-            for (TableMember member : current.members()) {
-                boolean present = model.members()
-                        .find(member.id())
-                        .filter(known -> !known.retired()
-                                || (OutgoingMembers.isDrained(known) && OutgoingMembers.contains(this, known)))
-                        .isPresent();
-                if (member.effectiveWeight() > 0 || (present && current.isDraining(member.id()))) {
-                    ids.add(member.id());
-                }
-            }
-        });
-        return ids;
+        return ConnectionRetention.keepingConnections(this, poolId);
     }
 
     /** Returns the owners of the VIPs inside segments. A VIP is absent until the leader has assigned it. */

@@ -1,14 +1,11 @@
 package io.quorumlb.consensus.machine.state;
 
-import io.quorumlb.consensus.model.Member;
-import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.Protocol;
-import java.util.List;
 import java.util.Optional;
 
 /** The rules for a pool's fail-open table, which covers all enabled members regardless of their health. */
@@ -45,25 +42,7 @@ public final class FailOpenPools {
                                 && change.previous().pool() == poolId);
     }
 
-    /**
-     * Returns the IDs of the members that keep their TCP connections in a handover although they fail their check,
-     * because a listener fails open. These are the table's members, and the drained ones that were not released.
-     */
-    public static List<Integer> keptMembers(ClusterState state, PoolGeneration generation) {
-        int poolId = generation.poolId();
-        if (!state.isInHandover(poolId) || !failsOpen(state, poolId) || !carriesConnections(state, poolId)) {
-            return List.of();
-        }
-        return OutgoingMembers.andPresent(state, poolId).stream()
-                .filter(member -> state.acceptsTraffic(member)
-                        || (!member.retired()
-                                && !member.acceptsTraffic()
-                                && !generation.retention().released().contains(member.id())))
-                .map(Member::id)
-                .toList();
-    }
-
-    private static boolean failsOpen(ClusterState state, int poolId) {
+    static boolean failsOpen(ClusterState state, int poolId) {
         return state.empty(poolId)
                 && state.model().listenersOf(poolId).stream()
                         .anyMatch(listener -> listener.whenEmpty() instanceof EmptyPolicy.FailOpen

@@ -8,9 +8,14 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -44,9 +49,9 @@ class ArchitectureTest {
 
     private static final Pattern NONDETERMINISTIC = Pattern.compile(
             "java\\.lang\\.(System\\.(currentTimeMillis|nanoTime"
-                    + "|getenv|getProperty|getProperties|identityHashCode)|Math\\.random|Runtime\\..*|Thread.*|Process.*)"
-                    + "|java\\.util\\.(Random|SplittableRandom|Timer|UUID\\.randomUUID|Locale\\.getDefault).*"
-                    + "|java\\.time\\.(Clock\\..*|.*\\.now)|java\\.security\\.SecureRandom.*|java\\.time\\.ZoneId\\.systemDefault");
+                + "|getenv|getProperty|getProperties|identityHashCode)|Math\\.random|Runtime\\..*|Thread.*|Process.*)"
+                + "|java\\.util\\.(Random|SplittableRandom|Timer|UUID\\.randomUUID|Locale\\.getDefault).*"
+                + "|java\\.time\\.(Clock\\..*|.*\\.now)|java\\.security\\.SecureRandom.*|java\\.time\\.ZoneId\\.systemDefault");
 
     private static final Pattern UNORDERED =
             Pattern.compile("java\\.util\\.(Set|Map)\\.(of|ofEntries|copyOf)|.*Collectors\\.toUnmodifiable(Set|Map)");
@@ -144,7 +149,8 @@ class ArchitectureTest {
                 "io.quorumlb.lbctl.run.Terminal",
                 "io.quorumlb.lbctl.deploy.ExternalCommand");
         assertNone(
-                "only the linux packages use foreign memory, and only Systemctl, FirewallCommand, Terminal and ExternalCommand start processes",
+                "only the linux packages use foreign memory, and only Systemctl, FirewallCommand, Terminal and"
+                        + " ExternalCommand start processes",
                 ProductClasses.classes().stream()
                         .flatMap(type -> ProductClasses.targets(type)
                                 .map(JavaClass::getName)
@@ -222,6 +228,33 @@ class ArchitectureTest {
     @Test
     void thereAreNoPackageCycles() {
         slices().matching("io.quorumlb.(**)").should().beFreeOfCycles().check(ProductClasses.all());
+    }
+
+    /** An import for a Javadoc link leaves no trace in the bytecode, but an IDE and a reader follow it. */
+    @Test
+    void noPackageImportsOneThatUsesIt() throws IOException {
+        var packageOfImport =
+                Pattern.compile("^import (?:static )?(io\\.quorumlb(?:\\.[a-z0-9]+)*)\\.[A-Z]", Pattern.MULTILINE);
+        SortedMap<String, SortedSet<String>> imports = new TreeMap<>();
+        for (Path file : SourceFiles.matching(".*/src/main/java/.*\\.java")) {
+            String own = file.getParent()
+                    .toString()
+                    .replaceFirst(".*/src/main/java/", "")
+                    .replace('/', '.');
+            packageOfImport
+                    .matcher(Files.readString(file))
+                    .results()
+                    .map(found -> found.group(1))
+                    .filter(other -> !other.equals(own))
+                    .forEach(imports.computeIfAbsent(own, _ -> new TreeSet<>())::add);
+        }
+        // Removing the packages without imports, again and again, leaves those that lead to a cycle.
+        while (imports.values().removeIf(used -> used.stream().noneMatch(imports::containsKey))) {
+            imports.values().forEach(used -> used.retainAll(imports.keySet()));
+        }
+        assertNone(
+                "the imports of these packages lead to a cycle",
+                imports.entrySet().stream().map(String::valueOf));
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.quorumlb.node.core.forwarding;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
-import io.quorumlb.consensus.machine.state.FailOpenPools;
+import io.quorumlb.consensus.machine.state.ConnectionRetention;
 import io.quorumlb.consensus.model.Affinity;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Pool;
@@ -28,12 +28,7 @@ final class TrackingIntents {
     /** Returns the state of a pool that uses the connection table, at its current generation. */
     static PoolTracking pool(ClusterState cluster, PoolGeneration generation) {
         int poolId = generation.poolId();
-        SortedSet<Integer> lostTcp = new TreeSet<>();
-        generation.members().forEach(member -> lostTcp.add(member.id()));
-        lostTcp.removeAll(cluster.membersWithConnections(poolId));
-        SortedSet<Integer> lostUdp = new TreeSet<>(lostTcp);
-        lostUdp.addAll(generation.retention().failed());
-        FailOpenPools.keptMembers(cluster, generation).forEach(lostTcp::remove);
+        ConnectionRetention.Lost lost = ConnectionRetention.lost(cluster, generation);
         Optional<PoolHandover> handover = cluster.handovers().pools().find(poolId);
         SortedSet<Integer> learning = new TreeSet<>();
         handover.ifPresent(running -> running.learning().values().forEach(learning::addAll));
@@ -41,8 +36,8 @@ final class TrackingIntents {
                         handover.map(PoolHandover::epoch).orElse(0),
                         handover.flatMap(PoolHandover::previousOwners),
                         learning,
-                        lostTcp,
-                        lostUdp)
+                        lost.tcp(),
+                        lost.udp())
                 .withListenerOrder(listenerOrder(cluster, poolId))
                 .withFailOpenOwners(handover.flatMap(PoolHandover::failOpenOwners));
         return cluster.model()
@@ -50,7 +45,8 @@ final class TrackingIntents {
                 .find(poolId)
                 .flatMap(Pool::affinityTimeout)
                 .filter(_ -> !awaitsSourceHash(cluster, poolId))
-                .map(timeout -> tracking.with(new ClientAffinity(timeout, keepingClients(cluster, generation))))
+                .map(timeout -> tracking.with(
+                        new ClientAffinity(timeout, ConnectionRetention.keepingClients(cluster, generation))))
                 .orElse(tracking);
     }
 
@@ -71,14 +67,6 @@ final class TrackingIntents {
         return cluster.listenerOrder(poolId).stream()
                 .flatMap(listener -> cluster.heldMapping(listener).stream())
                 .anyMatch(held -> held.pool() == poolId && held.hash() != HashFields.SOURCE_ADDRESS);
-    }
-
-    /** Returns the members that receive traffic, and the drained ones that pass their check. */
-    private static SortedSet<Integer> keepingClients(ClusterState cluster, PoolGeneration generation) {
-        SortedSet<Integer> members = new TreeSet<>(cluster.membersWithConnections(generation.poolId()));
-        members.removeAll(cluster.deletedMembers(generation.poolId()).keySet());
-        members.removeAll(generation.retention().failed());
-        return members;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.report;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.ConnectionRetention;
 import io.quorumlb.consensus.machine.state.FormerLeases;
 import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.AdminState;
@@ -12,7 +13,6 @@ import io.quorumlb.consensus.model.Overflow;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.consensus.plan.PrimaryChoice;
-import io.quorumlb.consensus.plan.RetentionRules;
 import io.quorumlb.consensus.plan.Verdict;
 import io.quorumlb.consensus.plan.Verdicts;
 import io.quorumlb.consensus.pool.Health;
@@ -416,7 +416,9 @@ public final class ServiceHealthEvaluator {
                                 member.name(),
                                 port(member),
                                 describeCause(member),
-                                RetentionRules.keepsAfterFailure(cluster, member) ? ", keeps its connections" : ""));
+                                ConnectionRetention.keepsAfterFailure(cluster, member)
+                                        ? ", keeps its connections"
+                                        : ""));
         int more = missing.size() - NAMES_MAX;
         return Stream.concat(named, more > 0 ? Stream.of("%d more not receiving traffic".formatted(more)) : Stream.of())
                 .toList();

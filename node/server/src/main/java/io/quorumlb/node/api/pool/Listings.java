@@ -3,6 +3,7 @@ package io.quorumlb.node.api.pool;
 import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.edit.Compaction;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.ConnectionRetention;
 import io.quorumlb.consensus.machine.state.DepartingMembers;
 import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.GatewayId;
@@ -12,7 +13,6 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.plan.FlapPenalty;
-import io.quorumlb.consensus.plan.RetentionRules;
 import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolHandover;
@@ -220,7 +220,7 @@ public final class Listings {
                     .setMember(ModelCodec.toWire(member, cluster.model()))
                     .setEffectiveWeight(weights.getOrDefault(member.id(), 0))
                     .setSlots(slots.getOrDefault(member.id(), 0))
-                    .setKeepsConnections(RetentionRules.keepsAfterFailure(cluster, member))
+                    .setKeepsConnections(ConnectionRetention.keepsAfterFailure(cluster, member))
                     .setHeldDown(weights.getOrDefault(member.id(), 0) == 0 ? heldDown(state, member, now) : "")
                     .addAllObservations(observationsByNode(state, member, now));
             if (member.retired()) {
