@@ -9,7 +9,6 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.NodeCore;
-import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.HostRoutes;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
@@ -190,9 +189,7 @@ final class NodeFork {
             inbox.clear();
             state = step.state();
             step.effects().forEach(this::perform);
-            if (RebuildChecks.isSettled(state)
-                    && state.datapath().phase() == SwitchState.Phase.IDLE
-                    && knowsNeighbours()) {
+            if (RebuildChecks.isSettled(state) && !state.datapath().phase().hasCallInFlight() && knowsNeighbours()) {
                 return;
             }
         }

@@ -7,7 +7,7 @@ import io.quorumlb.node.core.departure.PlannedStop;
 import io.quorumlb.node.core.discovery.DnsDiscovery;
 import io.quorumlb.node.core.forwarding.RouteAnnouncement;
 import io.quorumlb.node.core.gossip.GossipExchange;
-import io.quorumlb.node.core.health.ProbeScheduler;
+import io.quorumlb.node.core.health.ProbeResults;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.install.FlowReconciler;
 import io.quorumlb.node.core.install.FlowRepair;
@@ -48,7 +48,7 @@ import java.util.List;
  * exception in an event handler or a task is {@linkplain Containment contained}.
  *
  * <p>A step detects a process pause, handles its events in order, and then runs each {@link StepPhase}, unless
- * {@link StepScheduler} finds nothing to do.
+ * {@link StepScheduler} finds nothing to do. {@link StepInvariants} lists what every step preserves.
  */
 public final class NodeCore {
     private NodeCore() {}
@@ -91,7 +91,9 @@ public final class NodeCore {
         } else {
             StepScheduler.onTasksSkipped(step);
         }
-        return step.finish();
+        Step result = step.finish();
+        assert StepInvariants.hold(state, result);
+        return result;
     }
 
     /**
@@ -122,14 +124,14 @@ public final class NodeCore {
                 // The tasks check their own timers.
             }
             case NodeEvent.ProbeFinished(int memberId, long number, ProbeResult result) ->
-                ProbeScheduler.onProbeFinished(step, memberId, number, result);
+                ProbeResults.onProbeFinished(step, memberId, number, result);
             case NodeEvent.Deferred(var at, NodeEvent.ProbeFinished(int memberId, long number, var result)) ->
-                ProbeScheduler.onProbeFinished(step, memberId, number, result, at);
+                ProbeResults.onProbeFinished(step, memberId, number, result, at);
             case NodeEvent.Deferred(var at, NodeEvent.NeighbourUpdates(var updates)) ->
                 onNeighbourUpdates(step, updates, at);
             case NodeEvent.Deferred(var _, NodeEvent waiting) -> receive(step, waiting);
             case NodeEvent.ProbeNotSent(int memberId, long number, String error) ->
-                ProbeScheduler.onProbeNotSent(step, memberId, number, error);
+                ProbeResults.onProbeNotSent(step, memberId, number, error);
             case NodeEvent.StopRequested _ -> PlannedStop.onRequested(step);
             case NodeEvent.RestartRequested _ -> AnnouncedRestart.onRequested(step);
             case NodeEvent.EffectFailed(String effect, String error) -> Containment.effectFailed(step, effect, error);

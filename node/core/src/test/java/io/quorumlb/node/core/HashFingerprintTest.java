@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.node.core.install.HashFingerprint;
-import io.quorumlb.node.core.install.state.SwitchState.Phase;
+import io.quorumlb.node.core.install.state.SwitchPhase;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.ovs.hash.Fingerprint;
@@ -84,7 +84,7 @@ class HashFingerprintTest {
         var cluster = SimCluster.converged();
         NodeDriver node = cluster.node(ClusterFixture.N3);
         node.muted.add(NodeEffect.ReadSwitch.class);
-        cluster.until(() -> node.state().datapath().phase() == Phase.READING, Duration.ofSeconds(10));
+        cluster.until(() -> node.state().datapath().phase() == SwitchPhase.AUDITING, Duration.ofSeconds(10));
         int before = node.wanted(NodeEffect.TakeFingerprint.class).size();
         cluster.run(Duration.ofSeconds(6));
 

@@ -10,7 +10,7 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.MacAddress;
-import io.quorumlb.node.core.install.state.SwitchState;
+import io.quorumlb.node.core.install.state.SwitchPhase;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
@@ -167,8 +167,8 @@ class ManyPoolsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"IDLE", "READING"})
-    void onlyADumpRequestedAfterAPauseVerifiesPools(SwitchState.Phase phase) {
+    @EnumSource(names = {"IDLE", "AUDITING"})
+    void onlyADumpRequestedAfterAPauseVerifiesPools(SwitchPhase phase) {
         cluster.until(() -> n2.state().datapath().phase() == phase, Duration.ofSeconds(5));
         cluster.forget();
         n2.muted.add(NodeEffect.ReadSwitch.class);

@@ -16,6 +16,7 @@ import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
+import io.quorumlb.node.core.install.state.SwitchPhase;
 import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.query.GenerationVerifications;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -105,7 +106,7 @@ class ManyVipsTest {
     void aChangeGoesBetweenThePartsOfAnAudit() {
         NodeDriver node = cluster.node(N2);
         node.muted.add(NodeEffect.ReadSwitch.class);
-        cluster.until(() -> datapath().phase() == SwitchState.Phase.READING, LIMIT);
+        cluster.until(() -> datapath().phase() == SwitchPhase.AUDITING, LIMIT);
         create("second", IpAddress.parse("10.99.0.77"), 81);
         cluster.run(Duration.ofMillis(100));
         assertFalse(isVerified());

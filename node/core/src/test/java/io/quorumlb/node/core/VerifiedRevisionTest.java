@@ -30,7 +30,7 @@ import io.quorumlb.node.core.gossip.state.EntryContent;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.gossip.state.RecordDelta;
 import io.quorumlb.node.core.gossip.state.RecordEntry;
-import io.quorumlb.node.core.install.state.SwitchState;
+import io.quorumlb.node.core.install.state.SwitchPhase;
 import io.quorumlb.node.core.query.GenerationVerification;
 import io.quorumlb.node.core.query.GenerationVerifications;
 import io.quorumlb.node.core.query.RevisionScope;
@@ -88,7 +88,7 @@ class VerifiedRevisionTest {
         }
         cluster.until(
                 () -> cluster.nodes().stream()
-                        .allMatch(node -> node.state().datapath().phase() == SwitchState.Phase.READING),
+                        .allMatch(node -> node.state().datapath().phase() == SwitchPhase.AUDITING),
                 LIMIT);
     }
 

@@ -23,7 +23,7 @@ final class StateOwners {
         owners("StepScheduler").write("setSchedule");
         owners("PeerPathProbe").write("markReportChanged");
         owners("Containment").write("setDefects");
-        owners("Containment", "FlowReconciler", "NodeSourceNatRules", "QuarantineInstaller")
+        owners("Containment", "FlowInstaller", "NodeSourceNatRules", "QuarantineInstaller")
                 .write("rollBack");
         owners("Proposals").write("setProposals");
 
@@ -38,7 +38,7 @@ final class StateOwners {
         owners("GossipExchange").write("markPeerUpdated", "markMissing", "queueResponse");
         owners("ProbeScheduler").write("setProbes", "setRechecks", "probeSource");
         owners("ProbeScheduler", "ProbeAdmission").write("setProbeSchedule");
-        owners("ProbeScheduler", "SuspicionHandler").write("putProbe");
+        owners("ProbeScheduler", "ProbeResults", "SuspicionHandler").write("putProbe");
         owners("SuspicionHandler").write("setSuspicions");
         owners("ServiceReadiness").write("setService");
         owners("DrainWatch").write("setDrain");
@@ -56,6 +56,7 @@ final class StateOwners {
                         "FirstVerdicts",
                         "HealthHistory",
                         "PlanningScope",
+                        "PoolPlans",
                         "RoutineGenerations")
                 .write("setPlanning");
         owners("LoadBalancing", "LoadGenerations").write("setBalance");
@@ -78,7 +79,7 @@ final class StateOwners {
 
         // The switch.
         owners("NodeSourceNatRules", "SourceNatCounts", "SourceNatProtection").write("setSourceNat");
-        owners("FlowReconciler", "FlowRepair", "QuarantineInstaller", "RebuildAudit")
+        owners("FlowReconciler", "FlowDumps", "FlowInstaller", "FlowRepair", "QuarantineInstaller", "RebuildAudit")
                 .write("setDatapath");
         owners("SwitchIntents").write("setTables", "setIntentParts", "setUnbuilt");
         owners("SwitchOutages").write("setSwitchOutage");
@@ -99,9 +100,7 @@ final class StateOwners {
         // Two writers each. The settings contain the attachments and the committed membership.
         owners("NodeCore", "RaftLogFollower").write("setSettings");
         // Flow installation records the revision that it has examined, and revokes a verification.
-        owners("RevisionVerifier", "FlowReconciler").write("setRevisions");
-        // The switch takes one change at a time.
-        owners("HashFingerprint", "TableGaps").write("markSwitchChanging");
+        owners("RevisionVerifier", "FlowInstaller").write("setRevisions");
         // The report on the owned VIPs includes their conflicts.
         owners("VipVerification", "AddressConflicts").write("setOwnedVips");
     }

@@ -13,7 +13,6 @@ import io.quorumlb.node.core.gossip.state.ReceivedHeartbeat;
 import io.quorumlb.node.core.gossip.state.RecordDelta;
 import io.quorumlb.node.core.gossip.state.RecordVersion;
 import io.quorumlb.node.core.health.SuspicionHandler;
-import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.state.Hubs;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
@@ -276,7 +275,7 @@ public final class GossipExchange {
     /** The end of a flow change is published at once, and makes the progress before it obsolete. */
     private static boolean isProgressDue(StepContext step) {
         return step.gossip().publishAt().filter(step.now::reached).isPresent()
-                && (step.datapath().phase() == SwitchState.Phase.IDLE
+                && (!step.datapath().phase().hasCallInFlight()
                         || step.datapath().comparison().attempt().isEmpty());
     }
 

@@ -18,6 +18,7 @@ import io.quorumlb.node.core.health.state.FaultTimer;
 import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.install.HashFingerprint;
 import io.quorumlb.node.core.install.state.BuiltTable;
+import io.quorumlb.node.core.install.state.SwitchPhase;
 import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.network.LinkFaults;
 import io.quorumlb.node.core.network.state.LinkFault;
@@ -113,8 +114,8 @@ final class LocalFaults {
         HashFingerprint.mismatch(state).ifPresent(reason -> add(Kind.ofNode(Fitness.PARTIAL), GRACE_MIN, reason));
         SwitchState datapath = state.datapath();
         // A change that is merely slow does not count. The attempt is cleared once a read-back matches.
-        boolean failed = datapath.phase() == SwitchState.Phase.IDLE
-                && datapath.compared().isPresent();
+        boolean failed =
+                datapath.phase() == SwitchPhase.IDLE && datapath.compared().isPresent();
         if (datapath.comparison()
                 .attempt()
                 .filter(attempt ->

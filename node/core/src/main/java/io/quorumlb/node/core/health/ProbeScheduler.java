@@ -1,25 +1,20 @@
 package io.quorumlb.node.core.health;
 
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.monitor.HealthMonitor;
-import io.quorumlb.consensus.pool.Health;
-import io.quorumlb.consensus.pool.Suspicion;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.DeletedMemberProbes;
 import io.quorumlb.node.core.forwarding.ProbeRoute;
 import io.quorumlb.node.core.forwarding.ProbeSource;
 import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.health.state.ProbeBacklog;
-import io.quorumlb.node.core.health.state.ProbeQueue;
-import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeSchedule;
 import io.quorumlb.node.core.health.state.ProbeTarget;
 import io.quorumlb.node.core.memo.Deadlines;
-import io.quorumlb.node.core.network.NeighbourResolution;
-import io.quorumlb.node.core.network.NetworkPolling;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
@@ -33,149 +28,26 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Schedules health probes of the members, sent from this node's local addresses. */
+/**
+ * Schedules this node's health probes. Each member gets one regular probe per interval. While this node or a peer
+ * suspects a member, fast probes run in between, so that all nodes reach a verdict together.
+ *
+ * <p>{@link ProbeAdmission} limits the probes in flight, {@link ProbeSample} thins them out in a large cluster, and
+ * {@link ProbeResults} counts the results.
+ */
 public final class ProbeScheduler {
     /** The polling period for a member that is suspected, or to which the switch has no path yet. */
     private static final Duration RETRY = Duration.ofMillis(20);
 
     private static final int RETRIES_PER_PERIOD = 500;
 
+    private enum DueProbe {
+        NONE,
+        REGULAR,
+        FAST
+    }
+
     private ProbeScheduler() {}
-
-    public static void onProbeFinished(StepContext step, int memberId, long number, ProbeResult result) {
-        onProbeFinished(step, memberId, number, result, step.now);
-    }
-
-    /** Records a result that arrived at the given time, which may be before this step. */
-    public static void onProbeFinished(
-            StepContext step, int memberId, long number, ProbeResult result, MonotonicTime at) {
-        MemberProbe probe = step.probes().get(memberId);
-        Optional<HealthMonitor> monitor = step.monitor(memberId);
-        if (probe != null && monitor.isPresent()) {
-            MemberProbe noted = probe.withQueue(
-                    ProbeRoute.counts(step, memberId, result)
-                            ? probe.queue().ended(number, result, at)
-                            : probe.queue().without(number));
-            step.putProbe(memberId, countResults(step, memberId, noted, monitor.get()));
-            if (number == 1 && result.success()) {
-                ProbeAdmission.onFirstProbeSucceeded(step);
-            }
-        }
-    }
-
-    /**
-     * Discards a probe that failed locally. It gives no evidence about the member, and the next probe follows on
-     * schedule.
-     */
-    public static void onProbeNotSent(StepContext step, int memberId, long number, String error) {
-        // Deleting a direct pool removes the flows that its last probes are using.
-        if (step.monitor(memberId).isPresent()) {
-            NetworkPolling.onSendFailure(step, error);
-        }
-        MemberProbe probe = step.probes().get(memberId);
-        if (probe != null) {
-            step.putProbe(memberId, probe.withQueue(probe.queue().without(number)));
-        }
-    }
-
-    /** Discards the probes in flight after a pause: a response may have arrived while the process was not running. */
-    public static void onResume(StepContext step) {
-        Model model = step.log().cluster().model();
-        for (int id : model.members().keySet()) {
-            MemberProbe probe = step.probes().get(id);
-            if (probe != null && !probe.queue().pending().isEmpty()) {
-                step.putProbe(id, probe.withoutPending());
-            }
-        }
-    }
-
-    /** Counts the results that no longer wait for an earlier probe, in start order. */
-    private static MemberProbe countResults(StepContext step, int memberId, MemberProbe probe, HealthMonitor monitor) {
-        MemberProbe after = probe;
-        while (after.queue().isFirstSettled(step.now, monitor)) {
-            Optional<ProbeQueue.Completed> end = after.queue().first();
-            after = after.withQueue(after.queue().withoutFirst());
-            if (end.isPresent()) {
-                if (!end.get().result().success() && monitor.sendsProbes()) {
-                    NeighbourResolution.onProbeFailed(step, memberId);
-                }
-                MemberProbe before = after;
-                MemberProbe counted = isSilent(step, memberId, before) ? before : before.withSilence(Optional.empty());
-                after = onResultCounted(step, memberId, monitor, before, counted.counted(end.get(), monitor));
-            }
-        }
-        return after;
-    }
-
-    /** Returns true if the member's latest probes got no response, and no ARP or ND response has arrived since. */
-    private static boolean isSilent(StepContext step, int memberId, MemberProbe probe) {
-        return probe.silence()
-                .flatMap(silence -> step.probeSchedule()
-                        .member(step.log().cluster().model(), memberId)
-                        .filter(member -> !NeighbourResolution.respondedSince(step, member, silence.since())))
-                .isPresent();
-    }
-
-    private static MemberProbe onResultCounted(
-            StepContext step, int memberId, HealthMonitor monitor, MemberProbe before, MemberProbe after) {
-        boolean begins = before.suspicion() == Suspicion.NONE && after.suspicion() == Suspicion.SUSPECT;
-        if (before.health().isEmpty()
-                && after.up()
-                && step.probeSchedule().backlog().isBulk()) {
-            // Neither logged nor gossiped by itself: it travels with the next message.
-            return after;
-        }
-        if (!after.health().equals(before.health())) {
-            step.markDirty();
-            logHealthChange(
-                    step,
-                    "member-health",
-                    memberId,
-                    healthName(before.health()),
-                    healthName(after.health()),
-                    after.detail());
-        } else if (after.hostUnreachable() != before.hostUnreachable()) {
-            step.markDirty();
-            logHealthChange(step, "member-host", memberId, hostState(before), hostState(after), after.detail());
-        } else if (after.suspicion() != before.suspicion()) {
-            step.markDirty();
-            // Rate-limits the log line for a flapping member. Its observations still show every change.
-            if (begins && before.recheck().allowance().permits(step.now, monitor.interval(), monitor.fall())) {
-                logHealthChange(
-                        step, "member-suspect", memberId, healthName(before.health()), "SUSPECT", after.detail());
-            }
-        }
-        step.markDirtyIf(before.timedOut() && !after.timedOut());
-        step.markDirtyIf(
-                after.up() && !after.vips().failed().equals(before.vips().failed()));
-        // Other changes of the weight travel with the next heartbeat.
-        step.markDirtyIf(after.drains() != before.drains());
-        return begins ? after.withRecheck(after.recheck().immediately(step.now)) : after;
-    }
-
-    private static String hostState(MemberProbe probe) {
-        return probe.hostUnreachable() ? "UNREACHABLE" : "REACHABLE";
-    }
-
-    private static String healthName(Optional<Health> health) {
-        return health.map(Enum::name).orElse("UNKNOWN");
-    }
-
-    private static void logHealthChange(
-            StepContext step, String code, int memberId, String from, String to, String detail) {
-        Member member = step.probeSchedule()
-                .member(step.log().cluster().model(), memberId)
-                .orElse(null);
-        step.logEvent(
-                Severity.INFO,
-                code,
-                "local health check changed member=%s address=%s from=%s to=%s detail=\"%s\"",
-                member == null ? memberId : member.name(),
-                member == null ? "" : member.key(),
-                from,
-                to,
-                detail);
-    }
 
     public static void tick(StepContext step) {
         SuspicionHandler.tick(step);
@@ -245,7 +117,7 @@ public final class ProbeScheduler {
         if (member == null || pool == null) {
             return deadlines.without(id);
         }
-        tick(
+        probeIfDue(
                 step,
                 member,
                 pool.monitor(),
@@ -278,46 +150,75 @@ public final class ProbeScheduler {
         return step.now.plus(Duration.ofNanos(RETRY.toNanos() * periods));
     }
 
-    private static void tick(
+    /** Starts the member's next probe if one is due. */
+    private static void probeIfDue(
             StepContext step, Member member, HealthMonitor monitor, ProbeSample sample, ProbeAdmission admission) {
+        MemberProbe probe = currentState(step, member, monitor);
+        switch (dueProbe(step, monitor, probe)) {
+            case REGULAR -> startRegular(step, member, monitor, probe, sample, admission);
+            case FAST -> startFast(step, member, monitor, probe, admission);
+            case NONE -> update(step, member, probe);
+        }
+    }
+
+    /** Returns the member's state after counting the settled results and ending a peer's expired suspicion. */
+    private static MemberProbe currentState(StepContext step, Member member, HealthMonitor monitor) {
         MemberProbe known = step.probes().get(member.id());
-        MemberProbe probe =
-                known == null ? MemberProbe.first(step.now) : countResults(step, member.id(), known, monitor);
-        boolean suspected = step.suspicions().isSuspected(member.id(), step.now);
-        if (!suspected && probe.recheck().granted() > 0) {
-            probe = probe.withRecheck(probe.recheck().withoutGrant());
+        MemberProbe probe = known == null
+                ? MemberProbe.first(step.now)
+                : ProbeResults.countResults(step, member.id(), known, monitor);
+        return probe.recheck().granted() > 0 && !step.suspicions().isSuspected(member.id(), step.now)
+                ? probe.withRecheck(probe.recheck().withoutGrant())
+                : probe;
+    }
+
+    private static DueProbe dueProbe(StepContext step, HealthMonitor monitor, MemberProbe probe) {
+        boolean suspectedByPeer = probe.up() && probe.recheck().granted() > 0;
+        if (!probe.failing() && !suspectedByPeer) {
+            return probe.queue().pending().isEmpty() && step.now.reached(probe.next())
+                    ? DueProbe.REGULAR
+                    : DueProbe.NONE;
         }
-        boolean fast = probe.failing() || (suspected && probe.recheck().granted() > 0 && probe.up());
-        // A probe that times out must not delay the fast probes.
-        int inFlightMax = fast ? inFlightMax(monitor) : 1;
-        boolean spaced = step.now.reached(probe.recheck().next());
-        boolean normal = probe.isDue(step.now, inFlightMax) && (spaced || !fast);
-        if (!normal
-                && fast
-                && spaced
-                && probe.queue().pending().size() < inFlightMax
-                && probe.recheck().allowance().permits(step.now, monitor.interval(), monitor.fall())) {
-            recheck(step, member, monitor, probe, admission);
-            return;
+        // The probes of a suspected member overlap, so that one that times out does not delay the others.
+        if (!step.now.reached(probe.recheck().next()) || probe.queue().pending().size() >= inFlightMax(monitor)) {
+            return DueProbe.NONE;
         }
-        if (normal && probe.slow() != sample.isSlow(member, probe)) {
-            probe = probe.withSlow(!probe.slow());
+        if (step.now.reached(probe.next())) {
+            return DueProbe.REGULAR;
         }
-        if (normal && probe.slow() && !sample.isDue(member, probe)) {
+        return probe.recheck().allowance().permits(step.now, monitor.interval(), monitor.fall())
+                ? DueProbe.FAST
+                : DueProbe.NONE;
+    }
+
+    /** Starts a regular probe, unless this node leaves it to the others, has no path to the member or has no room. */
+    private static void startRegular(
+            StepContext step,
+            Member member,
+            HealthMonitor monitor,
+            MemberProbe before,
+            ProbeSample sample,
+            ProbeAdmission admission) {
+        MemberProbe probe = before.withSlow(sample.isSlow(member, before));
+        if (probe.slow() && !sample.isDue(member, probe)) {
             step.putProbe(member.id(), probe.withNext(ProbePhases.next(step, member, monitor)));
             return;
         }
-        Optional<ProbeRoute> route = normal ? route(step, member) : Optional.empty();
+        Optional<ProbeRoute> route = route(step, member);
         if (route.isPresent() && admission.admit(member.id())) {
-            MemberProbe started = probe.started(step.now, ProbePhases.next(step, member, monitor), monitor);
-            start(step, member, monitor, route.get(), started);
-        } else if (known != null && !probe.equals(known)) {
-            step.putProbe(member.id(), probe);
+            start(
+                    step,
+                    member,
+                    monitor,
+                    route.get(),
+                    probe.started(step.now, ProbePhases.next(step, member, monitor), monitor));
+        } else {
+            update(step, member, probe);
         }
     }
 
     /** Starts an extra probe, unless the node-wide budget for extra probes is exhausted. */
-    private static void recheck(
+    private static void startFast(
             StepContext step, Member member, HealthMonitor monitor, MemberProbe probe, ProbeAdmission admission) {
         Optional<ProbeRoute> route = route(step, member);
         if (route.isEmpty() || (step.rechecks().permits(step.now) && !admission.admit(member.id()))) {
@@ -331,35 +232,51 @@ public final class ProbeScheduler {
         }
     }
 
+    /** Stores a changed state. A member has none until its first probe starts. */
+    private static void update(StepContext step, Member member, MemberProbe probe) {
+        MemberProbe known = step.probes().get(member.id());
+        if (known != null && !probe.equals(known)) {
+            step.putProbe(member.id(), probe);
+        }
+    }
+
     private static void start(
             StepContext step, Member member, HealthMonitor monitor, ProbeRoute route, MemberProbe started) {
         step.putProbe(member.id(), started);
-        if (!monitor.sendsProbes()) {
-            long number = started.queue().lastNumber();
-            NeighbourCheck.result(step, member)
-                    .ifPresentOrElse(
-                            result -> onProbeFinished(step, member.id(), number, result),
-                            () -> step.putProbe(
-                                    member.id(),
-                                    started.withQueue(started.queue().without(number))));
-            return;
+        if (monitor.sendsProbes()) {
+            step.emit(new NodeEffect.Probe(target(step, member, monitor, route, started)));
+        } else {
+            checkNeighbourInstead(step, member, started);
         }
-        step.emit(new NodeEffect.Probe(new ProbeTarget(
+    }
+
+    private static ProbeTarget target(
+            StepContext step, Member member, HealthMonitor monitor, ProbeRoute route, MemberProbe started) {
+        ClusterState cluster = step.log().cluster();
+        return new ProbeTarget(
                 member.id(),
                 started.queue().lastNumber(),
                 member.key(),
                 monitor,
                 route.source(),
                 route.vips(),
-                isSilent(step, member.id(), started),
-                StandbyPortCheck.applies(step.log().cluster(), member),
-                step.log()
-                        .cluster()
-                        .model()
+                ProbeResults.isSilent(step, member.id(), started),
+                StandbyPortCheck.applies(cluster, member),
+                cluster.model()
                         .pools()
                         .find(member.poolId())
                         .map(Pool::furtherPorts)
-                        .orElse(List.of()))));
+                        .orElse(List.of()));
+    }
+
+    /** A monitor that sends no probes takes its result from ARP or ND. */
+    private static void checkNeighbourInstead(StepContext step, Member member, MemberProbe started) {
+        long number = started.queue().lastNumber();
+        NeighbourCheck.result(step, member)
+                .ifPresentOrElse(
+                        result -> ProbeResults.onProbeFinished(step, member.id(), number, result),
+                        () -> step.putProbe(
+                                member.id(), started.withQueue(started.queue().without(number))));
     }
 
     private static Optional<ProbeRoute> route(StepContext step, Member member) {

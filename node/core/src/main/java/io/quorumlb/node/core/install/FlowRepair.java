@@ -1,7 +1,6 @@
 package io.quorumlb.node.core.install;
 
 import io.quorumlb.node.core.install.state.RepairState;
-import io.quorumlb.node.core.install.state.SwitchState.Phase;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -32,8 +31,9 @@ public final class FlowRepair {
         }
         Duration pause = step.datapath().repairs().contested().isPresent() ? DUMP_INTERVAL_CONTESTED : DUMP_INTERVAL;
         // A dump in progress may already have passed the changed flow.
-        MonotonicTime last =
-                step.datapath().phase() == Phase.IDLE ? step.datapath().dump().at() : step.now;
+        MonotonicTime last = step.datapath().phase().hasCallInFlight()
+                ? step.now
+                : step.datapath().dump().at();
         MonotonicTime at = last.plus(pause);
         step.setDatapath(step.datapath().readAgain(step.now.reached(at) ? step.now : at));
     }
@@ -72,7 +72,8 @@ public final class FlowRepair {
                     .ifPresent(flow -> step.logEvent(
                             Severity.WARNING,
                             "switch-contested",
-                            "another program keeps changing quorumlb flows; limiting repairs to one every %d ms flow=\"%s\"",
+                            "another program keeps changing quorumlb flows; limiting repairs to one every %d ms"
+                                    + " flow=\"%s\"",
                             RepairState.REFILL_PERIOD.toMillis(),
                             flow));
         }

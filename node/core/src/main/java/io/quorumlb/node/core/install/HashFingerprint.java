@@ -6,7 +6,7 @@ import io.quorumlb.maglev.Digest;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
-import io.quorumlb.node.core.install.state.SwitchState.Phase;
+import io.quorumlb.node.core.install.state.SwitchPhase;
 import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -114,7 +114,7 @@ public final class HashFingerprint {
         step.datapath().snapshot().ifPresent(snapshot -> {
             // During a call, the dump may be that of a switch that has since restarted and lost the group.
             if (step.fingerprint().needed()
-                    && step.datapath().phase() == Phase.IDLE
+                    && step.datapath().phase() == SwitchPhase.IDLE
                     && step.now.reached(step.fingerprint().tryAt())
                     && isPrepared(snapshot)) {
                 step.setFingerprint(step.fingerprint().requested(step.now.plus(REQUEST_TIMEOUT)));
@@ -187,7 +187,8 @@ public final class HashFingerprint {
             }
             if (!own.supports(SlotFunction.PACKET_MARK) && handsOverFromMarks(state.cluster())) {
                 return Optional.of(
-                        "fingerprint-differs: older connections still use slot function PACKET_MARK, which this switch does not support; the node serves once their handover has ended");
+                        "fingerprint-differs: older connections still use slot function PACKET_MARK, which this switch"
+                                + " does not support; the node serves once their handover has ended");
             }
             return majority(state, function)
                     .filter(majorityValue -> !majorityValue.agrees(own, function))
@@ -207,8 +208,9 @@ public final class HashFingerprint {
                         .filter(other -> !other.getValue().agrees(own, function))
                         .findFirst()
                         .map(other ->
-                                ("fingerprint-differs: slot function %s has fingerprint %s on this node and %s on node %s, and neither has a majority."
-                                                + " Both keep serving, but a connection that moves between them can break: install the same Open vSwitch version on both")
+                                ("fingerprint-differs: slot function %s has fingerprint %s on this node and %s on node"
+                                    + " %s, and neither has a majority. Both keep serving, but a connection that moves"
+                                    + " between them can break: install the same Open vSwitch version on both")
                                         .formatted(
                                                 function,
                                                 digest(own, function),
@@ -315,9 +317,8 @@ public final class HashFingerprint {
         SortedMap<Integer, Group> groups = new TreeMap<>(snapshot.groups());
         groups.put(SlotFunctions.FINGERPRINT_GROUP, SlotFunctions.fingerprintGroup());
         step.setFingerprint(step.fingerprint().withTryAt(step.now.plus(PREPARE_RETRY)));
-        step.markSwitchChanging();
-        step.emit(new NodeEffect.ChangeSwitch(
-                FlowDelta.between(snapshot.ownFlows(), flows.values()).withGroups(snapshot.groups(), groups)));
+        FlowReconciler.sendChange(
+                step, FlowDelta.between(snapshot.ownFlows(), flows.values()).withGroups(snapshot.groups(), groups));
     }
 
     private static boolean isPrepared(SwitchSnapshot snapshot) {

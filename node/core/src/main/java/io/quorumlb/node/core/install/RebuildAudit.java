@@ -55,13 +55,13 @@ public final class RebuildAudit {
         NeighbourResolution.findMissing(step)
                 .ifPresent(key -> differences.add("neighbour %s on %s".formatted(key.address(), key.interfaceName())));
         step.setDatapath(step.datapath().withoutCaches());
-        SwitchIntents.updateServedPools(step, FlowReconciler.all(step));
+        SwitchIntents.updateServedPools(step, FlowInstaller.allPools(step));
         SwitchIntents.intent(step, snapshot)
                 .ifPresent(intent -> QuarantineInstaller.install(step, snapshot, intent, rest -> {
                     FlowDelta delta =
                             FlowDifference.ofAllFlows(step, snapshot, rest).delta();
                     if (!delta.isEmpty()) {
-                        differences.add("%d flows: %s".formatted(delta.size(), FlowReconciler.summarize(delta)));
+                        differences.add("%d flows: %s".formatted(delta.size(), FlowInstaller.summarize(delta)));
                     }
                 }));
         return differences.isEmpty()

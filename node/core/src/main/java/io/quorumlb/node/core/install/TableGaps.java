@@ -12,7 +12,6 @@ import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.LinkCheck;
 import io.quorumlb.node.core.network.state.LinkFault;
 import io.quorumlb.node.core.report.state.BgpSession;
-import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.FlowDelta;
@@ -133,9 +132,7 @@ final class TableGaps {
                     Severity.WARNING,
                     "connection-table-abandoned",
                     "no leader; forwarding without the rest of the connection table");
-            step.markSwitchChanging();
-            step.emit(new NodeEffect.ChangeSwitch(
-                    FlowDelta.between(snapshot.ownFlows(), ReadBack.withoutFilling(snapshot))));
+            FlowReconciler.sendChange(step, FlowDelta.between(snapshot.ownFlows(), ReadBack.withoutFilling(snapshot)));
         }
     }
 

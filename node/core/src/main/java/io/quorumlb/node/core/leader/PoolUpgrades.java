@@ -87,7 +87,7 @@ public final class PoolUpgrades {
         return pool.override()
                         .filter(override -> step.log().cluster().isCurrent(pool.id(), override.baseGeneration()))
                         .isEmpty()
-                && !(GenerationProposer.plan(step.state(), pool, step.now) instanceof Plan.Commit);
+                && !(PoolPlans.plan(step.state(), pool, step.now) instanceof Plan.Commit);
     }
 
     /**

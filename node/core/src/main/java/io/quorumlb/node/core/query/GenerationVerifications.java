@@ -10,7 +10,7 @@ import io.quorumlb.consensus.plan.Plan;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.VipWithdrawal;
-import io.quorumlb.node.core.leader.GenerationProposer;
+import io.quorumlb.node.core.leader.PoolPlans;
 import io.quorumlb.node.core.leader.PoolUpgrades;
 import io.quorumlb.node.core.query.GenerationVerification.Missing;
 import io.quorumlb.node.core.ranking.NodeRanking;
@@ -210,7 +210,7 @@ public final class GenerationVerifications {
         return pool != null
                 && state.cluster().revision() >= revision
                 && !state.cluster().hasHeldListener(poolId)
-                && settled(GenerationProposer.plan(state, pool, now));
+                && settled(PoolPlans.plan(state, pool, now));
     }
 
     /**

@@ -12,7 +12,7 @@ import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.node.core.discovery.DnsDiscovery;
 import io.quorumlb.node.core.gateway.GatewayAssignment;
 import io.quorumlb.node.core.gossip.GossipExchange;
-import io.quorumlb.node.core.health.ProbeScheduler;
+import io.quorumlb.node.core.health.ProbeResults;
 import io.quorumlb.node.core.health.state.StopState;
 import io.quorumlb.node.core.install.FlowReconciler;
 import io.quorumlb.node.core.leader.HealthHistory;
@@ -58,7 +58,7 @@ public final class RaftLogFollower {
             step.resetGatewaysAfterPause();
             Proposals.release(step, ProposalTopic.GATEWAYS.key());
             Proposals.release(step, ProposalTopic.VIP_OWNERSHIP.key());
-            ProbeScheduler.onResume(step);
+            ProbeResults.onResume(step);
             step.markDirty();
         }
     }

@@ -287,16 +287,12 @@ public final class StepContext {
     }
 
     public void setLease(LeaseState next) {
+        assert datapath.lease().phase().leadsTo(next.phase()) : datapath.lease() + " to " + next;
         datapath = datapath.withLease(next);
     }
 
     public void setUnbuilt(SortedMap<Integer, Defect> next) {
         datapath = datapath.withUnbuilt(next);
-    }
-
-    /** Makes flow installation wait for the result of a change that another task sends to the switch. */
-    public void markSwitchChanging() {
-        datapath = datapath.withPhase(SwitchState.Phase.CHANGING);
     }
 
     public NetworkState network() {

@@ -1,6 +1,7 @@
 package io.quorumlb.node.api.pool;
 
 import io.quorumlb.consensus.machine.command.ObjectRef;
+import io.quorumlb.consensus.machine.state.ConnectionRetention;
 import io.quorumlb.consensus.machine.state.DepartingMembers;
 import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Guard;
@@ -14,7 +15,6 @@ import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.plan.EligibilityReason;
 import io.quorumlb.consensus.plan.FlapPenalty;
 import io.quorumlb.consensus.plan.Plan;
-import io.quorumlb.consensus.plan.RetentionRules;
 import io.quorumlb.consensus.plan.Verdicts;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Observation;
@@ -32,8 +32,8 @@ import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.MemberCommands;
 import io.quorumlb.node.api.request.MemberLabels;
 import io.quorumlb.node.api.request.ServerCopies;
-import io.quorumlb.node.core.leader.GenerationProposer;
 import io.quorumlb.node.core.leader.HealthHistory;
+import io.quorumlb.node.core.leader.PoolPlans;
 import io.quorumlb.node.core.report.MissingObservations;
 import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.state.NodeState;
@@ -178,7 +178,7 @@ public final class ExplainHandler {
 
     private void addDecision() {
         FlapPenalty penalty = state.penalty(member, now);
-        Plan plan = GenerationProposer.plan(state, pool, now);
+        Plan plan = PoolPlans.plan(state, pool, now);
         EligibilityReason ruling = HealthHistory.eligibility(state, pool, member, now);
         response.setRuling(EligibilityText.WIRE.toWire(ruling))
                 .setRulingDetail((isHeld(ruling, plan)
@@ -193,7 +193,7 @@ public final class ExplainHandler {
                 .setHeldDown(penalty.heldDown())
                 .setFlapLimit(pool.guards().flapping().limit())
                 .setFlapReuse(pool.guards().flapping().reuse())
-                .setKeepsClients(RetentionRules.keepsClients(state.cluster(), pool, member))
+                .setKeepsClients(ConnectionRetention.keepsClients(state.cluster(), pool, member))
                 .setDisruptionAllowed(state.cluster().overriddenGuards(pool).contains(Guard.DISRUPTION))
                 .setRise(pool.monitor().rise())
                 .setFall(pool.monitor().fall())
@@ -242,13 +242,13 @@ public final class ExplainHandler {
 
     /** Describes the established connections of a failed member; empty if the pool simply resets them. */
     private String connections(EligibilityReason ruling) {
-        if (RetentionRules.keepsAfterFailure(state.cluster(), member)) {
+        if (ConnectionRetention.keepsAfterFailure(state.cluster(), member)) {
             return "; keeps its established connections until a majority finds its host unreachable";
         }
         boolean resetDespiteOption = ruling == EligibilityReason.MAJORITY_DOWN
                 && pool.onFailure() == OnFailure.DRAIN
                 && !pool.singlePrimary()
-                && !RetentionRules.drainsOnFailure(state.cluster(), pool);
+                && !ConnectionRetention.drainsOnFailure(state.cluster(), pool);
         return resetDespiteOption ? "; on-failure drain has no effect, because a listener sends UDP to the pool" : "";
     }
 

@@ -6,7 +6,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.Commands;
-import io.quorumlb.node.core.leader.GenerationProposer;
+import io.quorumlb.node.core.leader.PoolPlans;
 import io.quorumlb.node.core.query.GenerationVerification;
 import io.quorumlb.node.core.query.GenerationVerifications;
 import io.quorumlb.node.core.query.RevisionScope;
@@ -197,7 +197,7 @@ public final class GenerationWaitHandler {
                 .model()
                 .pools()
                 .find(poolId)
-                .map(pool -> GenerationProposer.plan(state, pool, now()).holds().stream()
+                .map(pool -> PoolPlans.plan(state, pool, now()).holds().stream()
                         .filter(hold -> !hold.isTransient())
                         .map(hold -> "; held by %s: %s".formatted(hold.code(), hold.detail()))
                         .collect(Collectors.joining())

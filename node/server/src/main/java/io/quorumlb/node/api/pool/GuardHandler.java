@@ -14,7 +14,7 @@ import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.write.WritePlan;
-import io.quorumlb.node.core.leader.GenerationProposer;
+import io.quorumlb.node.core.leader.PoolPlans;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.wire.PlannedSlots;
@@ -81,7 +81,7 @@ public final class GuardHandler {
     /** Returns the plan that this node would make for the pool as leader, with and without guards. */
     public static GetPoolPlanResponse plan(NodeState state, String name, MonotonicTime now) {
         Pool pool = Listings.pool(state, "pool", name);
-        Plan plan = GenerationProposer.plan(state, pool, now);
+        Plan plan = PoolPlans.plan(state, pool, now);
         var response = GetPoolPlanResponse.newBuilder()
                 .setForwarding(WireEnums.FORWARDING.toWire(pool.forwarding()))
                 .setGeneration(state.cluster().generationNumber(pool.id()))
@@ -90,7 +90,7 @@ public final class GuardHandler {
         if (plan instanceof Plan.Commit commit) {
             response.setNext(toWire(commit));
         }
-        Plan unguarded = GenerationProposer.unguarded(state, pool, now);
+        Plan unguarded = PoolPlans.unguarded(state, pool, now);
         if (unguarded instanceof Plan.Commit commit) {
             response.setUnguarded(toWire(commit));
         }

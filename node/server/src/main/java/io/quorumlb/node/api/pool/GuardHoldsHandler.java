@@ -8,7 +8,7 @@ import io.quorumlb.consensus.wire.WireEnum;
 import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.Commands;
-import io.quorumlb.node.core.leader.GenerationProposer;
+import io.quorumlb.node.core.leader.PoolPlans;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.state.StateWatch;
@@ -69,7 +69,7 @@ public final class GuardHoldsHandler {
                             .setPool(pool.name())
                             .setGeneration(state.cluster().generationNumber(pool.id()))
                             .setDetail(detail)));
-            for (Hold hold : GenerationProposer.plan(state, pool, clock.get()).holds()) {
+            for (Hold hold : PoolPlans.plan(state, pool, clock.get()).holds()) {
                 Stream.of(Guard.values())
                         .filter(guard -> !hold.isTransient() && guard.code().equals(hold.code()))
                         .forEach(guard -> response.addHolds(GuardHold.newBuilder()

@@ -97,15 +97,6 @@ public record MemberProbe(
         return lastResult.filter(at -> now.since(at).compareTo(limit) <= 0).isPresent();
     }
 
-    /**
-     * Returns true if a regular probe is due. Only one is in flight at a time unless the member is suspected.
-     *
-     * @param inFlightMax the limit on probes in flight
-     */
-    public boolean isDue(MonotonicTime now, int inFlightMax) {
-        return queue.pending().size() < inFlightMax && now.reached(next);
-    }
-
     /** Records the start of a regular probe and schedules the next. */
     public MemberProbe started(MonotonicTime now, MonotonicTime nextStart, HealthMonitor monitor) {
         return with().next(nextStart)

@@ -40,7 +40,16 @@ public record LeaseState(
         IDLE,
         STARTING_CLOCK,
         CONFIRMING,
-        GRANTING
+        GRANTING;
+
+        /** Returns true if the phase may follow this one. A renewal can end or start again in any phase, but skips none. */
+        public boolean leadsTo(Phase next) {
+            return switch (next) {
+                case IDLE, STARTING_CLOCK -> true;
+                case CONFIRMING -> this == STARTING_CLOCK || this == CONFIRMING;
+                case GRANTING -> this == CONFIRMING || this == GRANTING;
+            };
+        }
     }
 
     /** The wait after a change whose revalidation this controller has not seen. */

@@ -19,7 +19,7 @@ import java.util.SortedSet;
 /**
  * This node's knowledge of its switch.
  *
- * @param phase the call in flight
+ * @param phase the state of the exchange with the switch; changes only through {@link #enter}
  * @param dump the last flow dump
  * @param readAgainAt the time of an extra dump ahead of the next audit, if one is needed
  * @param rebuiltAt the start of the last comparison with a full rebuild
@@ -40,7 +40,7 @@ import java.util.SortedSet;
  */
 @RecordBuilder
 public record SwitchState(
-        Phase phase,
+        SwitchPhase phase,
         FlowDumpState dump,
         Optional<MonotonicTime> readAgainAt,
         MonotonicTime rebuiltAt,
@@ -59,20 +59,9 @@ public record SwitchState(
         SourceNatState sourceNat,
         LeaseState lease)
         implements SwitchStateBuilder.With {
-    /** At most one call to the switch is in flight. */
-    public enum Phase {
-        IDLE,
-        READING,
-        /**
-         * The connection was lost or the process paused during a dump, so the result may be outdated.
-         */
-        READING_AFTER_UNKNOWN_RESULT,
-        CHANGING
-    }
-
     public static SwitchState initial(MonotonicTime now) {
         return new SwitchState(
-                Phase.IDLE,
+                SwitchPhase.UNAVAILABLE,
                 FlowDumpState.untried(now),
                 Optional.empty(),
                 now,
@@ -104,9 +93,33 @@ public record SwitchState(
         return comparison.verified();
     }
 
+    /** Changes the phase. */
+    public SwitchState enter(SwitchPhase next) {
+        assert phase.leadsTo(next) : phase + " to " + next;
+        return withPhase(next);
+    }
+
+    /** Asserts the invariants that hold between two steps, and returns true. */
+    public boolean invariantsHold() {
+        assert switch (phase) {
+                    case UNAVAILABLE -> snapshot().isEmpty() && verified().isEmpty();
+                    case IDLE, CHANGING -> snapshot().isPresent();
+                    case AUDITING -> snapshot().isPresent() && verified().isPresent();
+                    case READING, READING_OUTDATED -> verified().isEmpty();
+                }
+                : "%s, flows known: %b, verified: %b"
+                        .formatted(phase, snapshot().isPresent(), verified().isPresent());
+        assert verified().isEmpty() || comparison.attempt().isEmpty()
+                : "flows are verified before the read-back of a change";
+        assert verified().isEmpty() || verified().equals(comparison.lastMatched())
+                : "verified flows that no dump has matched";
+        return true;
+    }
+
     /** Records the request of a full dump, which also satisfies any scheduled extra dump. */
     public SwitchState dumpRequested(MonotonicTime now) {
-        return with().phase(Phase.READING)
+        return enter(verified().isPresent() ? SwitchPhase.AUDITING : SwitchPhase.READING)
+                .with()
                 .dump(dump.requested(now))
                 .readAgainAt(Optional.empty())
                 .build();
@@ -162,9 +175,7 @@ public record SwitchState(
     }
 
     public SwitchState changing(Attempt change, Optional<ComparisonScope> left) {
-        return with().phase(Phase.CHANGING)
-                .comparison(comparison.changing(change, left))
-                .build();
+        return withComparison(comparison.changing(change, left));
     }
 
     public SwitchState repaired(List<FlowDifference> found, MonotonicTime now) {
@@ -181,7 +192,7 @@ public record SwitchState(
 
     /** Discards the comparison. A call in flight continues. */
     public SwitchState invalidated() {
-        return withComparison(SwitchComparison.none()).withoutRevision();
+        return withoutVerification(SwitchComparison.none());
     }
 
     /** Makes the next reconciliation compute every pool and listener again. Slot tables stay: their digests verify them. */
@@ -193,7 +204,7 @@ public record SwitchState(
     }
 
     public SwitchState unverified() {
-        return withComparison(comparison.unverified()).withoutRevision();
+        return withoutVerification(comparison.unverified());
     }
 
     public SwitchState waiting(SwitchIntent intent) {
@@ -206,9 +217,17 @@ public record SwitchState(
     }
 
     private SwitchState read(FlowDumpState nextDump, SwitchComparison nextComparison) {
-        return with().phase(Phase.IDLE)
+        return enter(nextDump.snapshot().isPresent() ? SwitchPhase.IDLE : SwitchPhase.UNAVAILABLE)
+                .with()
                 .dump(nextDump)
                 .comparison(nextComparison)
                 .build();
+    }
+
+    /** An audit in flight continues as an ordinary dump. */
+    private SwitchState withoutVerification(SwitchComparison next) {
+        return (phase == SwitchPhase.AUDITING ? enter(SwitchPhase.READING) : this)
+                .withComparison(next)
+                .withoutRevision();
     }
 }

@@ -37,7 +37,17 @@ public record LogState(
         PENDING,
         /** Requested before the last pause, so the response does not cover the time after it. */
         OUTDATED,
-        PASSED
+        PASSED;
+
+        /** Returns true if the state may follow this one. Only a barrier that no pause has interrupted passes. */
+        boolean leadsTo(Barrier next) {
+            return switch (next) {
+                case NEEDED -> true;
+                case PENDING -> this != PASSED;
+                case OUTDATED -> this == PENDING || this == OUTDATED;
+                case PASSED -> this == PENDING;
+            };
+        }
     }
 
     public static LogState initial(MonotonicTime now) {
@@ -64,6 +74,7 @@ public record LogState(
     }
 
     public LogState with(Barrier other, MonotonicTime at) {
+        assert barrier.leadsTo(other) : barrier + " to " + other;
         return new LogState(leadership, leadershipSince, appliedIndex, cluster, other, at, clock, health, newPools);
     }
 
