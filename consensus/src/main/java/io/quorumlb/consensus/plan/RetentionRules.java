@@ -2,6 +2,7 @@ package io.quorumlb.consensus.plan;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.ConnectionRetention;
+import io.quorumlb.consensus.machine.state.FailOpenPools;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.Health;
@@ -75,8 +76,14 @@ public final class RetentionRules {
         SortedSet<Integer> serving = new TreeSet<>();
         next.stream().filter(member -> member.effectiveWeight() > 0).forEach(member -> serving.add(member.id()));
         for (Member member : state.model().presentMembersOf(pool.id())) {
-            if (!serving.contains(member.id()) && current.keepsConnections(member.id())) {
+            if (serving.contains(member.id())) {
+                continue;
+            }
+            if (current.keepsConnections(member.id())) {
                 decide(current, member);
+            } else if (drainsAfterFailOpen(current, member)) {
+                kept.add(member.id());
+                failed.add(member.id());
             }
         }
         for (int id : view.deleted()) {
@@ -128,6 +135,17 @@ public final class RetentionRules {
         } else if (wasKept) {
             release(member.id(), member.name(), heldDown ? HELD_DOWN : "the pool resets failed members");
         }
+    }
+
+    /** A listener that fails open gives connections to members that had none to keep, and these must outlast it. */
+    private boolean drainsAfterFailOpen(PoolGeneration current, Member member) {
+        return state.supports(Feature.FAIL_OPEN_HANDOVER)
+                && FailOpenPools.failsOpen(state, pool.id())
+                && ConnectionRetention.drainsOnFailure(state, pool)
+                && current.member(member.id()).isPresent()
+                && !current.settings().isDrained(member.id())
+                && !isHeldDown(member.id())
+                && !view.unreachable().contains(member.id());
     }
 
     /**

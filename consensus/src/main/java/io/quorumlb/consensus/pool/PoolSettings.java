@@ -33,7 +33,7 @@ public record PoolSettings(SortedMap<Integer, MemberSettings> members) {
     }
 
     /** Returns true if an operator had taken the member out of traffic without deleting it. */
-    boolean isDrained(int member) {
+    public boolean isDrained(int member) {
         MemberSettings configured = members.get(member);
         return configured != null
                 && configured.admin() != AdminState.RETIRED

@@ -23,6 +23,7 @@ import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.SlotTable;
+import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.Protocol;
 import java.util.List;
 import java.util.OptionalInt;
@@ -93,6 +94,21 @@ class RetentionRulesTest {
                 web.current().reason());
         assertTrue(lost().contains(1));
         assertTrue(web.current().continuesHandover(before), "it is no new change");
+        assertInstanceOf(Plan.Keep.class, web.plan());
+    }
+
+    @Test
+    void connectionsOpenedWhileFailingOpenOutlastTheOutage() {
+        web.apply(new Command.SetWhenEmpty("www", new EmptyPolicy.FailOpen()));
+        web.unreachable.addAll(List.of(1, 2));
+        fail(1, 2, 3, 4);
+        assertEquals(List.of(1, 2), lost());
+
+        web.unreachable.remove(1);
+        web.see(UP, 3);
+        web.commit();
+        assertEquals(List.of(3), web.eligible());
+        assertEquals(List.of(2), lost(), "be1 still fails its check, but its host has taken connections again");
         assertInstanceOf(Plan.Keep.class, web.plan());
     }
 

@@ -139,8 +139,8 @@ public final class ConnectionRetention {
     }
 
     /**
-     * Returns the exceptions of a pool's next generation. An exception ends when its member receives traffic again or
-     * leaves the table's base.
+     * Returns the exceptions of a pool's next generation. An exception ends when its member receives traffic again, leaves
+     * the table's base, or gets the opposite one.
      *
      * @param chosen the exceptions that the leader adds
      * @param members the generation's members
@@ -165,7 +165,8 @@ public final class ConnectionRetention {
             if (member.effectiveWeight() > 0) {
                 released.remove(id);
                 failed.remove(id);
-            } else if (before.released().contains(id) || added.released().contains(id)) {
+            } else if (added.released().contains(id)
+                    || (before.released().contains(id) && !added.kept().contains(id))) {
                 released.add(id);
             } else if ((before.kept().contains(id) || added.kept().contains(id)) && !settings.isDeleted(id)) {
                 kept.add(id);

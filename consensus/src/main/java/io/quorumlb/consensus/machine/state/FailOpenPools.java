@@ -42,7 +42,8 @@ public final class FailOpenPools {
                                 && change.previous().pool() == poolId);
     }
 
-    static boolean failsOpen(ClusterState state, int poolId) {
+    /** Returns true if the pool is empty, and a TCP listener therefore uses the table. */
+    public static boolean failsOpen(ClusterState state, int poolId) {
         return state.empty(poolId)
                 && state.model().listenersOf(poolId).stream()
                         .anyMatch(listener -> listener.whenEmpty() instanceof EmptyPolicy.FailOpen
