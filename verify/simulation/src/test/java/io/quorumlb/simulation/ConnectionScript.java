@@ -106,6 +106,9 @@ final class ConnectionScript {
         if (!(fate instanceof Fate.Delivered)) {
             onFailure(fate).filter(_ -> attempt == 1).ifPresent(excuse -> world.coverage.countOutage(excuse, true));
         }
+        if (fate instanceof Fate.Dropped && failures > 0) {
+            world.sourceNat.onSynDropped(connection, () -> failures--);
+        }
         if (attempt >= SYN_ATTEMPTS) {
             after(RETRANSMISSION, this::endUnestablished);
         } else if (failures > 0 && connection.isRefused(fate)) {

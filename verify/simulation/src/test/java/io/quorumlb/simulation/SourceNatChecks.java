@@ -5,6 +5,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.node.core.report.state.TableStatus;
 import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.ovs.hash.Tuple;
+import io.quorumlb.ovs.packet.TcpHeader;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.simulated.ovs.Verdict;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Delivers the controllers' probes and resets to the source NAT connections, and checks those periodically. */
@@ -23,7 +25,10 @@ final class SourceNatChecks {
     /** A first source NAT listener makes the controller start to copy. */
     private static final Duration UNKNOWN_MAX = Duration.ofSeconds(3);
 
+    private static final Duration PASS_ON_MAX = Duration.ofMillis(100);
+
     private final World world;
+    private final Map<TcpHeader, Runnable> droppedSyns = new HashMap<>();
     /** The last time at which a node's number of unprotected connections was known, or did not have to be. */
     private final Map<NodeId, Long> knownAt = new HashMap<>();
 
@@ -138,5 +143,16 @@ final class SourceNatChecks {
     /** Passes a packet that a controller has sent to the end that it reaches, if any. */
     void onPacket(SimNode from, Verdict.Departure departure) {
         List.copyOf(connections).forEach(connection -> connection.onPacket(from, departure));
+        TcpHeader header = departure.packet().tcpHeader();
+        if (header.flags() == TcpHeader.SYN) {
+            Optional.ofNullable(droppedSyns.remove(header)).ifPresent(Runnable::run);
+        }
+    }
+
+    /** Runs the action if a controller passes on a SYN that its switch has just kept from a failed member. */
+    void onSynDropped(ClientConnection connection, Runnable ifPassedOn) {
+        var header = new TcpHeader(connection.clientSequence(), connection.memberSequence(), TcpHeader.SYN);
+        droppedSyns.put(header, ifPassedOn);
+        world.scheduler.after(PASS_ON_MAX, () -> droppedSyns.remove(header));
     }
 }
