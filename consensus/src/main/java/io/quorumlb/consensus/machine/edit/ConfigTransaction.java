@@ -1,6 +1,5 @@
 package io.quorumlb.consensus.machine.edit;
 
-import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.command.Outcome;
@@ -157,7 +156,7 @@ final class ConfigTransaction {
         return before;
     }
 
-    /** Lets the caller abandon the transaction; see {@link StateMachine#apply(ClusterState, Command, Runnable)}. */
+    /** Lets the caller abandon the transaction; see the checkpoint of {@code StateMachine.apply}. */
     void checkpoint() {
         checkpoint.run();
     }
