@@ -17,6 +17,7 @@ import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.Step;
+import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.FlowDelta;
 import io.quorumlb.ovs.flow.Meter;
 import io.quorumlb.ovs.flow.SwitchPort;
@@ -105,12 +106,22 @@ final class NodeFork {
             case CONNTRACK_ROOM -> network = network.withConntrackCrowded(!network.conntrackCrowded());
         }
         perform(new NodeEffect.ReadNetwork());
-        perform(new NodeEffect.ReadSwitch());
+        audit();
         settle(input);
         RebuildChecks.require(state, "a change of " + input);
         return !FlowDelta.between(
                         before.own(), state.datapath().snapshot().orElseThrow().own())
                 .isEmpty();
+    }
+
+    /** Delivers the result of the audit in flight, or starts one ahead of its time. */
+    private void audit() {
+        if (!state.datapath().phase().hasCallInFlight()) {
+            var step = new StepContext(state, state.steppedAt());
+            step.setDatapath(state.datapath().dumpRequested(step.now));
+            state = step.state();
+        }
+        perform(new NodeEffect.ReadSwitch());
     }
 
     private static MacAddress next(MacAddress mac) {
