@@ -56,6 +56,16 @@ final class Coverage {
         return checked.getOrDefault(measure, 0L);
     }
 
+    /** Returns the number of connections that an excuse has covered needlessly. */
+    long survived(Excuse excuse) {
+        return excused.getOrDefault(excuse, 0L) - broken.getOrDefault(excuse, 0L);
+    }
+
+    /** Returns true if less than a tenth of the connections that an excuse has covered broke. */
+    boolean isTooWide(Excuse excuse) {
+        return broken.getOrDefault(excuse, 0L) * 10 < excused.getOrDefault(excuse, 0L);
+    }
+
     /** Returns the number of excused connections. */
     long excused() {
         return excusedConnections;

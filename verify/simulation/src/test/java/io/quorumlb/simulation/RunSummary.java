@@ -4,9 +4,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -17,6 +20,10 @@ final class RunSummary {
     private final Coverage coverage = new Coverage();
     private final List<Simulation.Result> failures = new ArrayList<>();
     private final SortedSet<String> logged = new TreeSet<>();
+
+    /** For each excuse, the run in which it has covered the most connections that did not break. */
+    private final Map<Excuse, Simulation.Result> widest = new EnumMap<>(Excuse.class);
+
     private Duration longestConvergence = Duration.ZERO;
     private int passed;
 
@@ -56,6 +63,13 @@ final class RunSummary {
         }
         passed++;
         coverage.add(result.coverage());
+        for (Excuse excuse : Excuse.values()) {
+            widest.merge(
+                    excuse,
+                    result,
+                    BinaryOperator.maxBy(
+                            Comparator.comparingLong(run -> run.coverage().survived(excuse))));
+        }
         logged.addAll(result.logged().keySet());
         longestConvergence = Collections.max(List.of(longestConvergence, result.convergence()));
     }
@@ -94,13 +108,23 @@ final class RunSummary {
 
     @Override
     public synchronized String toString() {
-        return "%d runs passed, the slowest converged in %d ms; failed seeds: %s%n%s"
+        return "%d runs passed, the slowest converged in %d ms; failed seeds: %s%n%s%s"
                 .formatted(
                         passed,
                         longestConvergence.toMillis(),
                         failures.stream()
                                 .map(failure -> failure.plan().world().seed())
                                 .toList(),
-                        coverage);
+                        coverage,
+                        wideExcuses());
+    }
+
+    private String wideExcuses() {
+        return widest.entrySet().stream()
+                .filter(entry -> coverage.isTooWide(entry.getKey()))
+                .map(entry -> "%n  %s may be too wide; seed %d shows it best"
+                        .formatted(
+                                entry.getKey(), entry.getValue().plan().world().seed()))
+                .collect(Collectors.joining());
     }
 }
