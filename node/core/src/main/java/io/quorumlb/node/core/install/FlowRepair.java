@@ -4,8 +4,8 @@ import io.quorumlb.node.core.install.state.RepairState;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.flow.ExternalChange;
 import io.quorumlb.ovs.flow.FlowDelta;
-import io.quorumlb.ovs.flow.FlowDifference;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import java.time.Duration;
@@ -53,7 +53,7 @@ public final class FlowRepair {
             step.setDatapath(step.datapath().waiting(intent).readAgain(at));
             return false;
         }
-        List<FlowDifference> found = FlowDifference.of(snapshot.own().sorted(), delta);
+        List<ExternalChange> found = ExternalChange.of(snapshot.own().sorted(), delta);
         if (found.isEmpty() && delta.size() == 0) {
             // Only an unused meter is deleted, such as one left by a change that was interrupted.
             return true;

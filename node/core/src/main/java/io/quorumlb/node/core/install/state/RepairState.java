@@ -2,7 +2,7 @@ package io.quorumlb.node.core.install.state;
 
 import io.quorumlb.node.core.report.state.RepairCounts;
 import io.quorumlb.node.core.time.MonotonicTime;
-import io.quorumlb.ovs.flow.FlowDifference;
+import io.quorumlb.ovs.flow.ExternalChange;
 import io.quorumlb.ovs.flow.FlowKey;
 import java.time.Duration;
 import java.util.Collections;
@@ -57,12 +57,12 @@ public record RepairState(
     }
 
     /** Returns the state after a repair that {@link #nextAt} allowed. */
-    RepairState afterRepair(List<FlowDifference> found, MonotonicTime now) {
+    RepairState afterRepair(List<ExternalChange> found, MonotonicTime now) {
         RepairState full = refilled(now);
         boolean newWindow = now.since(windowFrom).compareTo(WINDOW) > 0;
         SortedMap<FlowKey, Integer> seen = newWindow ? new TreeMap<>() : new TreeMap<>(window);
         Optional<FlowKey> contestedFlow = contested;
-        for (FlowDifference difference : found) {
+        for (ExternalChange difference : found) {
             FlowKey key = difference.key();
             if (seen.containsKey(key) || seen.size() < KEYS_MAX) {
                 int times = seen.merge(key, 1, Integer::sum);
@@ -107,9 +107,9 @@ public record RepairState(
     }
 
     /** Describes the first few differences. */
-    public static String summarize(List<FlowDifference> found) {
+    public static String summarize(List<ExternalChange> found) {
         String first =
-                found.stream().limit(SHOWN_MAX).map(FlowDifference::toString).collect(Collectors.joining("; "));
+                found.stream().limit(SHOWN_MAX).map(ExternalChange::toString).collect(Collectors.joining("; "));
         return found.size() > SHOWN_MAX ? first + "; ..." : first;
     }
 }

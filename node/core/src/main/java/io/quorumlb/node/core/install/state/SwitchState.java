@@ -5,7 +5,7 @@ import io.quorumlb.maglev.Digest;
 import io.quorumlb.node.core.install.state.SwitchComparison.Attempt;
 import io.quorumlb.node.core.report.state.Defect;
 import io.quorumlb.node.core.time.MonotonicTime;
-import io.quorumlb.ovs.flow.FlowDifference;
+import io.quorumlb.ovs.flow.ExternalChange;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.ComparisonScope;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
@@ -178,7 +178,7 @@ public record SwitchState(
         return withComparison(comparison.changing(change, left));
     }
 
-    public SwitchState repaired(List<FlowDifference> found, MonotonicTime now) {
+    public SwitchState repaired(List<ExternalChange> found, MonotonicTime now) {
         return withRepairs(repairs.afterRepair(found, now)).withoutRevision();
     }
 

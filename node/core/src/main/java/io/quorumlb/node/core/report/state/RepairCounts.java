@@ -1,6 +1,6 @@
 package io.quorumlb.node.core.report.state;
 
-import io.quorumlb.ovs.flow.FlowDifference;
+import io.quorumlb.ovs.flow.ExternalChange;
 import java.util.List;
 
 /**
@@ -18,15 +18,15 @@ public record RepairCounts(long deleted, long added, long altered) {
         return deleted + added + altered;
     }
 
-    public RepairCounts plus(List<FlowDifference> found) {
+    public RepairCounts plus(List<ExternalChange> found) {
         long nowDeleted = deleted;
         long nowAdded = added;
         long nowAltered = altered;
-        for (FlowDifference difference : found) {
+        for (ExternalChange difference : found) {
             switch (difference) {
-                case FlowDifference.Deleted _ -> nowDeleted++;
-                case FlowDifference.Added _ -> nowAdded++;
-                case FlowDifference.Altered _, FlowDifference.MeterAltered _ -> nowAltered++;
+                case ExternalChange.Deleted _ -> nowDeleted++;
+                case ExternalChange.Added _ -> nowAdded++;
+                case ExternalChange.Altered _, ExternalChange.MeterAltered _ -> nowAltered++;
             }
         }
         return new RepairCounts(nowDeleted, nowAdded, nowAltered);

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Map;
 
 /** An external change to one of our flows, found in a flow dump. */
-public sealed interface FlowDifference {
+public sealed interface ExternalChange {
     /** Returns the key of the affected flow. */
     FlowKey key();
 
     /** One of our flows is missing. */
-    record Deleted(Flow flow) implements FlowDifference {
+    record Deleted(Flow flow) implements ExternalChange {
         @Override
         public FlowKey key() {
             return flow.key();
@@ -23,7 +23,7 @@ public sealed interface FlowDifference {
     }
 
     /** A flow carries our cookie but we did not install it. */
-    record Added(Flow flow) implements FlowDifference {
+    record Added(Flow flow) implements ExternalChange {
         @Override
         public FlowKey key() {
             return flow.key();
@@ -36,7 +36,7 @@ public sealed interface FlowDifference {
     }
 
     /** One of our flows has different instructions, or a different cookie that is still ours. */
-    record Altered(Flow found, Flow flow) implements FlowDifference {
+    record Altered(Flow found, Flow flow) implements ExternalChange {
         @Override
         public FlowKey key() {
             return flow.key();
@@ -49,7 +49,7 @@ public sealed interface FlowDifference {
     }
 
     /** The meter of one of our flows has other settings. */
-    record MeterAltered(FlowKey key, Meter meter) implements FlowDifference {
+    record MeterAltered(FlowKey key, Meter meter) implements ExternalChange {
         @Override
         public String toString() {
             return "altered meter %d, which was %d per second".formatted(meter.id(), meter.rate());
@@ -62,8 +62,8 @@ public sealed interface FlowDifference {
      * @param installed our flows as read back
      * @param delta the delta that would restore the desired flows
      */
-    static List<FlowDifference> of(Map<FlowKey, InstalledFlow> installed, FlowDelta delta) {
-        List<FlowDifference> found = new ArrayList<>();
+    static List<ExternalChange> of(Map<FlowKey, InstalledFlow> installed, FlowDelta delta) {
+        List<ExternalChange> found = new ArrayList<>();
         for (FlowKey key : delta.delete()) {
             InstalledFlow current = installed.get(key);
             if (current != null) {
