@@ -11,10 +11,10 @@ DISTRIBUTIONS := node/target/lbnode lbctl/target/lbctl integrations/kubernetes/t
 # $(call suite,VARIABLES) COMMAND: prints the commit and the result, and lets RESUME=1 continue a run with the same VARIABLES.
 suite = verify/tools/suite $@ '$(strip $(foreach name,$(1),$(if $($(name)),$(name)="$($(name))")))'
 MAVEN_TESTS = verify/tools/maven-tests $@
-ALL_SUITES := test test-system test-long test-kernel test-kubernetes test-databases test-certificates test-package test-client
+ALL_SUITES := test test-system test-long test-simulation test-kernel test-kubernetes test-databases test-certificates test-package test-client
 MAKEFLAGS += --no-print-directory
 BENCH := verify/benchmarks
-.PHONY: help build dev package image dist test-package test-kernel test-kubernetes test-databases test-certificates install-client test-client up down status check format docs site test test-system test-all test-long fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-core bench-reconcile bench-api bench-overload bench-node bench-restart bench-compare bench-balance bench-vip bench-kubernetes chaos churn soak storms
+.PHONY: help build dev package image dist test-package test-kernel test-kubernetes test-databases test-certificates install-client test-client up down status check format docs site test test-system test-release test-all test-long test-simulation fuzz compile bench bench-maglev bench-install bench-kernel bench-dataplane bench-connections bench-core bench-reconcile bench-api bench-overload bench-node bench-restart bench-compare bench-balance bench-vip bench-kubernetes chaos churn soak storms
 
 target/versions: $(wildcard pom.xml */pom.xml */*/pom.xml)
 	@rm -rf $(DISTRIBUTIONS) && mkdir -p $(@D) && touch $@
@@ -30,7 +30,7 @@ dev: build ## run a cluster in one process, without root or containers; PORT=n s
 test: target/versions ## run the quick tests of all modules, without root; MODULE=consensus or TESTS="A B" narrows them
 	@$(call suite,MODULE TESTS) $(MAVEN_TESTS) -Dquick -Pquick-tests; status=$$?; \
 	  echo "left out, in 'make test-system' (root): the linters, Error Prone, slow tests, tests with Open vSwitch or other programs, the lab"; \
-	  echo "left out, in 'make test-all' (root): long tests, the kernel datapath, Kubernetes, databases, certificates, the packages, the client example"; \
+	  echo "left out, in 'make test-release' and 'make test-all' (root): long tests, the kernel datapath, Kubernetes, databases, certificates, the packages, the client example"; \
 	  exit $$status
 
 check: target/versions ## run the tests of make test with Error Prone and the format check; MODULE and TESTS narrow them
@@ -91,23 +91,32 @@ compile: target/versions
 test-system: ## run the linters, Error Prone, and the tests that are slow or need a real switch or the lab (as root on Debian)
 	@$(call suite,MODULE TESTS) bash -c 'make compile && $(MAVEN_TESTS) -Psystem-tests,cluster -Dspotless.check.skip'
 
-test-all: ## run test, test-system, test-long, test-kernel, test-kubernetes, test-databases, test-certificates, test-package and test-client (about ten hours on two cores)
+test-release: ## run test, test-system, new simulation seeds and the most telling scenarios of every rig (as root, at most 150 minutes on two cores)
+	@$(call suite) verify/release/test
+
+test-all: ## run every test suite in full (as root, about ten hours on two cores)
 	@$(call suite) bash -c 'make --keep-going -j1 $(ALL_SUITES); status=$$?; echo; tail -n $(words $(ALL_SUITES)) verify/.suites/results; exit $$status'
 
 # One module at a time: beside other tests, a storm is inconclusive and a virtual machine reaches its time limit.
 test-long: ## run the tests tagged "long" (as root); TESTS="TraceIT FaultsIT" selects classes
 	@$(call suite,MODULE TESTS) bash -c 'make compile && $(MAVEN_TESTS) -T1 -Pcluster,long -Dspotless.check.skip'
 
-test-package: ## install, upgrade and purge the packages on Debian 12 and 13 and imitations of RHEL and Ubuntu, under traffic (as root, an hour and a half)
-	@$(call suite) bash -c 'make package && verify/tools/steps "$$@"' - \
-	  'packaging/test-rpms' \
-	  'packaging/test-flat bookworm' \
-	  'packaging/test-flat trixie' \
-	  'packaging/test-witness bookworm' \
-	  'packaging/test-ansible witness' \
-	  'packaging/test-ansible released' \
-	  'packaging/test' \
-	  'packaging/test-upgrade'
+# The clock selects the first seed, so that every run has new ones.
+test-simulation: ## simulate clusters with 300 new seeds (SEEDS=n), without root
+	@$(call suite,SEEDS) verify/simulation/simulate --seeds $(or $(SEEDS),300) --from $$(date +%s)000
+
+PACKAGE_TESTS := rpms flat-bookworm flat-trixie witness ansible-witness ansible-released install upgrade
+package_test_rpms := packaging/test-rpms
+package_test_flat-bookworm := packaging/test-flat bookworm
+package_test_flat-trixie := packaging/test-flat trixie
+package_test_witness := packaging/test-witness bookworm
+package_test_ansible-witness := packaging/test-ansible witness
+package_test_ansible-released := packaging/test-ansible released
+package_test_install := packaging/test
+package_test_upgrade := packaging/test-upgrade
+test-package: ## install, upgrade and purge the packages on Debian 12 and 13 and imitations of RHEL and Ubuntu, under traffic (as root, an hour and a half); TESTS="upgrade" selects scripts
+	@$(call suite,TESTS) bash -c 'make package && verify/tools/steps "$$@"' - \
+	  $(foreach name,$(or $(TESTS),$(PACKAGE_TESTS)),'$(or $(package_test_$(name)),$(error TESTS has '$(name)'; choose from $(PACKAGE_TESTS)))')
 
 test-kernel: ## test the default install, three nodes on the kernel datapath (as root); TESTS="Failures drain" selects scenarios
 	@$(call suite,TESTS) bash -c 'make build && verify/kernel/rig test $(addprefix -k ,$(TESTS))'
