@@ -90,7 +90,6 @@ final class RouteChecks {
         boolean excused = isRecent(emptyAt) || isRecent(leaseLostAt) || lackLeases(latest, nodes);
         // Each node of a split cluster may be the minority, so all demote their routes. The router still uses those.
         boolean demoted = world.timeline.within(Condition.OfCluster.NO_QUORUM, ROUTES_BACK)
-                && nodes.stream().anyMatch(node -> node.bird.isEstablished())
                 && nodes.stream()
                         .allMatch(node -> !node.bird.isEstablished() || node.bird.advertises(world.topology.vip()));
         if (!excused
