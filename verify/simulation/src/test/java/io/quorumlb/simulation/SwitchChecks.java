@@ -268,11 +268,13 @@ final class SwitchChecks {
             return;
         }
         EmptyPolicy policy = opens ? new EmptyPolicy.FailOpen() : new EmptyPolicy.Reject();
-        if (!canon.hadPolicy(pool, policy) || !canon.wasEmpty(pool, since)) {
+        // A pool that waits for a member's MAC address keeps its earlier generation, which may be empty.
+        boolean waits = node.state().datapath().parts().outdatedPools().contains(pool);
+        if (!canon.hadPolicy(pool, policy) || !canon.wasEmpty(pool, waits ? 0 : since)) {
             throw new InvariantViolation(
                     Invariant.ONLY_ELIGIBLE_MEMBERS,
-                    "%s applies %s to pool %d, which lacks that policy or has not been empty since index %d"
-                            .formatted(node.id, policy, pool, since));
+                    "%s applies %s to pool %d, which lacks that policy or has not been empty since index %d: %s"
+                            .formatted(node.id, policy, pool, since, flow));
         }
     }
 
