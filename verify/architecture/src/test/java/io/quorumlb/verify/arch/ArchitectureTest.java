@@ -237,9 +237,8 @@ class ArchitectureTest {
                 Pattern.compile("^import (?:static )?(io\\.quorumlb(?:\\.[a-z0-9]+)*)\\.[A-Z]", Pattern.MULTILINE);
         SortedMap<String, SortedSet<String>> imports = new TreeMap<>();
         for (Path file : SourceFiles.matching(".*/src/main/java/.*\\.java")) {
-            String own = file.getParent()
-                    .toString()
-                    .replaceFirst(".*/src/main/java/", "")
+            String own = file.toString()
+                    .replaceFirst(".*/src/main/java/(.*)/[^/]+", "$1")
                     .replace('/', '.');
             packageOfImport
                     .matcher(Files.readString(file))
