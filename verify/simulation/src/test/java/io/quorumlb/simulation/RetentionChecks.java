@@ -38,7 +38,7 @@ final class RetentionChecks {
 
     void proposed(SimNode leader, Command.CommitGeneration command) {
         ClusterState state = leader.state().cluster();
-        List<Optional<Protocol>> transports = state.model().listenersReaching(command.poolId()).stream()
+        List<Optional<Protocol>> transports = state.listenersReaching(command.poolId()).stream()
                 .map(listener -> listener.traffic().transport())
                 .distinct()
                 .toList();
