@@ -107,8 +107,7 @@ final class CommittedEnds {
         }
         // A server that is added again is another member.
         deleted |= old.isPresent() && !old.map(Member::id).equals(member.map(Member::id));
-        if ((!serves && hasFailed(after, pool, member, at))
-                || (deleted && hasFailed(after, pool, Optional.empty(), at))) {
+        if ((!serves && hasFailed(pool, member, at)) || (deleted && hasFailed(pool, Optional.empty(), at))) {
             return Optional.of(Excuse.MEMBER_FAILED);
         }
         return Optional.of(Excuse.POOL_REFILLED)
@@ -118,8 +117,8 @@ final class CommittedEnds {
                         && spreadsFlows(after, pool, at));
     }
 
-    private boolean hasFailed(ClusterState state, Pool pool, Optional<Member> member, long at) {
-        if (member.flatMap(it -> state.heldHealth(it.id())).equals(Optional.of(Health.DOWN))) {
+    private boolean hasFailed(Pool pool, Optional<Member> member, long at) {
+        if (member.filter(it -> wasHeldDown(it, at)).isPresent()) {
             return true;
         }
         boolean failedCheckSuffices = endsWithHealth || (pool.onFailure() == OnFailure.RESET && member.isPresent());
@@ -136,6 +135,12 @@ final class CommittedEnds {
                                         new Condition.ProbeFails(node.id, host, !failedCheckSuffices), from, at))
                                 .count()
                         >= world.majority();
+    }
+
+    /** A generation can be committed just after the end of the hold for which it was planned. */
+    private boolean wasHeldDown(Member member, long at) {
+        return world.timeline.commitsSince(at - INSTALL_DELAY.toNanos()).headMap(at, true).values().stream()
+                .anyMatch(state -> state.heldHealth(member.id()).equals(Optional.of(Health.DOWN)));
     }
 
     /** The UDP flows that nothing remembers follow their slots while a pool is empty, and while its members return. */
