@@ -30,6 +30,7 @@ final class RouteChecks {
 
     private final SortedSet<NodeId> unleased = new TreeSet<>();
     private final SortedMap<NodeId, Long> unleasedAt = new TreeMap<>();
+    private final SortedMap<NodeId, Long> withoutSessionAt = new TreeMap<>();
     private long leaseLostAt = LONG_AGO;
     private long emptyAt = LONG_AGO;
 
@@ -86,8 +87,11 @@ final class RouteChecks {
         }
         List<SimNode> nodes = world.forwarders();
         nodes.forEach(this::sampleLease);
+        nodes.stream()
+                .filter(node -> !node.bird.isEstablished())
+                .forEach(node -> withoutSessionAt.put(node.id, world.now()));
         // The others may first have to return to service.
-        boolean excused = isRecent(emptyAt) || isRecent(leaseLostAt) || lackLeases(latest, nodes);
+        boolean excused = isRecent(emptyAt) || isRecent(leaseLostAt) || noneCanAnnounce(latest, nodes);
         // Each node of a split cluster may be the minority, so all demote their routes. The router still uses those.
         boolean demoted = world.timeline.within(Condition.OfCluster.NO_QUORUM, ROUTES_BACK)
                 && nodes.stream()
@@ -126,16 +130,17 @@ final class RouteChecks {
         }
     }
 
-    /** A lease ends only its own node's route. No node leaves maintenance to replace another. */
-    private boolean lackLeases(ClusterState latest, List<SimNode> nodes) {
-        return nodes.stream().anyMatch(this::lackedLease)
+    /** The loss of a lease or a BGP session ends only its own node's route. No node leaves maintenance to replace another. */
+    private boolean noneCanAnnounce(ClusterState latest, List<SimNode> nodes) {
+        return nodes.stream().anyMatch(this::lackedLeaseOrSession)
                 && nodes.stream()
-                        .allMatch(node -> lackedLease(node)
+                        .allMatch(node -> lackedLeaseOrSession(node)
                                 || latest.nodes().maintenance(node.id).isPresent());
     }
 
-    private boolean lackedLease(SimNode node) {
-        return isRecent(unleasedAt.getOrDefault(node.id, LONG_AGO));
+    private boolean lackedLeaseOrSession(SimNode node) {
+        return isRecent(unleasedAt.getOrDefault(node.id, LONG_AGO))
+                || world.now() - withoutSessionAt.getOrDefault(node.id, LONG_AGO) <= FaultRecorder.CATCH_UP.toNanos();
     }
 
     private boolean isRecent(long time) {
