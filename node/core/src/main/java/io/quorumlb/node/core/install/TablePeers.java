@@ -46,12 +46,12 @@ final class TablePeers {
     /** Returns true while a silent peer may just not have been heard since this node started, resumed or was offline. */
     boolean mayBeMore() {
         return reports.size() + 1 < step.settings().forwarders().size()
-                && (isRecent(step.gateways().observingSince())
-                        || step.datapath()
-                                .table()
-                                .offlineAt()
-                                .filter(this::isRecent)
-                                .isPresent());
+                && (isRecent(step.gateways().observingSince()) || wasOfflineRecently());
+    }
+
+    /** Returns true if no client could reach this node a moment ago. */
+    boolean wasOfflineRecently() {
+        return step.datapath().table().offlineAt().filter(this::isRecent).isPresent();
     }
 
     private boolean isRecent(MonotonicTime time) {

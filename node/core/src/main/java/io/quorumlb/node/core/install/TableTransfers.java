@@ -5,6 +5,7 @@ import io.quorumlb.net.Forwarding;
 import io.quorumlb.node.core.install.state.TableGap;
 import io.quorumlb.node.core.install.state.TableGap.Kind;
 import io.quorumlb.node.core.install.state.TableState;
+import io.quorumlb.node.core.report.state.TableStatus;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeEvent;
@@ -54,9 +55,17 @@ public final class TableTransfers {
         return first
                 && !overdue
                 && !gap.ongoing()
+                && !forwardsDespiteGap(step, peers)
                 && step.log().caughtUp()
                 && !peers.areAheadOfStalledLog()
                 && peers.sources().stream().anyMatch(peers::isUsable);
+    }
+
+    /** Such a node has already met the connections that it lacks, and an outage would stop all others too. */
+    private static boolean forwardsDespiteGap(StepContext step, TablePeers peers) {
+        return step.datapath().table().report().status() == TableStatus.INCOMPLETE
+                && step.datapath().verified().isPresent()
+                && !peers.wasOfflineRecently();
     }
 
     public static void onTransferred(StepContext step, NodeEvent.TableTransferred result) {
@@ -106,7 +115,8 @@ public final class TableTransfers {
             step.logEvent(
                     Severity.WARNING,
                     "connection-table-abandoned",
-                    "%d transfers of the connection table failed; forwarding without it and retrying every %d s peer=%s reason=\"%s\"",
+                    "%d transfers of the connection table failed; forwarding without it and retrying every %d s"
+                            + " peer=%s reason=\"%s\"",
                     failures,
                     SLOW_RETRY.toSeconds(),
                     peer,
