@@ -45,20 +45,23 @@ public final class TableTransfers {
     private TableTransfers() {}
 
     /**
-     * Returns true if the first transfer can still supply the entries soon, from a node in maintenance or out of service.
+     * Returns true if a transfer can still supply the entries soon, from a node in maintenance or out of service.
      * A short wait only delays the connections that forwarding without their entries would reset.
      */
     static boolean isWorthAnOutage(StepContext step, TableGap gap, TablePeers peers) {
-        boolean first = gap.failureCount() == 0 && gap.merged().isEmpty();
+        boolean early = gap.merged().isEmpty()
+                && (gap.failureCount() == 0 || step.now.since(gap.since()).compareTo(OUTAGE_MAX) < 0);
         boolean overdue = gap.source().isPresent()
                 && step.now.plus(TIMEOUT.minus(OUTAGE_MAX)).reached(gap.nextAt());
-        return first
+        return early
                 && !overdue
                 && !gap.ongoing()
                 && !forwardsDespiteGap(step, peers)
                 && step.log().caughtUp()
                 && !peers.areAheadOfStalledLog()
-                && peers.sources().stream().anyMatch(peers::isUsable);
+                && peers.sources().stream()
+                        .anyMatch(
+                                peer -> peers.isUsable(peer) && !gap.failures().containsKey(peer));
     }
 
     /** Such a node has already met the connections that it lacks, and an outage would stop all others too. */
