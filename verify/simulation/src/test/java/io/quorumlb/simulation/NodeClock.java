@@ -19,6 +19,12 @@ record NodeClock(long offsetNanos, long driftPpm) {
     }
 
     MonotonicTime at(long worldNanos) {
-        return new MonotonicTime(offsetNanos + worldNanos + worldNanos / MILLION * driftPpm);
+        // The drift applies once per millisecond. A slow clock then waits, instead of going back.
+        long endOfLastMillisecond = worldNanos - Math.floorMod(worldNanos, MILLION) - 1;
+        return new MonotonicTime(offsetNanos + Math.max(drifted(worldNanos), drifted(endOfLastMillisecond)));
+    }
+
+    private long drifted(long worldNanos) {
+        return worldNanos + worldNanos / MILLION * driftPpm;
     }
 }
