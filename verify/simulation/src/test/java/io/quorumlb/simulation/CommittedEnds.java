@@ -117,12 +117,20 @@ final class CommittedEnds {
                         && spreadsFlows(after, pool, at));
     }
 
+    /** A generation reflects the time of its proposal: before the latest writes, and before a loss of the quorum. */
     private boolean hasFailed(Pool pool, Optional<Member> member, long at) {
-        if (member.filter(it -> wasHeldDown(it, at)).isPresent()) {
+        long proposedAt = world.timeline.start(OfCluster.NO_QUORUM, FaultRecorder.INSTALLATION, at);
+        return world.timeline.commitsSince(at - INSTALL_DELAY.toNanos()).headMap(at, true).values().stream()
+                .anyMatch(state ->
+                        hasFailed(state, state.model().pools().find(pool.id()).orElse(pool), member, proposedAt, at));
+    }
+
+    private boolean hasFailed(ClusterState state, Pool pool, Optional<Member> member, long proposedAt, long at) {
+        if (member.flatMap(it -> state.heldHealth(it.id())).equals(Optional.of(Health.DOWN))) {
             return true;
         }
         boolean failedCheckSuffices = endsWithHealth || (pool.onFailure() == OnFailure.RESET && member.isPresent());
-        long from = at
+        long from = proposedAt
                 - EVIDENCE.plus(ConvergenceBound.flapping(pool.guards().flapping()))
                         .toNanos();
         // The probes of a VIP pass the switch, which may still have the previous MAC address.
@@ -135,12 +143,6 @@ final class CommittedEnds {
                                         new Condition.ProbeFails(node.id, host, !failedCheckSuffices), from, at))
                                 .count()
                         >= world.majority();
-    }
-
-    /** A generation can be committed just after the end of the hold for which it was planned. */
-    private boolean wasHeldDown(Member member, long at) {
-        return world.timeline.commitsSince(at - INSTALL_DELAY.toNanos()).headMap(at, true).values().stream()
-                .anyMatch(state -> state.heldHealth(member.id()).equals(Optional.of(Health.DOWN)));
     }
 
     /** The UDP flows that nothing remembers follow their slots while a pool is empty, and while its members return. */

@@ -77,8 +77,14 @@ final class Timeline {
 
     /** Returns the time since which the condition has held without a longer break than the gap; now if it has not. */
     long start(Condition condition, Duration gap) {
-        long start = clock.nowNanos();
+        return start(condition, gap, clock.nowNanos());
+    }
+
+    /** Returns the same as of an earlier time. */
+    long start(Condition condition, Duration gap, long at) {
+        long start = at;
         for (var period : periods.getOrDefault(condition, Collections.emptyNavigableMap())
+                .headMap(at, true)
                 .descendingMap()
                 .entrySet()) {
             if (period.getValue() < start - gap.toNanos()) {
