@@ -31,6 +31,13 @@ final class BreakExcuses {
     private final CommittedEnds ends;
     private final List<?> mapping;
     private Optional<ExpectedCopies> copies = Optional.empty();
+
+    /** The entry of its client's affinity, which alone keeps a UDP flow on its member when the slot moves. */
+    private Optional<ExpectedCopies> clientEntry = Optional.empty();
+
+    /** A node that may have made a rival of this source NAT flow, and copies it when its controller returns. */
+    private Optional<SimNode> rival = Optional.empty();
+
     private Optional<Excuse> risk = Optional.empty();
     private Optional<Excuse> firstRisk = Optional.empty();
     private long riskAt;
@@ -55,6 +62,10 @@ final class BreakExcuses {
         deliveredAt = world.now();
         if (connection.isTracked()) {
             expectCopies();
+        } else if (!connection.isTcp()
+                && connection.pool(world.latest()).affinityTimeout().isPresent()) {
+            clientEntry = Optional.of(new ExpectedCopies(world, opener, false));
+            world.faults.copies.add(clientEntry.get());
         }
     }
 
@@ -70,7 +81,10 @@ final class BreakExcuses {
     Optional<Excuse> find() {
         return ends.find()
                 .or(() -> risk)
-                .or(() -> copies.filter(ExpectedCopies::isLost).map(_ -> Excuse.NO_COPY));
+                .or(() -> copies.filter(ExpectedCopies::isLost).map(_ -> Excuse.NO_COPY))
+                .or(() -> rival.filter(
+                                node -> node.acting() && timeline.within(OfNode.STALE.of(node), FaultRecorder.RECOVERY))
+                        .map(_ -> Excuse.NO_COPY));
     }
 
     /** Returns a reason that has applied at any time. */
@@ -104,6 +118,12 @@ final class BreakExcuses {
             risk = found;
             riskAt = world.now();
             firstRisk = firstRisk.or(() -> found);
+            if (request && !connection.isTcp() && connection.hasSourceNat()) {
+                rival = connection.path().stream()
+                        .filter(node -> node.ovs.forwards() && !node.acting())
+                        .findFirst()
+                        .or(() -> rival);
+            }
         }
         if (request && fate instanceof Fate.Delivered) {
             deliveredAt = world.now();
@@ -126,6 +146,7 @@ final class BreakExcuses {
 
     void close() {
         copies.ifPresent(world.faults.copies::remove);
+        clientEntry.ifPresent(world.faults.copies::remove);
     }
 
     private void expectCopies() {
@@ -169,6 +190,14 @@ final class BreakExcuses {
         }
         if (hasMissedAChange(node) && dependsOnState(node, request)) {
             return Optional.of(Excuse.STALE_NODE);
+        }
+        if (request
+                && copies.isEmpty()
+                && clientEntry
+                        .filter(entry -> !entry.isAt(node) && !entry.canBeFetchedBy(node))
+                        .isPresent()
+                && !leadsToMember(world.latest())) {
+            return Optional.of(Excuse.NO_COPY);
         }
         boolean relayed = relays && (request ? relaysRequests : !mayHaveEarlierCopy());
         return copies.filter(expected -> !expected.isAt(node)
