@@ -75,7 +75,9 @@ final class DnsChecks {
                                 .anyMatch(Member::acceptsTraffic),
                         member,
                         "was drained although no other member serves");
-                drainedAfter.put(id, checkedAt);
+                // The drain time counts from the proposal, which may have waited for a quorum.
+                drainedAfter.put(
+                        id, world.timeline.start(Condition.OfCluster.NO_QUORUM, FaultRecorder.INSTALLATION, checkedAt));
                 removedAt.put(
                         member.key(),
                         world.dns.responses.stream()
