@@ -74,9 +74,10 @@ final class Removal {
     private void depart(SimNode queried) {
         var guards = new DepartureGuards(queried.state(), node.id, queried.now());
         Departure progress = Departure.of(queried.state(), node.id, queried.now());
-        if (reverting && departure.isEmpty()) {
-            write(queried, Operators.endMaintenance(node.id), () -> world.changesMembership = false);
-        } else if (guards.objection(DepartureGuards.Kind.REMOVAL).isPresent()) {
+        boolean rejected = guards.objection(DepartureGuards.Kind.REMOVAL).isPresent();
+        if (reverting && (departure.isEmpty() || rejected || !progress.isOver())) {
+            write(queried, Operators.endMaintenance(node.id), this::giveUp);
+        } else if (rejected) {
             poll();
         } else if (progress.isOver()) {
             departure = Optional.of(progress);
@@ -87,6 +88,15 @@ final class Removal {
             write(queried, guards.startRemoval("admin"));
         } else {
             poll();
+        }
+    }
+
+    /** A removal with an unknown outcome may have been committed meanwhile. */
+    private void giveUp() {
+        if (done) {
+            poll();
+        } else {
+            world.changesMembership = false;
         }
     }
 
