@@ -119,7 +119,7 @@ final class CommittedEnds {
 
     /** A generation reflects the time of its proposal: before the latest writes, and before a loss of the quorum. */
     private boolean hasFailed(Pool pool, Optional<Member> member, long at) {
-        long proposedAt = world.timeline.start(OfCluster.NO_QUORUM, FaultRecorder.INSTALLATION, at);
+        long proposedAt = world.timeline.proposalTime(at);
         return world.timeline.commitsSince(at - INSTALL_DELAY.toNanos()).headMap(at, true).values().stream()
                 .anyMatch(state ->
                         hasFailed(state, state.model().pools().find(pool.id()).orElse(pool), member, proposedAt, at));

@@ -19,7 +19,7 @@ final class DnsChecks {
     private final Duration hold;
     private final Duration drain;
 
-    /** By member ID, the time of the last check before its drain was seen. */
+    /** By member ID, the earliest time at which its drain can have been proposed. */
     private final SortedMap<Integer, Long> drainedAfter = new TreeMap<>();
 
     /** The time of each address's last removal. Earlier responses cannot justify another one. */
@@ -75,9 +75,7 @@ final class DnsChecks {
                                 .anyMatch(Member::acceptsTraffic),
                         member,
                         "was drained although no other member serves");
-                // The drain time counts from the proposal, which may have waited for a quorum.
-                drainedAfter.put(
-                        id, world.timeline.start(Condition.OfCluster.NO_QUORUM, FaultRecorder.INSTALLATION, checkedAt));
+                drainedAfter.put(id, world.timeline.proposalTime(checkedAt));
                 removedAt.put(
                         member.key(),
                         world.dns.responses.stream()

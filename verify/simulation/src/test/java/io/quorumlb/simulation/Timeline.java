@@ -80,8 +80,14 @@ final class Timeline {
         return start(condition, gap, clock.nowNanos());
     }
 
-    /** Returns the same as of an earlier time. */
-    long start(Condition condition, Duration gap, long at) {
+    /** Returns the earliest time of a proposal that was committed at a time. It may have waited for a quorum. */
+    long proposalTime(long committedAt) {
+        return Math.min(
+                start(Condition.OfCluster.NO_QUORUM, FaultRecorder.INSTALLATION, committedAt),
+                start(Condition.OfCluster.UNABLE, FaultRecorder.INSTALLATION, committedAt));
+    }
+
+    private long start(Condition condition, Duration gap, long at) {
         long start = at;
         for (var period : periods.getOrDefault(condition, Collections.emptyNavigableMap())
                 .headMap(at, true)
