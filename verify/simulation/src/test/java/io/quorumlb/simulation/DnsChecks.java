@@ -75,7 +75,9 @@ final class DnsChecks {
                                 .anyMatch(Member::acceptsTraffic),
                         member,
                         "was drained although no other member serves");
-                drainedAfter.put(id, world.timeline.proposalTime(checkedAt));
+                // The drain time counts from the proposal, which a fault of the leader's disk delays too.
+Duration delay = world.timeline.within(Condition.OfCluster.FAULT, FaultRecorder.INSTALLATION) ? FaultRecorder.CATCH_UP : Duration.ZERO;
+drainedAfter.put(id, world.timeline.proposalTime(checkedAt) - delay.toNanos());
                 removedAt.put(
                         member.key(),
                         world.dns.responses.stream()

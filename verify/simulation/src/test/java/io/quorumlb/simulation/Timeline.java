@@ -82,9 +82,7 @@ final class Timeline {
 
     /** Returns the earliest time of a proposal that was committed at a time. It may have waited for a quorum. */
     long proposalTime(long committedAt) {
-        return Math.min(
-                start(Condition.OfCluster.NO_QUORUM, FaultRecorder.INSTALLATION, committedAt),
-                start(Condition.OfCluster.UNABLE, FaultRecorder.INSTALLATION, committedAt));
+        return start(Condition.OfCluster.NO_QUORUM, FaultRecorder.INSTALLATION, committedAt);
     }
 
     private long start(Condition condition, Duration gap, long at) {
