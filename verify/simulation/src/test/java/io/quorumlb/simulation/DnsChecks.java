@@ -76,8 +76,10 @@ final class DnsChecks {
                         member,
                         "was drained although no other member serves");
                 // The drain time counts from the proposal, which a fault of the leader's disk delays too.
-Duration delay = world.timeline.within(Condition.OfCluster.FAULT, FaultRecorder.INSTALLATION) ? FaultRecorder.CATCH_UP : Duration.ZERO;
-drainedAfter.put(id, world.timeline.proposalTime(checkedAt) - delay.toNanos());
+                Duration delay = world.timeline.within(Condition.OfCluster.FAULT, FaultRecorder.INSTALLATION)
+                        ? FaultRecorder.CATCH_UP
+                        : Duration.ZERO;
+                drainedAfter.put(id, world.timeline.proposalTime(checkedAt) - delay.toNanos());
                 removedAt.put(
                         member.key(),
                         world.dns.responses.stream()

@@ -10,6 +10,9 @@ public final class DiversionPriority {
     /** Drops or rejects a packet without a member. */
     public static final Priority NO_MEMBER = Priority.of(DIVERSION, 200);
 
+    /** Learns a UDP flow again whose entry names a lost member. It may have used the slot's previous owner since. */
+    public static final Priority LOST_UDP_ENTRY = Priority.of(DIVERSION, 151);
+
     /** Releases the connections of a lost member. */
     public static final Priority LOST_MEMBER = Priority.of(DIVERSION, 150);
 

@@ -33,6 +33,7 @@ import io.quorumlb.ovs.pipeline.layout.ConnectionState;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.RegisterFlags;
 import io.quorumlb.ovs.pipeline.priority.DiversionPriority;
 import io.quorumlb.ovs.pipeline.priority.MemberPriority;
@@ -84,9 +85,16 @@ final class DiversionFlows {
                         FLAGS.on(DIVERTED).off(UDP).in(to(member)),
                         cookie,
                         release()));
-        tracking.lostUdp()
-                .forEach(member -> flows.add(
-                        DiversionPriority.LOST_MEMBER, FLAGS.on(DIVERTED | UDP).in(to(member)), cookie, release()));
+        for (int member : tracking.lostUdp()) {
+            flows.add(DiversionPriority.LOST_MEMBER, FLAGS.on(DIVERTED | UDP).in(to(member)), cookie, release());
+            if (!tracking.learning().isEmpty()) {
+                flows.add(
+                        DiversionPriority.LOST_UDP_ENTRY,
+                        FLAGS.on(DIVERTED | UDP | KNOWN).in(to(member)),
+                        cookie,
+                        restart());
+            }
+        }
         if (tracking.epoch() != 0) {
             draining(pool, tracking).forEach(member -> countConnections(pool.id(), member, flows));
             flows.add(
@@ -153,13 +161,19 @@ final class DiversionFlows {
 
     /** Starts again as if the connection had no entry and the slot no previous owner. */
     private static Instruction release() {
-        return Instruction.ApplyActions.of(
-                new Action.Move(OWNER, MEMBER),
-                new Action.SetField(PREVIOUS, 0),
-                FLAGS.off(KNOWN | DIVERTED | ADOPTABLE | MARK_FLAGS)
-                        .on(RELEASED)
-                        .set(),
-                OPERATION.off(ANY_OPERATION).set(),
-                call(PipelineTable.POOL));
+        return restart(new Action.SetField(PREVIOUS, 0));
+    }
+
+    /** Runs the actions, and starts again as if the connection had no entry. */
+    private static Instruction restart(Action... more) {
+        return new ActionList(new Action.Move(OWNER, MEMBER))
+                .then(List.of(more))
+                .then(
+                        FLAGS.off(KNOWN | DIVERTED | ADOPTABLE | MARK_FLAGS)
+                                .on(RELEASED)
+                                .set(),
+                        OPERATION.off(ANY_OPERATION).set(),
+                        call(PipelineTable.POOL))
+                .apply();
     }
 }
