@@ -340,6 +340,16 @@ public class ConnectionTablePacketsTest {
     }
 
     @Test
+    void udpFlowWhoseEntryAndPreviousOwnerAreLostGoesToTheOwner() throws DatapathException {
+        int port = CLIENT_PORTS.incrementAndGet();
+        ServedPool learning = TrackingFixture.learning(handingOver(epoch, onFirst(), onSecond()));
+        serve(learning);
+        assertEquals("member1", datagram(1, port));
+        serve(TrackingFixture.losing(learning, List.of(), List.of(MEMBER_1)));
+        assertEquals("member2", datagram(1, port));
+    }
+
+    @Test
     void copiesNeedThePeersAddressAndTheTag() throws DatapathException {
         ServedPool draining = handingOver(epoch, onFirst(), onSecond());
         serve(draining);
