@@ -49,9 +49,9 @@ class ArchitectureTest {
 
     private static final Pattern NONDETERMINISTIC = Pattern.compile(
             "java\\.lang\\.(System\\.(currentTimeMillis|nanoTime"
-                + "|getenv|getProperty|getProperties|identityHashCode)|Math\\.random|Runtime\\..*|Thread.*|Process.*)"
-                + "|java\\.util\\.(Random|SplittableRandom|Timer|UUID\\.randomUUID|Locale\\.getDefault).*"
-                + "|java\\.time\\.(Clock\\..*|.*\\.now)|java\\.security\\.SecureRandom.*|java\\.time\\.ZoneId\\.systemDefault");
+                    + "|getenv|getProperty|getProperties|identityHashCode)|Math\\.random|Runtime\\..*|Thread.*|Process.*)"
+                    + "|java\\.util\\.(Random|SplittableRandom|Timer|UUID\\.randomUUID|Locale\\.getDefault).*"
+                    + "|java\\.time\\.(Clock\\..*|.*\\.now)|java\\.security\\.SecureRandom.*|java\\.time\\.ZoneId\\.systemDefault");
 
     private static final Pattern UNORDERED =
             Pattern.compile("java\\.util\\.(Set|Map)\\.(of|ofEntries|copyOf)|.*Collectors\\.toUnmodifiable(Set|Map)");

@@ -23,7 +23,8 @@ import java.util.TreeSet;
 /**
  * Finds out whether the switch has installed each handover of the connection table, and whether it still diverts
  * packets. Silence counts only while the controller observes it: a change, a controller restart and an unreadable
- * switch all start it again. A node that is out of service diverts nothing, whatever the state of its switch. A faulty node that is still in service may be the best that remains.
+ * switch all start it again. A node that is out of service diverts nothing, whatever the state of its switch.
+ * A faulty node that is still in service may be the best that remains.
  */
 public final class HandoverWatch {
     private static final Duration PERIOD = Duration.ofSeconds(1);

@@ -209,8 +209,8 @@ public final class HashFingerprint {
                         .findFirst()
                         .map(other ->
                                 ("fingerprint-differs: slot function %s has fingerprint %s on this node and %s on node"
-                                    + " %s, and neither has a majority. Both keep serving, but a connection that moves"
-                                    + " between them can break: install the same Open vSwitch version on both")
+                                                + " %s, and neither has a majority. Both keep serving, but a connection that moves"
+                                                + " between them can break: install the same Open vSwitch version on both")
                                         .formatted(
                                                 function,
                                                 digest(own, function),
