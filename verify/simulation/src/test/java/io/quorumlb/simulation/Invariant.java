@@ -176,8 +176,8 @@ enum Invariant {
     CORE_NEVER_THROWS,
     /**
      * The committed set of nodes in service is never empty, and the nodes that could serve are never all withdrawn. An
-     * empty pool exempts only the routes of its own listener. An expired lease exempts only its own node's route, and
-     * gives the others 15 s to return to service.
+     * empty pool exempts only the routes of its own listener. The loss of a lease or a BGP session exempts only its own
+     * node's route. After an expired lease, the others have 15 s to return to service.
      */
     ONE_NODE_STAYS_IN_SERVICE,
     /** Another node takes over the VIP of an owner that is cut off, within 3 s and an election. */
