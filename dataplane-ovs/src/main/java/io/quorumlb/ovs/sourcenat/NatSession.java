@@ -268,8 +268,11 @@ final class NatSession implements AutoCloseable {
             probes.onPeerReturned();
             resets.onPeerReturned();
         }
-        List<Tuple> rejected = CopyStore.store(
-                context, request.copies().stream().map(this::corrected).toList(), announcer::checkNow);
+        List<NatCopy> copies = request.copies().stream()
+                .map(this::corrected)
+                .filter(copy -> !resets.hasEnded(copy))
+                .toList();
+        List<Tuple> rejected = CopyStore.store(context, copies, announcer::checkNow);
         clients.receive(request.clients());
         Map<Boolean, List<NatConnection>> byYouth = Stream.concat(
                         table.byRequest(request.wanted()).stream(), table.byReply(request.wanted()).stream())

@@ -4,6 +4,7 @@ import static io.quorumlb.simulation.ClientConnection.ACK;
 import static io.quorumlb.simulation.ClientConnection.RST;
 import static io.quorumlb.simulation.ClientConnection.SYN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.net.ConnectionFilter;
@@ -108,6 +109,24 @@ class ConnectionCountsTest {
         world.run(Duration.ofSeconds(8));
 
         assertEquals(List.of(1L, 1L, 1L), counts().stream().map(Count::known).toList());
+    }
+
+    @Test
+    void connectionsOfALostMemberDoNotReturnWithAController() {
+        var _ = open(first, 12);
+        world.run(Duration.ofSeconds(1));
+        third.stop();
+        world.hosts.add((_, host, monitor) -> host == 1 ? Optional.of(MemberHosts.timeout(monitor)) : Optional.empty());
+        world.run(Duration.ofSeconds(10));
+        long remaining = counts().getFirst().known();
+        assertTrue(remaining < 12, "the lost member had no connection");
+
+        third.start();
+        world.run(Duration.ofSeconds(8));
+
+        assertEquals(
+                List.of(remaining, remaining, remaining),
+                counts().stream().map(Count::known).toList());
     }
 
     private void requireTotal(long expected, Duration time) {

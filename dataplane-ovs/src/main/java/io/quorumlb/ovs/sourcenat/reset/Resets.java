@@ -20,6 +20,7 @@ import io.quorumlb.ovs.pipeline.sourcenat.ShortZoneFlows;
 import io.quorumlb.ovs.sourcenat.context.NatContext;
 import io.quorumlb.ovs.sourcenat.context.NatScope;
 import io.quorumlb.ovs.sourcenat.copy.Announcer;
+import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.sourcenat.reset.Ending.End;
 import io.quorumlb.ovs.sourcenat.reset.Ending.Phase;
 import io.quorumlb.ovs.sourcenat.table.ClientSide;
@@ -240,6 +241,23 @@ public final class Resets {
     }
 
     /**
+     * Returns true for an open copy of a connection whose entries this node has deleted. Its sender has yet to end it, and
+     * may then delete it without a report. The stored copy would stay, and capture the replies of its port's next connection.
+     */
+    public boolean hasEnded(NatCopy copy) {
+        return !copy.isClosed()
+                && findDeleted(copy.reply())
+                        .map(ending -> ending.connection().client())
+                        .filter(client -> client.request().equals(copy.request()) && client.stamp() == copy.stamp())
+                        .isPresent();
+    }
+
+    private Optional<Ending> findDeleted(Tuple tuple) {
+        Ending recent = deleted.get(tuple);
+        return recent != null ? Optional.of(recent) : reminders.find(tuple);
+    }
+
+    /**
      * Resets a packet's sender and, if it is known, the other end. That one expects the packet's own sequence number,
      * unless earlier data is missing.
      *
@@ -247,9 +265,7 @@ public final class Resets {
      */
     void reset(ReportedPacket packet, Tuple tuple) {
         TcpHeader tcp = packet.tcp();
-        Ending ending = deleted.containsKey(tuple)
-                ? deleted.get(tuple)
-                : reminders.find(tuple).orElse(null);
+        Ending ending = findDeleted(tuple).orElse(null);
         boolean fromMember = ending == null
                 ? context.scope().sources().contains(tuple.destination())
                 : tuple.equals(ending.connection().reply());
