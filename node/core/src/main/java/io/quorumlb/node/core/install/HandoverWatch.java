@@ -23,8 +23,8 @@ import java.util.TreeSet;
 /**
  * Finds out whether the switch has installed each handover of the connection table, and whether it still diverts
  * packets. Silence counts only while the controller observes it: a change, a controller restart and an unreadable
- * switch all start it again. A node that is out of service diverts nothing, whatever the state of its switch.
- * A faulty node that is still in service may be the best that remains.
+ * switch all start it again. A node that is out of traffic diverts nothing, whatever the state of its switch.
+ * A faulty node stays in traffic unless a peer can take over.
  */
 public final class HandoverWatch {
     private static final Duration PERIOD = Duration.ofSeconds(1);
@@ -45,7 +45,8 @@ public final class HandoverWatch {
         this.verifiedListeners = cluster.handovers().listeners().isEmpty()
                 ? new TreeMap<>()
                 : step.datapath().comparison().verifiedListeners();
-        this.inTraffic = cluster.nodes().isForwarding(step.settings().self());
+        this.inTraffic = cluster.nodes().isForwarding(step.settings().self())
+                && (step.state().ready() || !new TablePeers(step).canTakeTraffic());
     }
 
     public static void tick(StepContext step) {
