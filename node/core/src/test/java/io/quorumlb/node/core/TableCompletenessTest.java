@@ -205,8 +205,13 @@ class TableCompletenessTest {
     }
 
     @Test
-    void lastForwarderWaitsForNoSecondTransfer() {
+    void lastForwarderTriesEachPeerOnce() {
         restartSwitchOfLastForwarder();
+        NodeEffect.PullTable first = pulls(N3).getLast();
+
+        n3().deliver(new NodeEvent.TableTransferFailed(first.number(), "connection refused"));
+        sim.until(() -> !pulls(N3).getLast().peer().equals(first.peer()), Duration.ofSeconds(3));
+        assertEquals(FILLING, status(N3));
 
         n3().deliver(new NodeEvent.TableTransferFailed(pulls(N3).getLast().number(), "connection refused"));
         sim.run(Duration.ofMillis(300));
