@@ -47,6 +47,7 @@ class StepStateTest {
                 List.of("now [PUBLIC, FINAL]"),
                 context.getFields().stream()
                         .filter(field -> !field.getModifiers().contains(JavaModifier.PRIVATE))
+                        .filter(field -> !field.getModifiers().contains(JavaModifier.SYNTHETIC))
                         .map(field -> field.getName() + " " + new TreeSet<>(field.getModifiers()))
                         .toList());
     }
