@@ -53,6 +53,7 @@ class ProcessPauseTest {
         cluster.run(Duration.ofSeconds(2));
         assertTrue(n3.state().log().caughtUp());
         assertEquals(InstallState.INSTALLING, n3.web().state(), "a verification from before the pause does not count");
+        assertTrue(n3.state().datapath().comparison().latestIntent().isPresent(), "a trace needs it");
         assertEquals(List.of(), n3.wanted(NodeEffect.Announce.class));
         assertEquals(List.of(), n3.wanted(NodeEffect.Withdraw.class));
         n3.muted.clear();

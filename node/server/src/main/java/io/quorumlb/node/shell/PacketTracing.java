@@ -42,7 +42,7 @@ public final class PacketTracing {
     /** Returns the predicted and the traced path of the packet. Never throws; the result carries any error. */
     public NodeTrace trace(Tuple tuple) {
         NodeState state = watch.current();
-        Optional<SwitchIntent> intent = state.intent();
+        Optional<SwitchIntent> intent = state.datapath().comparison().latestIntent();
         if (intent.isEmpty()) {
             return new NodeTrace(
                     state.settings().self(), 0, Optional.empty(), Optional.empty(), "the switch has not been read yet");

@@ -142,6 +142,13 @@ public record SwitchComparison(
                 basis.map(known -> known.compared(intent, part, remaining)));
     }
 
+    /** Returns the intent that the switch should hold, even between two comparisons and after a pause. */
+    public Optional<SwitchIntent> latestIntent() {
+        return compared.or(() -> verified)
+                .or(() -> attempt.map(Attempt::intent))
+                .or(() -> basis.map(Basis::intent));
+    }
+
     /** Returns a pool if its flows are verified. */
     public Optional<ServedPool> verifiedPool(int id) {
         if (!suspects().contains(id)) {
