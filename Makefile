@@ -65,8 +65,8 @@ chaos: ## list the faults that can be injected into the running lab
 
 ##@ Packages and releases
 
-package: ## build the .deb, .rpm and .tar.gz packages, with a bundled JRE, in packaging/target
-	@packaging/build
+package: ## build the .deb, .rpm and .tar.gz packages, with a bundled JRE, in packaging/target; PACKAGED=1 keeps the last build
+	@$(if $(PACKAGED),,packaging/build)
 
 image: package ## build the lbkube image as an OCI archive in packaging/target/kubernetes
 	@packaging/build-image packaging/target/kubernetes/lbkube.oci.tar
