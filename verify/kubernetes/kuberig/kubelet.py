@@ -1,7 +1,6 @@
 """A worker with a real kubelet, containerd and the controller's image, and the scheduler that assigns pods to it."""
 
 import json
-import shutil
 import signal
 import tarfile
 from pathlib import Path
@@ -86,8 +85,6 @@ def start_containerd() -> None:
 
 def start() -> str:
     """Starts the worker, and returns the tag of its image localhost/lbkube."""
-    for program, package in ("containerd", "containerd"), ("umoci", "umoci"), ("/usr/lib/cni/ptp", "containernetworking-plugins"):
-        assert shutil.which(program), f"{program} is missing; apt install {package}"
     assert IMAGE.exists(), f"{IMAGE} is missing; run: make image"
     isolate()
     start_containerd()
