@@ -57,7 +57,7 @@ function showShares({ members, owners, elders, lastChange }) {
   const cell = (/** @type {string} */ title, /** @type {string | number} */ text) => h('td', { class: 'number', 'data-title': title }, text);
   render('shares', shares.slice(0, ROWS).map(({ id, index, name, retired, slots, change }) => h('tr', { key: id },
     h('th', { scope: 'row' },
-      h('span', { class: 'swatch', '--swatch': colour(index, dark.matches) }, letter(index)),
+      h('span', { class: 'swatch', '--swatch': `light-dark(${colour(index, false)}, ${colour(index, true)})` }, letter(index)),
       name ? ` ${name}${retired ? ' (deleted)' : ''}` : ` deleted ${id}`),
     cell('Share', `${((100 * slots) / owners.length).toFixed(1)} %`),
     cell('Last change', change > 0 ? `+${change}` : String(change).replace('-', '−')),
