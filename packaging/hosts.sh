@@ -4,6 +4,7 @@
 # host's namespace and interfaces before each boot, and may set more `options` for systemd-nspawn.
 
 readonly REBOOTS=133
+CGROUPS=$(findmnt --noheadings --first-only --types cgroup2 --output TARGET) || die "the test hosts need a mounted cgroup2 file system"
 
 inside() { ip netns exec "$PREFIX-$1" "${@:2}"; }
 # background LOG HOST COMMAND...: runs COMMAND until the test ends
@@ -59,6 +60,9 @@ overlay() { # NUMBER ROOT: creates a host's disk from a directory in $ROOTS
 boot() { # NUMBER
   local -a options=()
   plug "$1"
+  # The host's units get cgroups below this one. In a shared tree, one host's systemd would remove those of another.
+  mkdir -p "$CGROUPS/$PREFIX-n$1"
+  echo "$BASHPID" > "$CGROUPS/$PREFIX-n$1/cgroup.procs"
   # Enter the namespace first, or the container's /sys would show the outer host's interfaces.
   SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 nsenter --net="/run/netns/$PREFIX-n$1" systemd-nspawn --quiet --directory="$work/n$1/root" --machine="$PREFIX-n$1" --register=no --keep-unit \
     --network-namespace-path="/run/netns/$PREFIX-n$1" --capability=CAP_NET_ADMIN,CAP_SYS_MODULE,CAP_IPC_LOCK \
@@ -118,6 +122,7 @@ clear_leftovers() {
     ip netns pids "$left" | xargs -r kill -KILL
     ip netns del "$left"
   done
+  find /sys/fs/cgroup/{,*/}"$PREFIX"-n? -depth -type d -delete 2> /dev/null || true
   rm -rf --one-file-system "$ROOTS/$PREFIX".*/
 }
 
