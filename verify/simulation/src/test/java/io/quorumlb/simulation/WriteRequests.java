@@ -85,6 +85,7 @@ import io.quorumlb.proto.v1.VotingRole;
 import io.quorumlb.proto.v1.WebhookSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Generates requests for every write RPC. Many are rejected, which is part of the test.
@@ -280,10 +281,7 @@ final class WriteRequests {
                 SetMemberMacRequest.newBuilder()
                         .setPool(pool)
                         .setMember(member)
-                        .setMac(
-                                dice.percent(50)
-                                        ? ""
-                                        : "02:00:00:0%d:cc:0%s".formatted(dice.below(2), member.substring(2)));
+                        .setMac(dice.percent(50) ? "" : staticMac(member));
             case "HoldMember" ->
                 HoldMemberRequest.newBuilder()
                         .setPool(pool)
@@ -450,6 +448,16 @@ final class WriteRequests {
                 .map(found -> found.name())
                 .toList();
         return members.isEmpty() ? SimTopology.hostName(1) : dice.pick(members);
+    }
+
+    /** Returns a MAC address at which the member's host receives frames. A server on a node has only the node's. */
+    private String staticMac(String member) {
+        String additional = "02:00:00:0%d:cc:0%s".formatted(dice.below(2), member.substring(2));
+        return IntStream.rangeClosed(1, world.settings.network().nodeHosts())
+                .filter(host -> SimTopology.hostName(host).equals(member))
+                .mapToObj(host -> world.hosts.mac(host).toString())
+                .findFirst()
+                .orElse(additional);
     }
 
     /** Returns a mask of one to three of the paths. */
