@@ -13,7 +13,9 @@ import io.quorumlb.net.Forwarding;
 import io.quorumlb.simulation.Condition.OfCluster;
 import io.quorumlb.simulation.Condition.OfHost;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 
@@ -32,7 +34,10 @@ final class CommittedEnds {
     private final long since;
     private final long createdAt;
     private long examinedAt;
-    private boolean deleted;
+
+    /** The revision that deleted the connection's member while it served, by pool ID. */
+    private final Map<Integer, Long> deletions = new HashMap<>();
+
     private Optional<Excuse> found = Optional.empty();
 
     /**
@@ -106,8 +111,14 @@ final class CommittedEnds {
             return Optional.of(Excuse.CUT_BY_OPERATOR);
         }
         // A server that is added again is another member.
-        deleted |= old.isPresent() && !old.map(Member::id).equals(member.map(Member::id));
-        if ((!serves && hasFailed(pool, member, at)) || (deleted && hasFailed(pool, Optional.empty(), at))) {
+        if (old.isPresent() && !old.map(Member::id).equals(member.map(Member::id))) {
+            deletions.put(pool.id(), after.revision());
+        }
+        if (!serves && precedesDeletion(after, pool)) {
+            return Optional.of(Excuse.CUT_BY_OPERATOR);
+        }
+        if ((!serves && hasFailed(pool, member, at))
+                || (!deletions.isEmpty() && hasFailed(pool, Optional.empty(), at))) {
             return Optional.of(Excuse.MEMBER_FAILED);
         }
         return Optional.of(Excuse.POOL_REFILLED)
@@ -115,6 +126,13 @@ final class CommittedEnds {
                         && !before.history().equals(after.history())
                         && !connection.ownsSlot(after)
                         && spreadsFlows(after, pool, at));
+    }
+
+    /** A generation that was planned before a deletion takes effect before it, even if Raft commits it second. */
+    private boolean precedesDeletion(ClusterState state, Pool pool) {
+        return state.generation(pool.id())
+                .filter(generation -> generation.revision() < deletions.getOrDefault(pool.id(), 0L))
+                .isPresent();
     }
 
     /** A generation reflects the time of its proposal: before the latest writes, and before a loss of the quorum. */
