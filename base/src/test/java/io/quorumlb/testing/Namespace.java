@@ -10,21 +10,25 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Assertions;
 
 /** A network namespace that is deleted on close. Packets leave it only through links that a test adds. */
 public final class Namespace implements AutoCloseable {
+    /** Test classes run concurrently in one process, and may use the same role. */
+    private static final AtomicInteger CREATED = new AtomicInteger();
+
     private final String name;
 
     /**
      * Creates the namespace, which needs root.
      *
-     * @param role a short word, unique among those of this process
+     * @param role a short word for error messages
      */
     public Namespace(String role) {
         Prerequisites.program("ip");
         Prerequisites.root();
-        name = "qlb-" + ProcessHandle.current().pid() + "-" + role;
+        name = "qlb-" + ProcessHandle.current().pid() + "-" + CREATED.incrementAndGet() + "-" + role;
         OvsTools.run(List.of("ip", "netns", "add", name));
         ip("link", "set", "lo", "up");
         // Inherited from a machine that runs containers, it would make the kernel forward what the switch should.
