@@ -56,8 +56,10 @@ class DivergedNodeTest {
         try (StandaloneNode node = StandaloneNode.leading()) {
             var now = new MonotonicTime(System.nanoTime());
             var step = new StepContext(node.watch.current(), now);
+            // The running node's own barrier may be in any state.
             step.setLog(step.log()
                     .with(new Leadership.Leading(1), now)
+                    .with(LogState.Barrier.NEEDED, now)
                     .with(LogState.Barrier.PENDING, now)
                     .with(LogState.Barrier.PASSED, now));
             step.setCommitted(step.committed().withMismatch(difference));
