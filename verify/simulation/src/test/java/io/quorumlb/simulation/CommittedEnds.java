@@ -163,10 +163,14 @@ final class CommittedEnds {
                         >= world.majority();
     }
 
-    /** The UDP flows that nothing remembers follow their slots while a pool is empty, and while its members return. */
+    /**
+     * The UDP flows that nothing remembers follow their slots while a pool is empty, and while its members return. A pool
+     * whose members are all drained has no slot to follow.
+     */
     private boolean spreadsFlows(ClusterState state, Pool pool, long at) {
         return !connection.isTcp()
                 && !connection.hasSourceNat()
+                && state.model().presentMembersOf(pool.id()).stream().anyMatch(state::acceptsTraffic)
                 && connection.listener(state).orElseThrow().affinity() != Affinity.REMEMBERED
                 && world
                         .timeline

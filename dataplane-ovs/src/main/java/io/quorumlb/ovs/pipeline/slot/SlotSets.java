@@ -4,6 +4,7 @@ import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
 
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Flow;
@@ -85,12 +86,21 @@ public final class SlotSets {
             case EmptyPolicy.Drop _, EmptyPolicy.Withdraw _ -> listener.poolId();
             case EmptyPolicy.Reject _ -> reject(listener.poolId());
             case EmptyPolicy.FailOpen _ ->
-                empty.get().failOpen().isPresent() ? failOpen(listener.poolId()) : listener.poolId();
+                usesFailOpenSet(empty.get(), listener) ? failOpen(listener.poolId()) : listener.poolId();
             case EmptyPolicy.FallbackPool _ ->
                 listener.fallback()
                         .filter(other -> intent.pool(other).isPresent())
                         .orElse(listener.poolId());
         };
+    }
+
+    /**
+     * A UDP listener gets no handover when it fails open. While all members are drained, it therefore stays on the
+     * pool's own set, which tracks their flows.
+     */
+    private static boolean usesFailOpenSet(ServedPool pool, ServedListener listener) {
+        boolean onlyUdp = listener.traffic().transport().equals(Optional.of(Protocol.UDP));
+        return pool.failOpen().filter(table -> !(onlyUdp && table.isEmpty())).isPresent();
     }
 
     /** Adds the flows that every switch has. */

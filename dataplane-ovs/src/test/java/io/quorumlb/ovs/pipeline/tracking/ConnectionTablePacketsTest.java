@@ -131,15 +131,15 @@ public class ConnectionTablePacketsTest {
 
     @Test
     void connectionsSurviveChangesOfTheFailOpenTable() throws DatapathException {
-        failOpen(onFirst(), PoolTracking.IDLE);
+        failOpen(Protocol.TCP, onFirst(), PoolTracking.IDLE);
         List<Greeting> older = connect(1, FIRST);
         PoolTracking tracking = handingOver(epoch, onFirst())
                 .tracking()
                 .withFailOpenOwners(Optional.of(onFirst().table().spread(2 * SLOTS)));
-        failOpen(onSecond(), tracking);
+        failOpen(Protocol.TCP, onSecond(), tracking);
         List<Greeting> interim = connect(1, SECOND);
         assertAlive(2, older);
-        failOpen(onFirst(), tracking);
+        failOpen(Protocol.TCP, onFirst(), tracking);
         awaitCopies(interim);
         assertAlive(3, older, interim);
     }
@@ -340,6 +340,16 @@ public class ConnectionTablePacketsTest {
     }
 
     @Test
+    void udpFlowOfAFailOpenListenerStaysWhenAllMembersDrain() throws DatapathException {
+        int port = CLIENT_PORTS.incrementAndGet();
+        ServedPool drained = handingOver(epoch, onFirst(), reweighted(onFirst(), SLOTS, 0, 0));
+        failOpen(Protocol.UDP, drained, TrackingFixture.learning(drained).tracking());
+        assertEquals("member1", datagram(1, port));
+        failOpen(Protocol.UDP, drained, drained.tracking());
+        assertEquals("member1", datagram(1, port));
+    }
+
+    @Test
     void udpFlowWhoseEntryAndPreviousOwnerAreLostGoesToTheOwner() throws DatapathException {
         int port = CLIENT_PORTS.incrementAndGet();
         ServedPool learning = TrackingFixture.learning(handingOver(epoch, onFirst(), onSecond()));
@@ -497,16 +507,16 @@ public class ConnectionTablePacketsTest {
     }
 
     /** Serves an empty pool whose fail-open table is the table of the given pool. */
-    private void failOpen(ServedPool enabled, PoolTracking tracking) throws DatapathException {
-        ServedListener tcp = listener(1, POOL, Protocol.TCP);
+    private void failOpen(Protocol protocol, ServedPool enabled, PoolTracking tracking) throws DatapathException {
+        ServedListener plain = listener(1, POOL, protocol);
         SlotTable empty = reweighted(enabled, SLOTS, 0, 0).table();
         serve(
                 List.of(new ServedListener(
                         1,
                         POOL,
-                        tcp.vip(),
-                        tcp.traffic(),
-                        tcp.hash(),
+                        plain.vip(),
+                        plain.traffic(),
+                        plain.hash(),
                         new EmptyPolicy.FailOpen(),
                         Optional.empty(),
                         false)),
