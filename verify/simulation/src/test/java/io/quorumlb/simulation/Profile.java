@@ -84,7 +84,8 @@ enum Profile {
             case WEBHOOKS -> new PerRun(Measure.WEBHOOK_EVENTS, 3);
         };
         return List.of(
-                new ConnectionShare(50),
+                // Every promotion must end all connections, which FORMER_PRIMARY counts.
+                new ConnectionShare(this == PRIMARY ? 40 : 50),
                 new PerRun(Measure.CONNECTIONS, 30),
                 new PerRun(Measure.DEADLINES, 20),
                 new PerRun(Measure.GENERATIONS, 1),
