@@ -30,6 +30,7 @@ class LastingFaultsTest {
                 "flat/pool-without-mac/host-lost:owner",
                 "flat/raft-cut:owner/member-dead",
                 "bgp/raft-cut:leader/member-dead",
+                "direct/applier-hung:owner/pool-reached-by:owner",
                 "two-hosts-direct/blind:follower/switch-restart:owner",
                 "two-hosts/raft-cut:owner-follower/blind:owner",
                 "two-hosts/switch-rejects:follower/maintenance:owner",

@@ -63,6 +63,7 @@ public final class NodeHistories {
             case LEADERLESS -> fresh.isPresent() && evidence.isLeaderless();
             case BEHIND ->
                 fresh.filter(report -> report.appliedIndex() < leaderIndex.orElseThrow()
+                                || isBehindItsFollowers(ranking, report)
                                 || report.condition(FindingCode.COMMITS_LOST).isPresent())
                         .isPresent();
             case NEEDED_IN_RESTART -> evidence.isRestarting() && evidence.needsController();
@@ -77,6 +78,16 @@ public final class NodeHistories {
                         && ranking.confirmedRank(node).obstacle().isEmpty();
             case STEADY -> isIn(State.WORKING, ranking, node, leaderIndex) && !isOutranked(ranking, node);
         };
+    }
+
+    /** A leader whose applier hangs keeps committing, so only its followers show what it lacks. */
+    private static boolean isBehindItsFollowers(NodeRanking ranking, NodeReport report) {
+        return report.leadership() instanceof Leadership.Leading leading
+                && ranking.forwarders().stream()
+                        .flatMap(node -> ranking.report(node).stream())
+                        .anyMatch(peer -> peer.leadership().term() == leading.term()
+                                && peer.appliedIndex() > report.appliedIndex()
+                                && peer.condition(FindingCode.COMMITS_LOST).isEmpty());
     }
 
     private static boolean isOutranked(NodeRanking ranking, NodeId node) {
