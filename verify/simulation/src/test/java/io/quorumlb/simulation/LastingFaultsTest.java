@@ -35,6 +35,7 @@ class LastingFaultsTest {
                 "two-hosts/raft-cut:owner-follower/blind:owner",
                 "two-hosts/switch-rejects:follower/maintenance:owner",
                 "two-hosts/vlan-lost:follower/host-lost:owner",
+                "primary/pool-reached-by:owner/raft-cut:from-owner",
                 "primary/disk-stalled:owner/member-dead"
             })
     void bestNodeServes(String name) {

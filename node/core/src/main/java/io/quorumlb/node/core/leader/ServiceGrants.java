@@ -60,6 +60,7 @@ public final class ServiceGrants {
                         || RouteState.allWithdrawn(step.log().cluster())));
         SortedSet<NodeId> substitutes = new TreeSet<>(serving);
         substitutes.removeIf(node -> ranking.rank(node).fitness() != Fitness.FIT
+                || ranking.lacksLease(node)
                 || !report(ranking, node).routes().gaps().isEmpty());
         step.setNoneServingSince(
                 substitutes.isEmpty()
