@@ -18,8 +18,11 @@ import java.util.stream.Stream;
 /** Runs one {@link FaultCase}, and checks the clients' results and the owners of the addresses after each fault. */
 final class FaultCaseRun {
 
-    /** Allows for a hung controller to restart, and for its gateways to return 10 s later. */
-    private static final Duration LAST_MOVE = Duration.ofSeconds(40);
+    /**
+     * Allows for a leadership transfer after 20 s that exposes a hung controller, for its restart, and for its gateways
+     * to return 10 s later.
+     */
+    private static final Duration LAST_MOVE = Duration.ofSeconds(45);
 
     /** Longer than the time for which a node must be fit before anything returns to it. */
     private static final Duration QUIET = Duration.ofSeconds(13);
