@@ -1,5 +1,6 @@
 package io.quorumlb.storm.check;
 
+import io.quorumlb.proto.v1.DrainMemberResponse;
 import io.quorumlb.proto.v1.WriteOptions;
 import io.quorumlb.storm.check.Effect.Verb;
 import io.quorumlb.storm.check.Finding.Step;
@@ -78,6 +79,7 @@ final class WriteRule {
         }
         Configuration configuration = after.get().configuration();
         Effect.all(write.request(), run.revisions).stream()
+                .filter(effect -> configuration.get(effect.key()).isPresent() || !actsOnDeletedMember(write))
                 .flatMap(effect -> effect.missingFrom(configuration).stream())
                 .findFirst()
                 .ifPresent(missing -> report(
@@ -98,6 +100,14 @@ final class WriteRule {
                         .ifPresent(other -> report("two writes claim revision " + revision, outcome, other.step()));
             }
         });
+    }
+
+    /** A drain also applies to a deleted member that still has traffic, which no configuration lists. */
+    private static boolean actsOnDeletedMember(Write write) {
+        return write.acknowledgement()
+                .flatMap(Call::response)
+                .filter(response -> response instanceof DrainMemberResponse drain && drain.getDeletedMembersCount() > 0)
+                .isPresent();
     }
 
     private Optional<Commit> otherCreator(Write write, long revision) {

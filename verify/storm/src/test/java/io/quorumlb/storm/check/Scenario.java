@@ -292,13 +292,15 @@ public final class Scenario {
     }
 
     Scenario acknowledge(double at, String node, Message request, long result) {
-        return add(Call.ok(
-                micros(at),
-                micros(at + 0.1),
-                "writer",
+        return respond(
+                at,
                 node,
                 request,
-                SetMemberWeightResponse.newBuilder().setRevision(result).build()));
+                SetMemberWeightResponse.newBuilder().setRevision(result).build());
+    }
+
+    Scenario respond(double at, String node, Message request, Message response) {
+        return add(Call.ok(micros(at), micros(at + 0.1), "writer", node, request, response));
     }
 
     Scenario reject(double at, Message request, String code) {

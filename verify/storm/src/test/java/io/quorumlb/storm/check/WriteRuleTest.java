@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.Message;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.DeleteMemberRequest;
+import io.quorumlb.proto.v1.DrainMemberRequest;
+import io.quorumlb.proto.v1.DrainMemberResponse;
 import io.quorumlb.proto.v1.UndoRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +52,17 @@ class WriteRuleTest {
     void acknowledgedWriteMustBePresent() {
         scenario.acknowledge(10, "n1", WEIGHT);
         assertViolation("member web/be1 has weight 1 instead of 7");
+    }
+
+    @Test
+    void drainOfAMissingMemberMustReportItAsDeleted() {
+        var drain = DrainMemberRequest.newBuilder().setPool("web").setMember("be1");
+        var response = DrainMemberResponse.newBuilder().setRevision(7).addDeletedMembers("web/10.0.0.1:80");
+        scenario.delete(5, "be1")
+                .respond(10, "n1", drain.setOptions(options(10)).build(), response.build());
+        assertValid(scenario.history());
+        scenario.acknowledge(20, "n1", drain.setOptions(options(20)).build());
+        assertViolation("member web/be1 does not exist");
     }
 
     @Test
