@@ -39,6 +39,7 @@ public final class FlatNatController {
     private final List<ConnectionReset> resets = new CopyOnWriteArrayList<>();
     private final AtomicLong skipped = new AtomicLong();
     private final AtomicLong skipping = new AtomicLong();
+    private final AtomicLong queries = new AtomicLong();
     private volatile ConnectionLog log = ConnectionLog.OFF;
     private volatile boolean failed;
     private volatile boolean mute;
@@ -104,6 +105,11 @@ public final class FlatNatController {
         return thread.orElseThrow().replicator();
     }
 
+    /** Returns how often the other controllers have asked this one for unknown connections. */
+    public long queries() {
+        return queries.get();
+    }
+
     /** Returns the copied connections of the switch, including closed ones; none while the controller is not ready. */
     public List<NatCopy> copies() {
         List<NatCopy> copies = new ArrayList<>();
@@ -156,6 +162,9 @@ public final class FlatNatController {
     private void send(String peer, NatPeers.Request request, Consumer<NatPeers.Result> result) {
         FlatNatController other = cluster.get().get(Integer.parseInt(peer) - 1).nat();
         Optional<SourceNatThread> receiver = other.thread.filter(_ -> !failed && !mute && !other.failed && !other.mute);
+        if (!request.wanted().isEmpty()) {
+            other.queries.incrementAndGet();
+        }
         Thread.ofVirtual().start(() -> {
             try {
                 result.accept(

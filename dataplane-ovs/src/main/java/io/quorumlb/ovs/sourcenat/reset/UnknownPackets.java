@@ -78,8 +78,8 @@ public final class UnknownPackets {
         Round running = round;
         if (running != null) {
             running.found.forEach(copy -> List.of(copy.request(), copy.reply()).forEach(held::remove));
-            // No other node has the end of a short connection, so no transfer would keep its source port reserved.
-            running.found.removeIf(copy -> copy.isClosed() && copy.stamp() == 0);
+            // The source port of a closed connection may have a new handshake, whose replies its copy would capture.
+            running.found.removeIf(NatCopy::isClosed);
             var _ = CopyStore.store(context, running.found, _ -> {});
             running.found.clear();
             if (running.awaited.stream().allMatch(this::hasFailed)) {

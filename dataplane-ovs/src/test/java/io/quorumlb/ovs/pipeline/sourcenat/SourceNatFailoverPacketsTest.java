@@ -586,18 +586,27 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
         net.node(2)
                 .install(FlatFixture.withSegment(
                         intent(2, listeners(POOL), List.of(pool(1))), segment -> segment.withGateways(sources)));
-        Connection first = connect(net.client(), 80);
+        Connection first = connect(net.farClient(), 80);
         awaitCopied(first);
-        net.client().finish(first.greeting());
+        net.farClient().finish(first.greeting());
         awaitClosed(first.port());
         awaitClosedAtMember(first);
-        // Node 1 forgets the port, as after a restart of its switch, while node 2 gets its replies.
+        // Node 1 forgets the port, while node 2 gets its replies. No controller copies the next connection.
+        net.node(1).stopController();
         net.node(1).ovs().appctl("dpctl/flush-conntrack");
         steer(1, 2);
+        // The first client gets one SYN-ACK. Its response could end the handshake, whose retry needs a second source
+        // port.
+        net.router().steer(vip(), 9);
+        long queries = net.node(3).nat().queries();
 
         Connection next = connect(net.client(), 80);
 
         assertEquals(first.greeting().clientPort(), next.greeting().clientPort());
-        assertEquals(FlatHost.OK, next.echo(100));
+        // Node 2 asks for the unknown replies, and node 3 responds with its closed copy.
+        Conditions.await(() -> {
+            assertEquals(FlatHost.OK, next.echo(100));
+            return net.node(3).nat().queries() >= queries + 3;
+        });
     }
 }
