@@ -29,6 +29,8 @@ class LastingFaultsTest {
                 "flat/disk-full:follower/host-lost:owner",
                 "flat/pool-without-mac/host-lost:owner",
                 "flat/raft-cut:owner/member-dead",
+                "flat/pool-reached-by:owner/router-lost:owner",
+                "bgp/pool-reached-by:leader/router-lost:leader",
                 "bgp/raft-cut:leader/member-dead",
                 "direct/applier-hung:owner/pool-reached-by:owner",
                 "two-hosts-direct/blind:follower/switch-restart:owner",

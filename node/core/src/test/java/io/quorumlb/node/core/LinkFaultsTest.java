@@ -15,9 +15,7 @@ import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.core.network.LinkFaults;
-import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.network.state.LinkFault;
-import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import java.time.Duration;
@@ -25,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -138,12 +135,7 @@ class LinkFaultsTest {
                 settings -> settings.withNextHops(new TreeMap<>(Map.of(IpFamily.IPV4, ROUTER, IpFamily.IPV6, router6)));
         sim.restartControllers(N3);
         NodeDriver node = sim.node(N3);
-        var interfaces = new TreeMap<>(node.network.interfaces());
-        interfaces.computeIfPresent(
-                "uplink",
-                (_, own) -> new InterfaceAddress(
-                        new TreeSet<>(List.of(own.primary(), IpAddress.parse("fd00:10::13"))), own.mac()));
-        node.network = new NetworkView(interfaces, node.network.neighbours());
+        node.addAddress("uplink", IpAddress.parse("fd00:10::13"));
         node.hosts.put(router6, List.of(ROUTER_MAC));
         sim.run(RECOVERY);
 

@@ -379,6 +379,14 @@ public final class NodeDriver {
                 .toList();
     }
 
+    /** Gives an interface a second address. */
+    void addAddress(String name, IpAddress address) {
+        var interfaces = new TreeMap<>(network.interfaces());
+        interfaces.computeIfPresent(
+                name, (_, own) -> new InterfaceAddress(new TreeSet<>(List.of(own.primary(), address)), own.mac()));
+        network = new NetworkView(interfaces, network.neighbours());
+    }
+
     /** Returns everything said since the last {@link #forget()} that contains the text. */
     public List<String> logged(String text) {
         return wanted(NodeEffect.LogEvent.class).stream()

@@ -21,6 +21,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.departure.AnnouncedRestart;
 import io.quorumlb.node.core.forwarding.state.RouteExports;
@@ -28,12 +29,15 @@ import io.quorumlb.node.core.query.RemainingNodes;
 import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.report.NodeHealthEvaluator;
 import io.quorumlb.node.core.report.state.Fitness;
+import io.quorumlb.node.core.report.state.NodeFault.Kind;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -89,6 +93,70 @@ class NodeRankingTest {
         sim.node(N2).answering.clear();
 
         sim.until(() -> gatewayOwners(N3).equals(List.of(N1, N1)), LIMIT);
+    }
+
+    @Test
+    void gatewaysLeaveANodeWithoutItsRouterAlthoughOnlyItReachesAPool() {
+        leavePoolAppToN3();
+
+        sim.node(N3).hosts.remove(ClusterFixture.ROUTER);
+
+        sim.until(() -> !gatewayOwners(N3).contains(N3), LIMIT);
+        assertNothingMoves();
+        assertEquals(N3, cluster.owner(OF_N3).node());
+
+        sim.node(N3).hosts.putAll(ClusterFixture.respondingHosts());
+        sim.until(() -> gatewayOwners(N3).equals(List.of(N3, N3)), LIMIT);
+    }
+
+    @Test
+    void gatewaysStayOnANodeWithoutItsRouterIfNoOtherReachesAnyPool() {
+        Stream.of(N1, N2).forEach(node -> sim.node(node).answering.clear());
+        sim.run(LIMIT);
+
+        sim.node(N3).hosts.remove(ClusterFixture.ROUTER);
+
+        assertGatewaysStayAfterLoss(IpFamily.IPV4);
+    }
+
+    @Test
+    void lostRouterOutweighsNoPoolOfTheOtherFamily() {
+        IpAddress router6 = IpAddress.parse("fd00:10::1");
+        sim.customize = settings -> settings.withNextHops(
+                new TreeMap<>(Map.of(IpFamily.IPV4, ClusterFixture.ROUTER, IpFamily.IPV6, router6)));
+        sim.restartControllers(N3);
+        sim.answers(OwnedVipCluster.MEMBER, true);
+        sim.node(N3).addAddress("uplink", IpAddress.parse("fd00:10::13"));
+        sim.node(N3).hosts.put(router6, List.of(ClusterFixture.ROUTER_MAC));
+        sim.log.operator(
+                new Command.CreatePool(TestObjects.pool(0, "six", HashAlgoVersion.V2, 256, ClusterFixture.MONITOR)));
+        sim.log.operator(new Command.CreateListener(
+                "six", TestObjects.listener(0, "six", IpAddress.parse("fd00:99::1"), Protocol.TCP, 80, 0)));
+        sim.run(LIMIT.multipliedBy(2));
+        leavePoolAppToN3();
+
+        sim.node(N3).hosts.remove(router6);
+
+        assertGatewaysStayAfterLoss(IpFamily.IPV6);
+    }
+
+    private void leavePoolAppToN3() {
+        Stream.of(N1, N2).forEach(node -> sim.node(node).answering.remove(OwnedVipCluster.MEMBER));
+        cluster.awaitMovedFrom(OF_N1, N1, LIMIT);
+        sim.run(LIMIT);
+        assertEquals(List.of(N3, N3), gatewayOwners(N3));
+    }
+
+    private void assertGatewaysStayAfterLoss(IpFamily router) {
+        sim.until(
+                () -> NodeRanking.of(sim.node(N1).state(), sim.now())
+                        .confirmedRank(N3)
+                        .has(Kind.ofRouter(router)),
+                LIMIT);
+        for (int second = 0; second < 15; second++) {
+            sim.run(Duration.ofSeconds(1));
+            assertEquals(List.of(N3, N3), gatewayOwners(N3));
+        }
     }
 
     @Test

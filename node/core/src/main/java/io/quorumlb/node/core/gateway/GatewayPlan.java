@@ -4,15 +4,19 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.ranking.Rank;
 import io.quorumlb.node.core.report.state.Fitness;
+import io.quorumlb.node.core.report.state.NodeFault.Kind;
+import io.quorumlb.node.core.report.state.NodeFault.Scope;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Computes gateway ownership as a pure function. The gateways of a faulty node are spread evenly over the best of the
@@ -49,7 +53,7 @@ final class GatewayPlan {
     private boolean returnsHome(GatewayId gateway, Rank owner) {
         Rank home = ranking.rank(gateway.home());
         return home.obstacle().isEmpty()
-                && !owner.isBetterThan(home)
+                && !against(home, owner).isBetterThan(home)
                 && (ranking.isSettled(gateway.home()) || (owner.obstacle().isEmpty() && owner.hasFaultBeyond(home)));
     }
 
@@ -73,12 +77,36 @@ final class GatewayPlan {
         List<NodeId> ring = new ArrayList<>(segment.preferredOwners());
         int home = ring.indexOf(gateway.home());
         return ring.stream()
-                .filter(node -> ranking.justifiesMove(owner, node, ranking.rank(node)))
+                .filter(node -> ranking.justifiesMove(owner, node, against(owner, ranking.rank(node))))
                 .min(Comparator.comparing((NodeId node) -> ranking.rank(node), Rank.BEST_FIRST)
                         .thenComparing(node -> ranking.lacksConnections(node, gateway.home()))
                         .thenComparingLong(node -> load(node, gateway.segmentId()))
                         .thenComparingLong(this::load)
                         .thenComparingInt(node -> Math.floorMod(ring.indexOf(node) - home, ring.size())));
+    }
+
+    /**
+     * Returns the rank of a node that competes with a rival for a gateway. A rival without its router passes no replies
+     * to routed clients, so the node's faults in the pools of that address family are no disadvantage.
+     */
+    private Rank against(Rank rival, Rank node) {
+        List<IpFamily> restored = Stream.of(IpFamily.values())
+                .filter(family -> rival.has(Kind.ofRouter(family)) && servesAnyPool(node, family))
+                .toList();
+        return restored.isEmpty()
+                ? node
+                : node.without(fault -> fault.scope() == Scope.POOL
+                        && state.model().listenersReaching(fault.id()).stream()
+                                .allMatch(listener ->
+                                        restored.contains(listener.vip().family())));
+    }
+
+    private boolean servesAnyPool(Rank node, IpFamily family) {
+        return !node.has(Kind.ofRouter(family))
+                && state.model().listeners().values().stream()
+                        .filter(listener -> listener.vip().family() == family)
+                        .anyMatch(listener ->
+                                !node.has(new Kind(Fitness.BLOCKED, Scope.POOL, state.servingPool(listener))));
     }
 
     private NodeId owner(GatewayId gateway) {

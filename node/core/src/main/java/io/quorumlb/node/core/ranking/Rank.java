@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * A node's faults, for all traffic or for one VIP.
@@ -58,11 +59,20 @@ public record Rank(SortedMap<Kind, String> faults) {
         return new Rank(more);
     }
 
+    public boolean has(Kind kind) {
+        return faults.containsKey(kind);
+    }
+
+    /** Returns this rank without the selected faults. */
+    public Rank without(Predicate<Kind> ignored) {
+        SortedMap<Kind, String> others = new TreeMap<>(faults);
+        others.keySet().removeIf(ignored);
+        return new Rank(others);
+    }
+
     /** Returns the rank that the node would have in service. */
     public Rank inService() {
-        SortedMap<Kind, String> others = new TreeMap<>(faults);
-        others.remove(Kind.ofNode(Fitness.LEAVING));
-        return new Rank(others);
+        return without(Kind.ofNode(Fitness.LEAVING)::equals);
     }
 
     /** Returns the reason why the node can take no traffic over at all; empty if it can. */
