@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 public class RandomSocketsPacketsTest extends SocketsFixture {
     private static final int STEPS = 30;
     private static final int OPEN_MIN = 3;
+    private static final int TIME_WAIT_MAX = 4096;
 
     private enum Step {
         OPEN,
@@ -111,6 +112,7 @@ public class RandomSocketsPacketsTest extends SocketsFixture {
         history.add("%s to %s".formatted(family, member.name()));
         // The test advances only the controllers' clocks, so closed sockets must go sooner.
         member.namespace().run("sysctl", "-qw", "net.ipv4.tcp_fin_timeout=1", "net.ipv4.tcp_orphan_retries=2");
+        limitTimeWaitSockets(TIME_WAIT_MAX);
         awaitCounted(0);
         for (int step = 0; step < STEPS; step++) {
             take(live.size() < OPEN_MIN ? Step.OPEN : pick(List.of(Step.values())));
@@ -227,6 +229,11 @@ public class RandomSocketsPacketsTest extends SocketsFixture {
         history.add("  %s of %d closes: %s".formatted(end, connection.pair.port(), closing));
         live.remove(connection);
         endedSilently |= closing == Closing.BOTH_VANISH || !connection.shut.isEmpty() || stopped.contains(vipNode);
+        if (connection.shut.contains(End.MEMBER)) {
+            // A stray reset makes the nodes forget that FIN, so only a probe finds the end. Each probe restarts
+            // TIME_WAIT, and on the test's clock the next one comes before that has ended.
+            limitTimeWaitSockets(0);
+        }
         FlatSocket first = connection.socket(end);
         FlatSocket second = connection.socket(end.other());
         switch (closing) {
@@ -255,6 +262,10 @@ public class RandomSocketsPacketsTest extends SocketsFixture {
             }
             case BOTH_VANISH -> List.of(first, second).forEach(FlatSocket::vanish);
         }
+    }
+
+    private void limitTimeWaitSockets(int sockets) {
+        member.namespace().run("sysctl", "-qw", "net.ipv4.tcp_max_tw_buckets=" + sockets);
     }
 
     private void startControllers() throws DatapathException {
