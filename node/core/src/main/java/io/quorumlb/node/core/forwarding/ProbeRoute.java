@@ -1,5 +1,8 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.node.core.ranking.NodeRanking;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Member;
@@ -39,8 +42,8 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
     /**
      * Returns the route to a member; empty while the switch cannot carry the probe, so that the member is not blamed.
      *
-     * <p>A member whose MAC address is unknown has no path to its VIPs. It is probed at its own address, and only a
-     * failure counts: see {@link #counts}.
+     * <p>A member has no path to its VIPs if its MAC address is unknown, or if the replies may not return. It is then
+     * probed at its own address, and only a failure counts: see {@link #counts}.
      */
     public static Optional<ProbeRoute> to(StepContext step, Member member, IpAddress source) {
         Model model = step.log().cluster().model();
@@ -48,7 +51,7 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
         Optional<Segment> segment = model.segments().find(member.segmentId());
         Optional<MacAddress> mac =
                 vips.isEmpty() ? Optional.empty() : segment.flatMap(found -> mac(step, found, member));
-        if (segment.isEmpty() || mac.isEmpty()) {
+        if (segment.isEmpty() || mac.isEmpty() || lacksRelay(step, member)) {
             return Optional.of(new ProbeRoute(source, List.of()));
         }
         return step.datapath()
@@ -59,7 +62,25 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
 
     /** Returns false for a success that does not show that the member has its VIPs. */
     public static boolean counts(StepContext step, int memberId, ProbeResult result) {
-        return !result.success() || !lacksMac(step, memberId);
+        if (!result.success()) {
+            return true;
+        }
+        Optional<Member> member = step.log().cluster().model().members().find(memberId);
+        return !lacksMac(step, memberId) && member.filter(found -> lacksRelay(step, found)).isEmpty();
+    }
+
+    /** The replies go to this node's gateway address. Another owner relays them only once it serves that address. */
+    private static boolean lacksRelay(StepContext step, Member member) {
+        var gateway = new GatewayId(member.segmentId(), step.settings().self());
+        ClusterState cluster = step.log().cluster();
+        NodeId owner = cluster.movedGateways().get(gateway);
+        if (owner == null || vips(step, member).isEmpty()) {
+            return false;
+        }
+        return NodeRanking.of(step)
+                .report(owner)
+                .filter(report -> report.gateways().servedGateways().containsAll(cluster.addressesOf(gateway)))
+                .isEmpty();
     }
 
     /** Returns true if the member is probed at its VIPs, and its MAC address is unknown. */
