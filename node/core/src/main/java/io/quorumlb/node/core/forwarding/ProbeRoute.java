@@ -1,12 +1,11 @@
 package io.quorumlb.node.core.forwarding;
 
-import io.quorumlb.node.core.ranking.NodeRanking;
-import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.OutgoingMembers;
+import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
@@ -18,6 +17,7 @@ import io.quorumlb.node.core.network.AddressRedirects;
 import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.network.NetworkPolling;
 import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.direct.VipProbeFlows;
@@ -66,7 +66,8 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
             return true;
         }
         Optional<Member> member = step.log().cluster().model().members().find(memberId);
-        return !lacksMac(step, memberId) && member.filter(found -> lacksRelay(step, found)).isEmpty();
+        return !lacksMac(step, memberId)
+                && member.filter(found -> lacksRelay(step, found)).isEmpty();
     }
 
     /** The replies go to this node's gateway address. Another owner relays them only once it serves that address. */

@@ -15,7 +15,6 @@ import io.quorumlb.node.core.report.VipHealth.State;
 import io.quorumlb.node.core.report.state.Fitness;
 import io.quorumlb.node.core.report.state.NodeFault;
 import io.quorumlb.node.core.report.state.NodeReport;
-import io.quorumlb.node.core.report.state.TableStatus;
 import io.quorumlb.node.core.report.state.VipConflict;
 import io.quorumlb.node.core.report.state.VipReport;
 import io.quorumlb.node.core.state.NodeState;
@@ -201,10 +200,10 @@ public final class VipHealthEvaluator {
                 .isPresent();
     }
 
-    /** Such a node can verify nothing, but its switch has kept its flows: otherwise its table would be incomplete. */
+    /** Such a node can verify nothing, but has read its slot tables from the switch. */
     private static boolean hasPausedWithoutLeader(NodeReport report) {
         return report.leadership() instanceof Leadership.Searching
-                && report.datapath().table().status() == TableStatus.UNCONFIRMED;
+                && report.pools().stream().anyMatch(pool -> pool.installed().isPresent());
     }
 
     /** Covers an owner whose controller is starting, and the moments before and after a planned move. */
