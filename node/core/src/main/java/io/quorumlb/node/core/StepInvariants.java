@@ -29,16 +29,16 @@ final class StepInvariants {
                         >= before.gossip().own().content().version()
                 : "the version of the node's record has fallen";
         assert after.datapath().invariantsHold();
-        step.effects().forEach(effect -> checkEffect(after, effect));
+        step.effects().forEach(effect -> checkEffect(before, after, effect));
         return true;
     }
 
-    private static void checkEffect(NodeState state, NodeEffect effect) {
+    private static void checkEffect(NodeState before, NodeState state, NodeEffect effect) {
         LogState log = state.log();
         switch (effect) {
             case NodeEffect.Propose _ -> {
-                assert log.leadership() instanceof Leadership.Leading && log.caughtUp()
-                        : "only a leader that has caught up proposes";
+                // A later event of the same step may have ended the leadership.
+                assert leads(before.log()) || leads(log) : "only a leader that has caught up proposes";
             }
             case NodeEffect.ChangeSwitch _ -> {
                 assert state.datapath().phase() == SwitchPhase.CHANGING : "a change is not followed by its read-back";
@@ -54,5 +54,9 @@ final class StepInvariants {
                 // The other effects have no precondition in the state.
             }
         }
+    }
+
+    private static boolean leads(LogState log) {
+        return log.leadership() instanceof Leadership.Leading && log.caughtUp();
     }
 }
