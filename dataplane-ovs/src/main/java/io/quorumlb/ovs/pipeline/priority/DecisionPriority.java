@@ -55,6 +55,9 @@ public final class DecisionPriority {
     /** A new UDP flow. */
     public static final Priority NEW_UDP = Priority.of(DECISION, 50);
 
+    /** Shared ports: drops a reset without any entry. */
+    public static final Priority SHARED_UNKNOWN_RESET = Priority.of(DECISION, 49);
+
     /** Shared ports: an ACK without any entry. */
     public static final Priority SHARED_ADOPT = Priority.range(DECISION, 47, 2);
 

@@ -26,6 +26,7 @@ import io.quorumlb.ovs.pipeline.intent.SharedPorts;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.layout.ConnectionState;
+import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.layout.Priority;
@@ -91,6 +92,11 @@ public final class SharedPortTrackingFlows {
                     DecisionPriority.SHARED_ADOPT,
                     SHARED.in(TcpFlags.plainAck(family)).with(Field.CT_MARK, 0),
                     OPERATION.on(ConnectionState.ADOPT).set());
+            // It answers a reply that had the wrong VIP, and the member would end the connection to the right one.
+            flows.add(
+                    DecisionPriority.SHARED_UNKNOWN_RESET,
+                    SHARED.in(TcpFlags.rst(family)).with(Field.CT_MARK, 0),
+                    Cookie.of(Cookie.Kind.NO_CONNECTION, 0, 0));
             for (Match end : TcpFlags.finOrRst(family)) {
                 decision.addPrevious(
                         DecisionPriority.SHARED_CLOSE,

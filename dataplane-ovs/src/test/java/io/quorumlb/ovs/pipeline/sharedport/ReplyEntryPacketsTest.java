@@ -226,6 +226,23 @@ public class ReplyEntryPacketsTest {
         pushTo(1, 2);
     }
 
+    /** Node 2 gets the replies before the copies, and takes them for those of the first listener. */
+    @Test
+    void replyFromTheWrongVipEndsNoConnection() throws Exception {
+        serve(listeners(1, 2), idle(reweighted(pool(), SLOTS, 0, 10)));
+        open("tcp", 2, freshPorts());
+        await(() -> lastingReplyEntries(2) == COUNT);
+        lab.ovs(2).appctl("dpctl/flush-conntrack");
+        long before = resetsOfClient();
+
+        members.push();
+        await(() -> resetsOfClient() >= before + COUNT);
+        table(2).restore(TrackingFixture.TAG, entries(1));
+
+        run("listen %s", 2);
+        talk(2);
+    }
+
     @Test
     void synsLeaveTheCopyMeterToEstablishedConnections() throws Exception {
         List<ServedListener> listeners = new ArrayList<>(listeners(1, 2));
@@ -659,6 +676,11 @@ public class ReplyEntryPacketsTest {
                 .results()
                 .filter(timeout -> Integer.parseInt(timeout.group(1)) > 200)
                 .count();
+    }
+
+    private static long resetsOfClient() {
+        String counters = lab.client().run("nstat", "--ignore", "--noupdate", "--zeros", "TcpOutRsts");
+        return Long.parseLong(counters.substring(counters.indexOf("TcpOutRsts")).split("\\s+")[1]);
     }
 
     private void replyThrough(int node) {
