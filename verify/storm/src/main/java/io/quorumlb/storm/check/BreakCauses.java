@@ -163,7 +163,7 @@ final class BreakCauses {
             }
             addUnprotected(fault);
         }
-        if (!fault.stale().isEmpty() && paths.carriesEstablished(fault.node(), fault.stale())) {
+        if (!fault.stale().isEmpty() && paths.carriesNew(fault.node(), fault.stale())) {
             // The tracking that precedes a generation is not in the watch.
             Stream.concat(
                             generations.stream().map(generation -> generation.widen(Bounds.TRACKING, 0)),

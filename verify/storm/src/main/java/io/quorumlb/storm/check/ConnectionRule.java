@@ -28,7 +28,8 @@ final class ConnectionRule {
                 if (!connection.member().isEmpty() && connection.outcome() != Outcome.OK) {
                     find(connection, causes)
                             .ifPresentOrElse(cause -> run.explain(BROKEN + cause), () -> unexplained.add(connection));
-                } else if (!connection.member().isEmpty()) {
+                } else if (!connection.member().isEmpty() && connection.pattern() != Connection.Pattern.SHORT) {
+                    // A short connection is over with its first response, so no cause has put it at risk.
                     causes.breaks().findUnused(connection).ifPresent(cause -> run.countUnharmed(BROKEN + cause));
                 }
             }

@@ -26,14 +26,16 @@ final class TrafficPaths {
         this.run = run;
         this.service = service;
         Set<String> vips = vips(new Span(-Span.NEVER, Span.NEVER));
-        Stream<Span> committed = run
-                .log
-                .timesOf(event -> event.hasGateway()
-                        || event.hasService()
-                        || event.hasMaintenance()
-                        || event.hasNode()
-                        || vips.contains(event.getVip().getAddress()))
-                .stream()
+        // Requests follow the VIP's owner or the routes. Replies that the nodes translate follow the gateways.
+        Stream<Span> committed = Stream.of(
+                        run.log.timesOf(event -> vips.contains(event.getVip().getAddress())).stream(),
+                        run
+                                .log
+                                .timesOf(event -> event.hasService() || event.hasMaintenance() || event.hasNode())
+                                .stream()
+                                .filter(commit -> !isOwned(commit)),
+                        run.log.timesOf(ClusterEvent::hasGateway).stream().filter(this::translatesReplies))
+                .flatMap(commits -> commits)
                 .flatMap(commit -> run.nodes.lag(commit, Bounds.INSTALL, List.of()).stream());
         moves = Span.union(Stream.concat(
                 committed,
@@ -62,6 +64,10 @@ final class TrafficPaths {
                 ? Stream.empty()
                 : run.nodes.inTraffic(impairment, demoted).stream()
                         .map(span -> span.widen(Bounds.TOLERANCE, Bounds.INSTALL + Bounds.TOLERANCE));
+    }
+
+    private boolean translatesReplies(Span time) {
+        return hasMode(Forwarding.FORWARDING_NAT, time) || hasMode(Forwarding.FORWARDING_SOURCE_NAT, time);
     }
 
     private Set<String> vips(Span time) {

@@ -187,6 +187,17 @@ class ConnectionRuleTest {
     }
 
     @Test
+    void staleStandbyOnlyRelaysSourceNatReplies() {
+        Function<String, Scenario> ownedBy = owner -> sourceNat()
+                .ownedBy(owner)
+                .fault(Kind.PARTITION_LOG, 20, 40, "n3")
+                .generation(25, CONFIGURATION)
+                .reset("be1", 27, 31, 32);
+        assertAllowed("node missed a change", ownedBy.apply("n3"));
+        assertForbidden(ownedBy.apply("n1"));
+    }
+
+    @Test
     void connectionIsEstablishedOneSecondAfterItsHandshake() {
         assertAllowed(
                 "handshake in flight",
