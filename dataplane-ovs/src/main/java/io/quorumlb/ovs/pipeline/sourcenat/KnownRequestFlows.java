@@ -189,6 +189,12 @@ final class KnownRequestFlows {
                         marked(TcpFlags.syn(family), CARRIED, missing),
                         OPENED_HERE);
             }
+            // Without a lookup, the controller would delete the handshake as a leftover of the closed connection.
+            restart(
+                    UpkeepPriority.REOPENED_COPY,
+                    marked(TcpFlags.syn(family), COPIED | CLOSED, 0),
+                    0,
+                    SourceNatState.report(intent, 0, CARRIED));
         }
         upkeep(
                 UpkeepPriority.DUPLICATE_SYN,
@@ -198,15 +204,14 @@ final class KnownRequestFlows {
     }
 
     /** Makes a SYN return an answered entry to its handshake, with the given mark bits. */
-    private void restart(Priority priority, Match syn, int bits) {
-        upkeep(
+    private void restart(Priority priority, Match syn, int bits, Action... first) {
+        Action commit = SourceNatState.commit(
+                zone, SourceNatState.mark(bits, CARRIED | COPIED | COUNTED | CLOSED), SourceNatState.CLEAR_PROBED);
+        add(
                 priority,
                 inState(syn, 0, NEW),
-                SourceNatState.commit(
-                        zone,
-                        SourceNatState.mark(bits, CARRIED | COPIED | COUNTED | CLOSED),
-                        SourceNatState.CLEAR_PROBED),
-                PATH.on(CHECK).set());
+                new ActionList(first).then(commit, PATH.on(CHECK).set()),
+                PipelineTable.SOURCE);
     }
 
     private void addReports(IpFamily family) {

@@ -98,6 +98,9 @@ final class Priorities {
         /** Userspace datapath: a SYN for any other connection that is established and not closed. */
         static final Priority SYN_AFTER_HANDSHAKE = Priority.of(UPKEEP, 205);
 
+        /** Userspace datapath: reports a SYN for a closed copy. */
+        static final Priority REOPENED_COPY = Priority.of(UPKEEP, 204);
+
         /** A retransmitted SYN. */
         static final Priority RETRY = Priority.of(UPKEEP, 200);
 

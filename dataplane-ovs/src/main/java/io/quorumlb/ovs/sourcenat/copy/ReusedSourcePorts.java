@@ -33,7 +33,9 @@ public final class ReusedSourcePorts {
         List<PacketInResponse> orphans = new ArrayList<>();
         for (int index = 0; index < replies.size(); index++) {
             Optional<ClientSide> earlier = found.get(index).map(NatConnection::client);
-            earlier.filter(client -> client.state().isClosed()).ifPresent(closed::add);
+            earlier.filter(client ->
+                            client.state().isClosed() && !context.table().isReopened(client))
+                    .ifPresent(closed::add);
             if (earlier.isEmpty()) {
                 // The table does not find a member side whose client port has been reused.
                 orphans.addAll(EntryPackets.delete(memberSide, replies.get(index)));

@@ -107,6 +107,11 @@ public record CountingTable(
     }
 
     @Override
+    public boolean isReopened(ClientSide closed) {
+        return table.isReopened(closed);
+    }
+
+    @Override
     public boolean hasPendingLoss() {
         return table.hasPendingLoss();
     }

@@ -31,6 +31,9 @@ final class ConnectionIndex {
         /** The FINs that have passed this switch's conntrack. Invariant: they only grow. */
         private Fins tracked;
 
+        /** A SYN has returned the closed entries to a handshake. Its first ACK replaces this connection. */
+        private boolean reopened;
+
         private Known(NatConnection connection, Entries entries, Fins tracked) {
             this.connection = connection;
             this.entries = entries;
@@ -48,6 +51,14 @@ final class ConnectionIndex {
         /** Returns true if conntrack has seen the end, and so has given the entries the timeout of a closed connection. */
         boolean isClosedInConntrack() {
             return tracked == Fins.BOTH;
+        }
+
+        boolean isReopened() {
+            return reopened;
+        }
+
+        void reopen() {
+            reopened = true;
         }
 
         void track(Fins passed) {

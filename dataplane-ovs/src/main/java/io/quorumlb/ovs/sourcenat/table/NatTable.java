@@ -72,6 +72,11 @@ public interface NatTable extends AutoCloseable {
     /** Returns the connections that have these replies. */
     List<Optional<NatConnection>> byReply(List<Tuple> replies) throws DatapathException;
 
+    /** Returns true if a SYN has reopened the entries of a connection that this table still returns as closed. */
+    default boolean isReopened(ClientSide closed) {
+        return false;
+    }
+
     /** Returns the connections that have these requests. */
     default List<Optional<NatConnection>> byRequest(List<Tuple> requests) throws DatapathException {
         List<Optional<ClientSide>> clients = clientSides(requests);

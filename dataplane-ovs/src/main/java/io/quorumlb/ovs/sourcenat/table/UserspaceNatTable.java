@@ -228,6 +228,10 @@ public final class UserspaceNatTable implements NatTable {
                 known.ifPresent(found -> onStored(found, packet.tuple()));
                 return;
             }
+            if (packet.tcp().has(TcpHeader.SYN) && !packet.isReply()) {
+                known.ifPresent(Known::reopen);
+                return;
+            }
             known.ifPresent(found -> onPacket(found, packet));
             if (!packet.isReply()
                     && (known.isEmpty() || !index.byTranslated(packet.tuple()).equals(known) || opens(packet))) {
@@ -405,6 +409,11 @@ public final class UserspaceNatTable implements NatTable {
         return replies.stream()
                 .map(reply -> index.byReply(reply).map(index::read))
                 .toList();
+    }
+
+    @Override
+    public boolean isReopened(ClientSide closed) {
+        return index.byRequest(closed.request()).filter(Known::isReopened).isPresent();
     }
 
     @Override

@@ -680,7 +680,7 @@ public class ReplyEntryPacketsTest {
 
     private static long resetsOfClient() {
         String counters = lab.client().run("nstat", "--ignore", "--noupdate", "--zeros", "TcpOutRsts");
-        return Long.parseLong(counters.substring(counters.indexOf("TcpOutRsts")).split("\\s+")[1]);
+        return Long.parseLong(counters.replaceAll("(?s).*TcpOutRsts +(\\d+).*", "$1"));
     }
 
     private void replyThrough(int node) {

@@ -293,6 +293,43 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
         }
     }
 
+    /** The SYN reopens the closed copy, and its SYN-ACK looks like one for a connection of node 1. */
+    @Test
+    void clientReusesItsPortAtTheNodeThatHasTakenOverTheSourceAddress() throws DatapathException {
+        serve(pool(1));
+        Connection first = connect(net.client(), 80);
+        awaitCopied(first);
+        // Node 2 misses the last ACK, so its conntrack keeps the entries for the next SYN.
+        steer(2, 2);
+        first.server().hangUp(first.greeting());
+        awaitEverywhere(first.port(), NatCopy::memberFin);
+        steer(2, 3);
+        net.client().finish(first.greeting());
+        awaitClosed(first.port());
+        net.client().reset(first.greeting());
+        var gateways = new TreeSet<>(List.of(gateway(family, 1), gateway(family, 2)));
+        net.node(2)
+                .install(FlatFixture.withSegment(
+                        intent(2, listeners(POOL), List.of(pool(1))),
+                        segment -> segment.withGateways(gateways)
+                                .withPeerSources(new TreeSet<>(List.of(gateway(family, 1))))));
+        steer(2, 2);
+        // The controller must see the SYN-ACK before the first ACK, as with a distant client.
+        net.client()
+                .namespace()
+                .run(
+                        "nft",
+                        "table ip far { chain output { type filter hook output priority 0; tcp flags ack / syn,ack quota until 60 bytes drop; }; }");
+        try {
+            Connection next = connect(net.client(), 80, first.port());
+
+            awaitCopied(next);
+            assertEquals(FlatHost.OK, next.echo(100));
+        } finally {
+            net.client().namespace().run("nft", "delete table ip far");
+        }
+    }
+
     @Test
     void clientThatTheMemberHasResetReachesAnotherMemberFromTheSamePort() throws DatapathException {
         serve(pool(1));
