@@ -42,8 +42,8 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
     /**
      * Returns the route to a member; empty while the switch cannot carry the probe, so that the member is not blamed.
      *
-     * <p>A member has no path to its VIPs if its MAC address is unknown, or if the replies may not return. It is then
-     * probed at its own address, and only a failure counts: see {@link #counts}.
+     * <p>A member whose MAC address is unknown has no path to its VIPs. It is probed at its own address, and only a
+     * failure counts: see {@link #counts}.
      */
     public static Optional<ProbeRoute> to(StepContext step, Member member, IpAddress source) {
         Model model = step.log().cluster().model();
@@ -51,7 +51,7 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
         Optional<Segment> segment = model.segments().find(member.segmentId());
         Optional<MacAddress> mac =
                 vips.isEmpty() ? Optional.empty() : segment.flatMap(found -> mac(step, found, member));
-        if (segment.isEmpty() || mac.isEmpty() || lacksRelay(step, member)) {
+        if (segment.isEmpty() || mac.isEmpty()) {
             return Optional.of(new ProbeRoute(source, List.of()));
         }
         return step.datapath()
@@ -62,26 +62,7 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
 
     /** Returns false for a success that does not show that the member has its VIPs. */
     public static boolean counts(StepContext step, int memberId, ProbeResult result) {
-        if (!result.success()) {
-            return true;
-        }
-        Optional<Member> member = step.log().cluster().model().members().find(memberId);
-        return !lacksMac(step, memberId)
-                && member.filter(found -> lacksRelay(step, found)).isEmpty();
-    }
-
-    /** The replies go to this node's gateway address. Another owner relays them only once it serves that address. */
-    private static boolean lacksRelay(StepContext step, Member member) {
-        var gateway = new GatewayId(member.segmentId(), step.settings().self());
-        ClusterState cluster = step.log().cluster();
-        NodeId owner = cluster.movedGateways().get(gateway);
-        if (owner == null || vips(step, member).isEmpty()) {
-            return false;
-        }
-        return NodeRanking.of(step)
-                .report(owner)
-                .filter(report -> report.gateways().servedGateways().containsAll(cluster.addressesOf(gateway)))
-                .isEmpty();
+        return !result.success() || !lacksMac(step, memberId);
     }
 
     /** Returns true if the member is probed at its VIPs, and its MAC address is unknown. */
@@ -146,6 +127,9 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
                 // The replies would go to the host's network stack, which does not have the address.
                 return Optional.empty();
             }
+            if (lacksRelay(step, segment, source.get())) {
+                return Optional.empty();
+            }
             Optional<IpAddress> installed = mode == Forwarding.TUNNEL
                     ? inTunnel(step, snapshot, new Tunnels.Probe(member.id(), vip, source.get()))
                     : VipProbeFlows.installedStandIn(
@@ -154,6 +138,18 @@ public record ProbeRoute(IpAddress source, List<ProbeTarget.Vip> vips) {
                     new ProbeTarget.Vip(vip, standIn, vips.size() > 1 && VipTrial.applies(step, member, vip))));
         }
         return found.size() == vips.size() ? Optional.of(found) : Optional.empty();
+    }
+
+    /** The replies go to this node's gateway address. Another owner relays them only while it serves that address. */
+    private static boolean lacksRelay(StepContext step, Segment segment, IpAddress source) {
+        var gateway = new GatewayId(segment.id(), step.settings().self());
+        NodeId owner = step.log().cluster().movedGateways().get(gateway);
+        return owner != null
+                && step.log().cluster().addressesOf(gateway).contains(source)
+                && NodeRanking.of(step)
+                        .report(owner)
+                        .filter(report -> report.gateways().servedGateways().contains(source))
+                        .isEmpty();
     }
 
     private static boolean onlyKeepsConnections(ClusterState cluster, Member member) {
