@@ -36,7 +36,7 @@ public enum DropCause {
     NO_SOURCE_PORT,
     /** The conntrack zone of source NAT is full. */
     CONNTRACK_FULL,
-    /** The packet belongs to no source NAT connection and cannot open one, or has no entry while the connection table is being filled. */
+    /** The packet belongs to no tracked connection and cannot open one, or has no entry while the connection table is being filled. */
     NO_CONNECTION,
     /** The listener's limit on new connections per second is exceeded. */
     RATE_LIMIT,

@@ -106,7 +106,7 @@ public final class Cookie {
         NO_SOURCE_PORT(0x29),
         /** A counted drop: the conntrack zone of source NAT is full. */
         CONNTRACK_FULL(0x2a),
-        /** A counted drop: the packet belongs to no source NAT connection and cannot open one. The controller may get it. */
+        /** A counted drop: the packet belongs to no tracked connection and cannot open one. The controller may get it. */
         NO_CONNECTION(0x2b),
         /** A packet of a connection whose member is down or deleted; the controller deletes its entries. */
         RELEASE(0x2c),
