@@ -18,7 +18,7 @@ final class BreakExcuses {
     /** A handover takes a UDP flow that is silent for longer for a new one. */
     private static final Duration UDP_LEARNING = Duration.ofSeconds(9);
 
-    /** A source NAT entry outlasts the idle timeout by at least this. */
+    /** A source NAT flow's entry outlasts the idle timeout by at least this. That of a TCP connection outlasts a run. */
     private static final Duration ENTRY_MARGIN = Duration.ofSeconds(10);
 
     private final World world;
@@ -34,9 +34,6 @@ final class BreakExcuses {
 
     /** The entry of its client's affinity, which alone keeps a UDP flow on its member when the slot moves. */
     private Optional<ExpectedCopies> clientEntry = Optional.empty();
-
-    /** A node that may have made a rival of this source NAT flow, and copies it when its controller returns. */
-    private Optional<SimNode> rival = Optional.empty();
 
     private Optional<Excuse> risk = Optional.empty();
     private Optional<Excuse> firstRisk = Optional.empty();
@@ -81,10 +78,7 @@ final class BreakExcuses {
     Optional<Excuse> find() {
         return ends.find()
                 .or(() -> risk)
-                .or(() -> copies.filter(ExpectedCopies::isLost).map(_ -> Excuse.NO_COPY))
-                .or(() -> rival.filter(
-                                node -> node.acting() && timeline.within(OfNode.STALE.of(node), FaultRecorder.RECOVERY))
-                        .map(_ -> Excuse.NO_COPY));
+                .or(() -> copies.filter(ExpectedCopies::isLost).map(_ -> Excuse.NO_COPY));
     }
 
     /** Returns a reason that has applied at any time. */
@@ -118,12 +112,6 @@ final class BreakExcuses {
             risk = found;
             riskAt = world.now();
             firstRisk = firstRisk.or(() -> found);
-            if (request && !connection.isTcp() && connection.hasSourceNat()) {
-                rival = connection.path().stream()
-                        .filter(node -> node.ovs.forwards() && !node.acting())
-                        .findFirst()
-                        .or(() -> rival);
-            }
         }
         if (request && fate instanceof Fate.Delivered) {
             deliveredAt = world.now();
@@ -159,12 +147,14 @@ final class BreakExcuses {
     private boolean hasTimedOut() {
         var silence = Duration.ofNanos(world.now() - deliveredAt);
         if (connection.hasSourceNat()) {
-            return silence.compareTo(connection.idleTimeout().plus(ENTRY_MARGIN)) > 0;
+            return !connection.isTcp()
+                    && silence.compareTo(connection.idleTimeout().plus(ENTRY_MARGIN)) > 0;
         }
         if (!connection.isTcp()) {
             return silence.compareTo(UDP_LEARNING) > 0
                     && (copies.isEmpty() || silence.compareTo(connection.idleTimeout()) > 0)
                     && !leadsToMember(world.latest())
+                    && !connection.passesWithoutEntry(connection.translator())
                     && !isStillLearned();
         }
         return silence.compareTo(connection.idleTimeout()) > 0
@@ -185,11 +175,14 @@ final class BreakExcuses {
     private Optional<Excuse> riskAt(SimNode node, boolean request) {
         if (timeline.within(OfNode.ALTERED.of(node), FaultRecorder.CATCH_UP)
                 && timeline.since(OfNode.ALTERED.of(node), timeline.last(OfNode.CURRENT.of(node)))
-                && node.ovs.hasAltered(connection.flows())) {
+                && node.ovs.hasAltered(connection.flows(request))) {
             return Optional.of(Excuse.ALTERED_FLOW);
         }
         if (hasMissedAChange(node) && dependsOnState(node, request)) {
             return Optional.of(Excuse.STALE_NODE);
+        }
+        if (request && copies.isEmpty() && ends.hasMovedSlotInRefill() && !connection.passesWithoutEntry(node)) {
+            return Optional.of(Excuse.POOL_REFILLED);
         }
         if (request
                 && copies.isEmpty()
@@ -199,7 +192,7 @@ final class BreakExcuses {
                 && !leadsToMember(world.latest())) {
             return Optional.of(Excuse.NO_COPY);
         }
-        boolean relayed = relays && (request ? relaysRequests : !mayHaveEarlierCopy());
+        boolean relayed = relays && (!request || relaysRequests);
         return copies.filter(expected -> !expected.isAt(node)
                         && !expected.canBeFetchedBy(node)
                         && !(relayed && expected.canBeRelayedBy(node, request))
@@ -215,11 +208,6 @@ final class BreakExcuses {
         return request
                 ? !leadsToMember(world.latest()) || !connection.passesWithoutEntry(node)
                 : world.settings.has(Trait.SECOND_VIP) || world.settings.has(Trait.SPARE_POOL);
-    }
-
-    /** The closed copy of the source port's last connection captures replies until this one's copy replaces it. */
-    private boolean mayHaveEarlierCopy() {
-        return timeline.since(OfNode.TROUBLED.of(opener), openedAt) && world.sourceNat.reusesSourcePort(connection);
     }
 
     /** Returns true if the node may lack a commit that concerns this connection, and may still get traffic. */
@@ -246,14 +234,10 @@ final class BreakExcuses {
                                 == connection.pool(world.latest()).id()
                         && connection.pool(state).forwarding()
                                 == connection.pool(world.latest()).forwarding());
-        if (!sameMapping && request) {
-            return true;
+        if (connection.hasSourceNat()) {
+            return !node.equals(opener) && (!sameMapping || (request && node.acting()));
         }
-        return connection.hasSourceNat()
-                ? !node.equals(opener)
-                        && node.acting()
-                        && (request || !copies.orElseThrow().isAt(node))
-                : request && connection.hasOutlivedItsSlot(node);
+        return request && (!sameMapping || !connection.passesWithoutEntry(node));
     }
 
     private boolean leadsToMember(ClusterState state) {

@@ -98,7 +98,8 @@ final class ClientConnection {
     private final List<SimNode> path = new ArrayList<>();
 
     private Optional<Integer> slot = Optional.empty();
-    private final Set<FlowKey> flows = new HashSet<>();
+    private final Set<FlowKey> requestFlows = new HashSet<>();
+    private final Set<FlowKey> replyFlows = new HashSet<>();
     private boolean passedConnectionTable;
     private int requestSize = SimPorts.SMALL;
     private int responseSize = SimPorts.SMALL;
@@ -133,9 +134,9 @@ final class ClientConnection {
         return path;
     }
 
-    /** Returns the flows that its packets have passed. With source NAT, those that open it do not count. */
-    Set<FlowKey> flows() {
-        return flows;
+    /** Returns the flows that its requests or replies have passed. With source NAT, those that open it do not count. */
+    Set<FlowKey> flows(boolean request) {
+        return request ? requestFlows : replyFlows;
     }
 
     Optional<Listener> listener(ClusterState state) {
@@ -456,6 +457,7 @@ final class ClientConnection {
             translator = Optional.of(next);
         });
         if (socket.isPresent() || pool(world.latest()).forwarding() != Forwarding.SOURCE_NAT) {
+            Set<FlowKey> flows = flows(packet.destination().equals(tuple.vip));
             verdicts.forEach(verdict -> flows.addAll(verdict.path()));
         }
         return verdicts;

@@ -35,6 +35,7 @@ final class CommittedEnds {
     private final long since;
     private final long createdAt;
     private long examinedAt;
+    private boolean movedInRefill;
 
     /** The revision that deleted the connection's member while it served, by pool ID. */
     private final Map<Integer, Long> deletions = new HashMap<>();
@@ -68,6 +69,11 @@ final class CommittedEnds {
         examinedAt = Math.max(since + 1, commits.lastKey());
         return found.or(() -> Optional.of(Excuse.CUT_BY_OPERATOR)
                 .filter(_ -> connection.hasSourceNat() && world.timeline.since(OfCluster.RESET, since)));
+    }
+
+    /** Returns true if the UDP flow's slot has moved without a handover, while its pool was empty or just afterwards. */
+    boolean hasMovedSlotInRefill() {
+        return find().isEmpty() && movedInRefill;
     }
 
     private Optional<Excuse> examine(ClusterState before, ClusterState after, long at) {
@@ -124,14 +130,15 @@ final class CommittedEnds {
         }
         if (!serves
                 && endsWithHealth
+                && eligible(before, pool).contains(world.topology.key(host))
                 && world.timeline.between(OfHost.BANS_ALL.of(host), at - PathExcuses.REROUTE_MAX.toNanos(), at)) {
             return Optional.of(Excuse.BANNED);
         }
-        return Optional.of(Excuse.POOL_REFILLED)
-                .filter(_ -> at >= createdAt - INSTALL_DELAY.toNanos()
-                        && !before.history().equals(after.history())
-                        && !connection.ownsSlot(after)
-                        && spreadsFlows(after, pool, at));
+        movedInRefill |= at >= createdAt - INSTALL_DELAY.toNanos()
+                && !before.history().equals(after.history())
+                && !connection.ownsSlot(after)
+                && spreadsFlows(after, pool, at);
+        return Optional.empty();
     }
 
     /** A generation that was planned before a deletion takes effect before it, even if Raft commits it second. */

@@ -7,11 +7,11 @@ enum Excuse {
     PRIMARY_CHANGED,
     CUT_BY_OPERATOR,
     MODE_CHANGED,
-    POOL_REFILLED,
 
     // One of its packets was at risk; see BreakExcuses.
     IDLE_TIMEOUT,
     STALE_NODE,
+    POOL_REFILLED,
     NO_COPY,
     ALTERED_FLOW,
 

@@ -66,7 +66,6 @@ final class OutageExcuses {
                 || (timeline.within(OfNode.TROUBLED.of(node), FAILOVER_MAX) && node.ovs.isFilling())
                 || ((connection.socket().isEmpty() || !connection.isTcp()) && node.ovs.losesReports())
                 || startedEmptyWithoutQuorum(node)
-                || (!established && cannotFreeSourcePort(node))
                 || !world.lan.reachesRouter(node.id)
                 || connection
                         .socket()
@@ -76,14 +75,6 @@ final class OutageExcuses {
                         && (leased
                                 || timeline.commitsSince(BreakExcuses.oldestState(world, node)).values().stream()
                                         .anyMatch(state -> forwardsDifferently(state, world.latest()))));
-    }
-
-    /** An entry of the source port's last connection captures the SYN-ACK, and only a controller can delete it. */
-    private boolean cannotFreeSourcePort(SimNode node) {
-        return !node.acting()
-                && connection.hasSourceNat()
-                && !connection.sentSynThrough(node)
-                && world.sourceNat.reusesSourcePort(connection);
     }
 
     /** A controller installs nothing before it has caught up with the Raft log. */

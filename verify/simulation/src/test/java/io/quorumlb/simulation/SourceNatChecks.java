@@ -32,7 +32,6 @@ final class SourceNatChecks {
     /** The last time at which a node's number of unprotected connections was known, or did not have to be. */
     private final Map<NodeId, Long> knownAt = new HashMap<>();
 
-    private final Map<Tuple, ClientConnection> firstUsers = new HashMap<>();
     private final Map<String, Long> fillingAt = new HashMap<>();
     private final List<SourceNatConnection> connections = new ArrayList<>();
     /** The requests of the connections that have closed too early to be copied. */
@@ -106,12 +105,8 @@ final class SourceNatChecks {
     /** Notes the source port that a node has given to a new connection. */
     void onTranslated(SimNode node, ClientConnection opened) {
         Tuple reply = opened.replyTuple();
-        firstUsers.putIfAbsent(reply, opened);
-        connections.forEach(connection -> connection.onTranslated(node, reply));
-    }
 
-    boolean reusesSourcePort(ClientConnection connection) {
-        return !connection.equals(firstUsers.getOrDefault(connection.replyTuple(), connection));
+        connections.forEach(connection -> connection.onTranslated(node, reply));
     }
 
     void add(SourceNatConnection connection) {
