@@ -283,7 +283,10 @@ public final class NatReplicator implements AutoCloseable {
             }
             return call.run(session);
         } catch (DatapathException failed) {
-            closeSession(Unknown.FAILED);
+            // A call before the first step is no failure of the copying.
+            if (session != null) {
+                closeSession(Unknown.FAILED);
+            }
             throw failed;
         } finally {
             lock.unlock();

@@ -215,6 +215,7 @@ class KernelConnectionsTest {
                 () -> now,
                 () -> Instant.EPOCH,
                 () -> {});
+        assertThrows(DatapathException.class, replicator::transfer, "a peer calls before the first step");
         assertEquals(Optional.of(Unknown.STARTING), replicator.status().unknown());
         assertThrows(DatapathException.class, () -> run(Duration.ofSeconds(1)));
         assertEquals(Optional.of(Unknown.FAILED), replicator.status().unknown());
