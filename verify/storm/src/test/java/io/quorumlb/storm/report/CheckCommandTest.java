@@ -66,7 +66,7 @@ class CheckCommandTest {
                         5.000 s  long TCP connection from 10.40.0.10:4000 to web on be1, open since 1.000 s, gets its last response
                         6.000 s  it ends as RESET
                     the timeline has 1 more of this rule
-                  allowed: 1 broken connections: member killed (of 13 excused)
+                  allowed: 1 broken connections: member killed
                   allowed: 0 failed connection attempts: member fault (of 22 excused)
                   timeline: bad.html
 
