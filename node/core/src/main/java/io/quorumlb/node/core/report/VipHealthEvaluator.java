@@ -15,10 +15,12 @@ import io.quorumlb.node.core.report.VipHealth.State;
 import io.quorumlb.node.core.report.state.Fitness;
 import io.quorumlb.node.core.report.state.NodeFault;
 import io.quorumlb.node.core.report.state.NodeReport;
+import io.quorumlb.node.core.report.state.TableStatus;
 import io.quorumlb.node.core.report.state.VipConflict;
 import io.quorumlb.node.core.report.state.VipReport;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.pipeline.ReadBack;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -200,10 +202,18 @@ public final class VipHealthEvaluator {
                 .isPresent();
     }
 
-    /** Such a node can verify nothing, but has read its slot tables from the switch. */
-    private static boolean hasPausedWithoutLeader(NodeReport report) {
+    /** Such a node can verify nothing. An unconfirmed table, or its own read-back, shows that its switch has kept its flows. */
+    private boolean hasPausedWithoutLeader(NodeReport report, IpAddress vip, NodeId owner) {
         return report.leadership() instanceof Leadership.Searching
-                && report.pools().stream().anyMatch(pool -> pool.installed().isPresent());
+                && (report.datapath().table().status() == TableStatus.UNCONFIRMED
+                        || (owner.equals(state.settings().self()) && switchRespondsFor(vip)));
+    }
+
+    private boolean switchRespondsFor(IpAddress vip) {
+        return state.datapath()
+                .snapshot()
+                .filter(snapshot -> ReadBack.respondsFor(snapshot).test(vip))
+                .isPresent();
     }
 
     /** Covers an owner whose controller is starting, and the moments before and after a planned move. */
@@ -218,7 +228,7 @@ public final class VipHealthEvaluator {
         }
         // A starting controller has not changed the switch yet. It gets no planned move, so an earlier one is no cover.
         return vips.verifiedRevision() == 0
-                ? report.datapath().flowModsSent() == 0 || hasPausedWithoutLeader(report)
+                ? report.datapath().flowModsSent() == 0 || hasPausedWithoutLeader(report, vip, owner.node())
                 : owner.previousOwner().isPresent()
                         && report.faults().stream()
                                 .noneMatch(fault -> fault.kind().equals(NodeFault.Kind.ofNode(Fitness.STALE)));
