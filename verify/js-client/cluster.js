@@ -3,10 +3,10 @@
 import grpc from '@grpc/grpc-js';
 import loader from '@grpc/proto-loader';
 import { randomUUID } from 'node:crypto';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 
-const PROTO = fileURLToPath(new URL('../../proto/src/main/proto', import.meta.url));
+const PROTO = join(import.meta.dirname, '../../proto/src/main/proto');
 const ANSWER_BYTES_MAX = 64 << 20;
 const CALL_MILLIS = 10_000;
 const WRITE_MILLIS = 30_000;
