@@ -97,7 +97,7 @@ record ChainMessages(SortedSet<String> guarded, boolean consistent, boolean last
                     .filter(attribute -> attribute.type() == NFTA_CHAIN_HOOK)
                     .forEach(attribute -> names.addAll(ingress(attributes(attribute.value()))));
         }
-        return names;
+        return Collections.unmodifiableList(names);
     }
 
     /** A hook has either one device name or a list of names. For a single device the kernel sends both. */

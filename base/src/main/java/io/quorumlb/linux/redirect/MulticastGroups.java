@@ -13,6 +13,7 @@ import io.quorumlb.linux.network.NetworkInterfaces;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv6Address;
 import java.lang.foreign.MemorySegment;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -74,7 +75,7 @@ public final class MulticastGroups {
                     .filter(_ -> message.get(JAVA_INT_UNALIGNED, Netlink.HEADER_BYTES + 4L) == interfaceIndex)
                     .ifPresent(groups::add);
         }
-        return groups;
+        return Collections.unmodifiableSet(groups);
     }
 
     private static boolean isOwn(InterfaceAddresses.Entry entry) {

@@ -187,7 +187,7 @@ public final class ProposalQueue<T> {
                 group.add(queued.removeFirst());
             }
             busy = !group.isEmpty();
-            return group;
+            return Collections.unmodifiableList(group);
         }
 
         void abandon() {

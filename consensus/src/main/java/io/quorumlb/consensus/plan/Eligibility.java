@@ -8,6 +8,7 @@ import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -405,7 +406,7 @@ final class Eligibility {
                 held.add(member);
             }
         }
-        return held;
+        return Collections.unmodifiableList(held);
     }
 
     private void panicIfTooFew() {

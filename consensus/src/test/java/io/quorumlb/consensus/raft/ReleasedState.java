@@ -17,6 +17,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -153,7 +154,7 @@ record ReleasedState(Path directory) {
         if (value instanceof Message message) {
             List<String> lines = new ArrayList<>(lines(name, message));
             lines.add(name + " is there");
-            return lines;
+            return Collections.unmodifiableList(lines);
         }
         return List.of(
                 name + " = " + (value instanceof ByteString bytes ? TextFormat.escapeBytes(bytes) : value.toString()));

@@ -10,6 +10,7 @@ import io.quorumlb.ovs.flow.SlotFlows;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.slot.SlotSets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -66,7 +67,7 @@ public record Bundles(int cleanupMax, int relabelledMax) {
                 .gather(Gatherers.windowFixed(relabelledMax))
                 .forEach(flows -> bundles.add(new FlowDelta(flows, List.of())));
         bundles.removeIf(FlowDelta::isEmpty);
-        return bundles;
+        return Collections.unmodifiableList(bundles);
     }
 
     /** A set is removed with its fail-close flow. After an interrupted change, that flow is already gone. */

@@ -65,7 +65,7 @@ final class FragmentForwarder {
                     .ifPresent(responses::add);
         }
         responses.addAll(Collections.nCopies(buffer.takeFailures(COUNTED_MAX), count(Cookie.Kind.REASSEMBLY_FAILED)));
-        return responses;
+        return Collections.unmodifiableList(responses);
     }
 
     private Optional<OutgoingFrame> relay(

@@ -1,6 +1,7 @@
 package io.quorumlb.ovs.ovsdb;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +22,7 @@ final class OvsdbValues {
         }
         List<JsonNode> atoms = new ArrayList<>();
         list(value, column).forEach(atoms::add);
-        return atoms;
+        return Collections.unmodifiableList(atoms);
     }
 
     /** Returns a string column; the empty string for an empty set. */

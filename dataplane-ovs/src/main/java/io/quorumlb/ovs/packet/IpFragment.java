@@ -3,6 +3,7 @@ package io.quorumlb.ovs.packet;
 import io.quorumlb.net.IpAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -159,7 +160,7 @@ public final class IpFragment {
                             ? finishIpv4(frame, (offset / UNIT) | (more ? MORE_IPV4 : 0))
                             : finishIpv6(frame, IPPROTO_FRAGMENT));
         }
-        return frames;
+        return Collections.unmodifiableList(frames);
     }
 
     private static byte[] finishIpv4(byte[] frame, int position) {

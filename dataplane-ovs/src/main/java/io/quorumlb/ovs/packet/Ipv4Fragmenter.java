@@ -3,6 +3,7 @@ package io.quorumlb.ovs.packet;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 
 /** Fragments IPv4 packets, and fragments of them, as a router does (RFC 791, 3.2). */
@@ -56,7 +57,7 @@ public final class Ipv4Fragmenter {
             out.putChar(CHECKSUM, (char) checksum(out.array()));
             fragments.add(out.array());
         }
-        return fragments;
+        return Collections.unmodifiableList(fragments);
     }
 
     private static int checksum(byte[] frame) {

@@ -17,6 +17,7 @@ import io.quorumlb.ovs.sourcenat.peer.TableFullException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -117,7 +118,7 @@ public final class FlatNatController {
             while (!transfer.isDone()) {
                 copies.addAll(transfer.next());
             }
-            return copies;
+            return Collections.unmodifiableList(copies);
         } catch (DatapathException _) {
             return List.of();
         }

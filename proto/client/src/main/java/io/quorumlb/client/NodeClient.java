@@ -115,7 +115,7 @@ final class NodeClient implements AutoCloseable {
             for (InetAddress address : InetAddress.getAllByName(endpoint.host())) {
                 found.add(new InetSocketAddress(address, endpoint.port()));
             }
-            return found;
+            return Collections.unmodifiableList(found);
         } catch (UnknownHostException _) {
             return List.of();
         }

@@ -12,6 +12,7 @@ import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.ReportBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -100,7 +101,7 @@ final class ConvergenceCheck {
         if (leaders.size() > 1) {
             gaps.add("leaders " + leaders);
         }
-        return gaps;
+        return Collections.unmodifiableList(gaps);
     }
 
     private List<String> wrong(ClusterState latest, int pool) {
@@ -119,7 +120,7 @@ final class ConvergenceCheck {
                 wrong.add("%s has effective weight %d, expected %d".formatted(member.name(), effective, wanted));
             }
         }
-        return wrong;
+        return Collections.unmodifiableList(wrong);
     }
 
     private Optional<String> of(SimNode node, ClusterState latest, int pool) {

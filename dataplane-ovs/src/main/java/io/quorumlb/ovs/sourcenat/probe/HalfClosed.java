@@ -12,6 +12,7 @@ import io.quorumlb.ovs.sourcenat.table.ConnectionState;
 import io.quorumlb.ovs.sourcenat.table.NatTable.Change;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -118,7 +119,7 @@ final class HalfClosed {
                     .filter(client -> client.state() == ConnectionState.MEMBER_CLOSED)
                     .ifPresentOrElse(halfClosed::add, () -> forget(request));
         }
-        return halfClosed;
+        return Collections.unmodifiableList(halfClosed);
     }
 
     private void enter(Tuple request, int stamp, Phase phase) {

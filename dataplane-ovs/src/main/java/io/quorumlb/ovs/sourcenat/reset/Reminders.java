@@ -11,6 +11,7 @@ import io.quorumlb.ovs.sourcenat.reset.Ending.Phase;
 import io.quorumlb.ovs.sourcenat.table.Hop;
 import io.quorumlb.ovs.sourcenat.table.NatConnection;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -129,7 +130,7 @@ final class Reminders {
                 }
             }
         }
-        return packets;
+        return Collections.unmodifiableList(packets);
     }
 
     /** No node responds for a source address that is removed. */

@@ -20,6 +20,7 @@ import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -106,6 +107,6 @@ final class LinkIntents {
                                                 .filter(mac -> !nextHop.equals(Optional.of(mac)))))));
             }
         }
-        return routes;
+        return Collections.unmodifiableList(routes);
     }
 }

@@ -104,7 +104,7 @@ final class QuarantineInstaller {
         SortedSet<Integer> pools = new TreeSet<>(cluster.model().pools().keySet());
         intent.pools().forEach(pool -> pools.remove(pool.id()));
         pools.removeIf(pool -> cluster.generation(pool).isEmpty());
-        return pools;
+        return Collections.unmodifiableSortedSet(pools);
     }
 
     /** Finds out which of the affected listeners still forward by their installed flows. */

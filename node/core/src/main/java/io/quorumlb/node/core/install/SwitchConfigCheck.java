@@ -8,6 +8,7 @@ import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.SwitchDatabase;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -103,7 +104,7 @@ public final class SwitchConfigCheck {
                 .flatMap(attachment -> Stream.of(attachment.port(), attachment.interfaceName()))
                 .flatMap(name -> port(name, database).stream())
                 .forEach(problems::add);
-        return problems;
+        return Collections.unmodifiableList(problems);
     }
 
     /** A missing port is not reported here: the OpenFlow connection detects it first. */

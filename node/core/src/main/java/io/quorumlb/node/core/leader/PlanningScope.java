@@ -287,7 +287,7 @@ final class PlanningScope {
             old.stream().filter(interval -> !present.contains(interval)).forEach(changes::add);
             present.stream().filter(interval -> !old.contains(interval)).forEach(changes::add);
         }
-        return changes;
+        return Collections.unmodifiableSortedSet(changes);
     }
 
     private static SortedSet<Duration> fresh(SortedMap<Duration, Duration> bounds, Duration since) {

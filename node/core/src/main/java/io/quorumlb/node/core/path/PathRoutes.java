@@ -25,6 +25,7 @@ import io.quorumlb.ovs.packet.PathCheck;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -82,7 +83,7 @@ public final class PathRoutes {
                 }
             });
         }
-        return ports;
+        return Collections.unmodifiableList(ports);
     }
 
     /** Returns a listener's TCP port on a member. A member need not listen on every port of a range, so that has none. */

@@ -21,6 +21,7 @@ import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.flow.SwitchSilence;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -172,7 +173,7 @@ final class NodeEvidence {
                     Fitness.GONE,
                     isSilentFor(STARTUP_GRACE) && (isGone() || hearsMajority.getAsBoolean()),
                     "has never reported"));
-            return faults;
+            return Collections.unmodifiableList(faults);
         }
         if (PeerPathProbe.silent(step, node) && isGone()) {
             faults.add(fault(Fitness.GONE, true, "is unreachable, and its datapath does not respond"));
@@ -183,7 +184,7 @@ final class NodeEvidence {
                     isRestarting() ? "is restarting its controller" : "is unreachable"));
         }
         addReported(faults, report.get(), delay);
-        return faults;
+        return Collections.unmodifiableList(faults);
     }
 
     private Duration silenceGrace(Duration delay) {

@@ -25,6 +25,7 @@ import io.quorumlb.node.core.report.ServiceHealth.State;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -292,7 +293,7 @@ public final class ServiceHealthEvaluator {
         if (!forwarding.silent().isEmpty()) {
             reasons.add("unreachable %s may still be forwarding".formatted(ForwardingNodes.names(forwarding.silent())));
         }
-        return reasons;
+        return Collections.unmodifiableList(reasons);
     }
 
     private Optional<Overflow> overflow(Listener listener) {

@@ -9,6 +9,7 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Derives doctor findings from the committed state of the webhooks. Only the leader reports them. */
@@ -46,6 +47,6 @@ public final class WebhookFindings {
                         .about(Condition.Kind.WEBHOOK, name));
             }
         });
-        return found;
+        return Collections.unmodifiableList(found);
     }
 }

@@ -21,6 +21,7 @@ import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Site;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -136,6 +137,6 @@ final class ServiceOmissions {
         }
         List<String> warnings = new ArrayList<>();
         OverrideWarnings.add(warnings, "does not list %s; only --exact removes what a service omits", kept);
-        return warnings;
+        return Collections.unmodifiableList(warnings);
     }
 }

@@ -4,6 +4,7 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.net.Forwarding;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -44,7 +45,7 @@ final class FormerPoolWarnings {
                                         reason)));
             }
         }
-        return warnings;
+        return Collections.unmodifiableList(warnings);
     }
 
     private static SortedSet<Integer> poolsInUse(ClusterState state, Listener listener) {

@@ -125,7 +125,7 @@ public record CounterState(
                 active.add(total.getKey());
             }
         }
-        return active;
+        return Collections.unmodifiableList(active);
     }
 
     /** Returns a counter's total and rate. A new counter has no rate yet. */

@@ -6,6 +6,7 @@ import io.quorumlb.node.core.report.state.PathReport;
 import io.quorumlb.ovs.packet.EchoBurst;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -74,7 +75,7 @@ public record EchoTarget(
         for (int step = 0; misses > 0 && known + step < host.mtu; step = Math.max(1, step * 2)) {
             sizes.add(known + step);
         }
-        return sizes;
+        return Collections.unmodifiableList(sizes);
     }
 
     /** Counts a round in which nothing has congested the link. */
