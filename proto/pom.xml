@@ -35,18 +35,18 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protoc>${protobuf.version}</protoc>
           <sourceDirectories>
             <sourceDirectory>src/main/proto</sourceDirectory>
           </sourceDirectories>
-          <binaryMavenPlugins>
-            <binaryMavenPlugin>
+          <plugins>
+            <plugin kind="binary-maven">
               <groupId>io.grpc</groupId>
               <artifactId>protoc-gen-grpc-java</artifactId>
               <version>${grpc.version}</version>
               <options>@generated=omit</options>
-            </binaryMavenPlugin>
-          </binaryMavenPlugins>
+            </plugin>
+          </plugins>
         </configuration>
         <executions>
           <execution>
@@ -61,7 +61,6 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <!-- Generated code only: the checks of the hand-written modules do not apply to it. -->
-          <fork>false</fork>
           <compilerArgs combine.self="override"/>
           <annotationProcessorPaths combine.self="override"/>
           <proc>none</proc>

@@ -5,7 +5,7 @@ import org.apache.ratis.server.RaftServer;
 /**
  * Stops the election timer of a listener, which starts no elections anyway. Its promotion starts a new timer.
  *
- * <p>When Ratis 3.3.0 promotes a listener, it holds the server's lock while it waits for the timer's thread to end
+ * <p>When Ratis 3.3.1 promotes a listener, it holds the server's lock while it waits for the timer's thread to end
  * ({@code ServerState.updateConfiguration}). If the timer has just fired, that thread waits for the same lock, and the
  * node never responds to its leader again.
  */

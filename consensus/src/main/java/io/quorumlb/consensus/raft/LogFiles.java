@@ -70,6 +70,7 @@ final class LogFiles {
 
         StorageSync.undoInterruptedInstall(group);
         MetaFiles.repair(log, Math.max(segments.lastTerm(), snapshotTerm));
+        MetaFiles.deleteInitialVoters(log);
         if (segments.torn().isPresent()) {
             segments.torn().get().moveTo(settings.directory());
         }

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -19,11 +21,18 @@ import org.slf4j.LoggerFactory;
  * full disk could replace either with an empty file, after which Ratis fails to start, or starts with the wrong
  * voters. Ratis writes no checksums for them, so this class and {@link VoteFile} add them.
  */
-final class MetaFiles {
+public final class MetaFiles {
+    /** The file that Ratis writes and then renames. */
+    public static final String VOTERS_TEMPORARY = "raft-meta.conf.tmp";
+
     private static final Logger LOG = LoggerFactory.getLogger(MetaFiles.class);
     static final String VOTE = "raft-meta";
     private static final String VOTERS = "raft-meta.conf";
     private static final String VOTERS_BACKUP = "raft-meta.conf.kept";
+    private static final String INITIAL_VOTERS = "raft-meta.bootstrap";
+
+    /** One lock per log, because the nodes of a dev cluster share a process. */
+    private static final Map<Path, Object> VOTERS_LOCKS = new ConcurrentHashMap<>();
 
     /** More elections than can have happened between the last log entry and the node's last vote. */
     private static final long TERM_MARGIN = 1000;
@@ -83,17 +92,22 @@ final class MetaFiles {
     }
 
     /**
-     * Appends a checksum to the voter configuration that Ratis has just stored. While it installs a snapshot, two of its
-     * threads can write into one file, even after the first checksum. The entry then replaces that mixture.
+     * Replaces the voter configuration with the content that Ratis wants in a temporary file. While Ratis installs a
+     * snapshot, two of its threads can call this at once.
      */
-    static void addVotersChecksum(Path log, LogEntryProto entry) throws IOException {
-        Path voters = log.resolve(VOTERS);
-        try {
-            verifyVoters(voters);
-        } catch (DamagedFileException _) {
-            DurableFiles.replace(voters, entry.toByteArray());
+    public static void storeVoters(Path temporary, byte[] content) throws IOException {
+        synchronized (VOTERS_LOCKS.computeIfAbsent(temporary, _ -> new Object())) {
+            DurableFiles.write(temporary, FileChecksum.PROTOBUF.add(content));
+            ReservedFiles.rename(temporary, temporary.resolveSibling(VOTERS));
         }
-        addChecksum(FileChecksum.PROTOBUF, voters);
+    }
+
+    /**
+     * Deletes the peers that Ratis stored at the previous start. It would reject any others, so an operator could not
+     * correct node.yaml before the first election.
+     */
+    static void deleteInitialVoters(Path log) throws IOException {
+        ReservedFiles.delete(log.resolve(INITIAL_VOTERS));
     }
 
     /** Never fails, because the file is valid without a checksum, and the next start reports a wrong one. */

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * Reconciles Ratis' configuration with the committed nodes, one {@link MembershipPlanner} step at a time. Only the
  * leader acts. A node whose data directory is not committed yet is left out.
  *
- * <p>Ratis 3.3.0 never marks a listener as caught up in the term that added it ({@code LeaderStateImpl.checkStaging}).
+ * <p>Ratis 3.3.1 never marks a listener as caught up in the term that added it ({@code LeaderStateImpl.checkStaging}).
  * Within that term, a later failed join stops replication to the listener, its own outage fails every later join, and
  * after a restart it may neither read nor vote. The leader therefore starts a new term after each addition.
  *

@@ -20,7 +20,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -343,15 +342,6 @@ final class RatisStateMachine extends BaseStateMachine {
                 leadership.onLeaderFound(leader, server.getCurrentTerm());
             }
         });
-    }
-
-    @Override
-    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
-        sync().onVotersStored(LogEntryProto.newBuilder()
-                .setTerm(term)
-                .setIndex(index)
-                .setConfigurationEntry(configuration)
-                .build());
     }
 
     @Override

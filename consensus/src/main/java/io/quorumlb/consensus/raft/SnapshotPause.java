@@ -8,7 +8,7 @@ import org.apache.ratis.util.LifeCycle;
 /**
  * Pauses the state machine for a received snapshot, once the previous one is loaded.
  *
- * <p>Ratis 3.3.0 forgets a reload that is requested during another ({@code StateMachineUpdater.reload}). Its apply
+ * <p>Ratis 3.3.1 forgets a reload that is requested during another ({@code StateMachineUpdater.reload}). Its apply
  * thread then spins on entries that the second snapshot has purged. A joining node gets two snapshots in a row if the
  * leader changes during its join, which every join causes.
  */

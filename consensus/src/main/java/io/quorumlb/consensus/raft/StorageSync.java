@@ -2,7 +2,6 @@ package io.quorumlb.consensus.raft;
 
 import io.quorumlb.disk.DurableFiles;
 import java.io.IOException;
-import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +10,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,17 +39,6 @@ final class StorageSync {
     /** Forces the file with the voters, which Ratis replaces by renaming. */
     void forceMetadata() throws IOException {
         DurableFiles.forceDirectory(log);
-    }
-
-    /** Runs {@link MetaFiles#addVotersChecksum} for one thread at a time. As in Ratis, a failure is only logged. */
-    synchronized void onVotersStored(LogEntryProto entry) {
-        try {
-            MetaFiles.addVotersChecksum(log, entry);
-        } catch (ClosedByInterruptException e) {
-            LOG.debug("interrupted by a shutdown", e);
-        } catch (IOException e) {
-            LOG.warn("cannot store the voters: {}", LogDisk.describeFailure(log, e));
-        }
     }
 
     /** Forces the log directory if it has changed, so that flushed entries are not in a segment without a name. */

@@ -1,5 +1,6 @@
 package org.apache.ratis.util;
 
+import io.quorumlb.consensus.raft.MetaFiles;
 import io.quorumlb.consensus.raft.VoteFile;
 import io.quorumlb.disk.DurableFiles;
 import io.quorumlb.disk.ReservedFiles;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -58,10 +60,10 @@ public interface FileUtils {
         return new ByteArrayOutputStream() {
             @Override
             public void close() throws IOException {
-                if (file.getName().equals(VoteFile.TEMPORARY)) {
-                    VoteFile.store(file.toPath(), toByteArray());
-                } else {
-                    DurableFiles.write(file.toPath(), toByteArray());
+                switch (file.getName()) {
+                    case VoteFile.TEMPORARY -> VoteFile.store(file.toPath(), toByteArray());
+                    case MetaFiles.VOTERS_TEMPORARY -> MetaFiles.storeVoters(file.toPath(), toByteArray());
+                    default -> DurableFiles.write(file.toPath(), toByteArray());
                 }
             }
         };
@@ -95,9 +97,9 @@ public interface FileUtils {
         ReservedFiles.createDirectories(directory.toPath());
     }
 
-    /** Renames a file. {@link VoteFile} has renamed its own already. */
+    /** Renames a file. {@link VoteFile} and {@link MetaFiles} have renamed their own already. */
     static void move(File source, File target, CopyOption... options) throws IOException {
-        if (!source.getName().equals(VoteFile.TEMPORARY)) {
+        if (!List.of(VoteFile.TEMPORARY, MetaFiles.VOTERS_TEMPORARY).contains(source.getName())) {
             ReservedFiles.rename(source.toPath(), target.toPath());
         }
     }

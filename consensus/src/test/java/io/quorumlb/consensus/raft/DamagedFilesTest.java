@@ -30,6 +30,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
@@ -140,18 +143,23 @@ class DamagedFilesTest {
     /** Returns the replayed log, and the term, vote and voters as Ratis reads them in any release. */
     private List<Object> state() throws IOException {
         StoppedLog.Contents log = replay();
-        try (RaftStorageImpl storage = StorageImplUtils.newRaftStorage(
-                settings(directory, 1).groupDirectory().toFile(),
-                SizeInBytes.ZERO,
-                RaftStorage.StartupOption.RECOVER,
-                CorruptionPolicy.EXCEPTION)) {
-            storage.initialize();
+        try (RaftStorageImpl storage = openStorage()) {
             return List.of(
                     log,
                     ClusterBootstrap.inspect(directory),
                     storage.getMetadataFile().getMetadata(),
                     storage.readRaftConfiguration().toString());
         }
+    }
+
+    private RaftStorageImpl openStorage() throws IOException {
+        RaftStorageImpl storage = StorageImplUtils.newRaftStorage(
+                settings(directory, 1).groupDirectory().toFile(),
+                SizeInBytes.ZERO,
+                RaftStorage.StartupOption.RECOVER,
+                CorruptionPolicy.EXCEPTION);
+        storage.initialize();
+        return storage;
     }
 
     private static int lastEntryOffset(byte[] segment) {
@@ -364,16 +372,30 @@ class DamagedFilesTest {
         assertArrayEquals(damaged, Files.readAllBytes(open));
     }
 
+    /** The state machine's thread and a snapshot installation both store the voters, and Ratis stops if either fails. */
     @Test
-    void votersThatRatisOverwritesInPlaceGetANewChecksum() throws IOException {
+    void concurrentWritesOfTheVotersAllSucceed() throws Exception {
         Path voters = file("raft-meta.conf");
-        LogEntryProto late = LogEntryProto.parseFrom(FileChecksum.PROTOBUF.read(voters)).toBuilder()
-                .setTerm(99)
-                .build();
-        Files.write(voters, late.toByteArray(), StandardOpenOption.WRITE);
+        LogEntryProto stored = LogEntryProto.parseFrom(FileChecksum.PROTOBUF.read(voters));
+        List<LogEntryProto> entries =
+                List.of(stored, stored.toBuilder().setTerm(Long.MAX_VALUE).build());
 
-        new StorageSync(settings(directory, 1).groupDirectory()).onVotersStored(late);
-
-        assertArrayEquals(FileChecksum.PROTOBUF.add(late.toByteArray()), Files.readAllBytes(voters));
+        try (RaftStorageImpl storage = openStorage();
+                var writers = Executors.newFixedThreadPool(entries.size())) {
+            List<Callable<LogEntryProto>> writes = entries.stream()
+                    .<Callable<LogEntryProto>>map(entry -> () -> {
+                        storage.writeRaftConfiguration(entry);
+                        return entry;
+                    })
+                    .toList();
+            for (int round = 0; round < 100; round++) {
+                for (Future<LogEntryProto> write : writers.invokeAll(writes)) {
+                    var _ = write.get();
+                }
+                byte[] content = FileChecksum.PROTOBUF.read(voters);
+                assertTrue(entries.contains(LogEntryProto.parseFrom(content)));
+                assertArrayEquals(FileChecksum.PROTOBUF.add(content), Files.readAllBytes(voters));
+            }
+        }
     }
 }

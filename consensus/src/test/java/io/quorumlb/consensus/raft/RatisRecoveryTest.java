@@ -13,6 +13,7 @@ import io.quorumlb.consensus.manifest.UndoPlan;
 import io.quorumlb.consensus.manifest.UndoPlanner;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
@@ -20,6 +21,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,6 +33,21 @@ import org.junit.jupiter.api.io.TempDir;
 class RatisRecoveryTest {
     @TempDir
     Path directory;
+
+    @Test
+    void mistypedPeerCanBeCorrectedBeforeTheFirstElection() throws Exception {
+        try (var cluster = new TestCluster(directory, RaftTuning.DEFAULT)) {
+            RaftSettings correct = cluster.nodes().getFirst().settings();
+            var peers = new TreeMap<>(correct.peers());
+            peers.put(new NodeId("m3"), peers.pollLastEntry().getValue());
+            RaftSettings mistyped = TestCluster.settings(correct.self(), peers, correct.directory());
+            new TestCluster(RaftTuning.DEFAULT, List.of(mistyped)).open().close();
+
+            cluster.open().commit(TestCluster.segment(1));
+
+            cluster.nodes().getFirst().awaitState(cluster.leader().state());
+        }
+    }
 
     @Test
     void theWholeClusterRecoversFromItsLogs() throws Exception {

@@ -83,6 +83,7 @@ class ArchitectureTest {
     /** Classes that META-INF/services or logback.xml load by name, or that our replacement of a Ratis class calls. */
     private static final SortedSet<String> PROVIDERS = new TreeSet<>(List.of(
             "io.quorumlb.consensus.raft.RaftMetrics",
+            "io.quorumlb.consensus.raft.MetaFiles",
             "io.quorumlb.consensus.raft.VoteFile",
             "io.quorumlb.node.dev.DevProgram",
             "io.quorumlb.node.runtime.LogQuota"));
