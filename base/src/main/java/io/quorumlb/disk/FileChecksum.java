@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
 /**
  * A CRC-32C at the end of a small file, in a form that the file's other readers skip.
  *
- * <p>The checksum is optional. A writer that does not know it, such as Ratis or an earlier release, replaces the whole
+ * <p>The checksum is optional. A writer that does not know it, such as an earlier release, replaces the whole
  * file and so never leaves a stale one.
  */
 public enum FileChecksum {

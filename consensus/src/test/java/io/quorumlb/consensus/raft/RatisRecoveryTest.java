@@ -49,6 +49,26 @@ class RatisRecoveryTest {
         }
     }
 
+    /** Every term stores the voters again. */
+    @Test
+    void nodeThatCannotStoreTheVotersStopsAndRecoversAtItsRestart() throws Exception {
+        try (var cluster = TestCluster.withSlowElections(directory).open()) {
+            cluster.commit(TestCluster.segment(1));
+            List<TestNode> followers = cluster.followers();
+            TestNode failing = followers.getFirst();
+            failing.awaitState(cluster.leader().state());
+            Files.createDirectory(
+                    failing.settings().groupDirectory().resolve("current").resolve(MetaFiles.VOTERS_TEMPORARY));
+
+            cluster.elect(followers.getLast());
+            failing.await("a failure", TestNode::failed);
+            cluster.commit(TestCluster.segment(2));
+            failing.restart();
+
+            failing.awaitState(cluster.leader().state());
+        }
+    }
+
     @Test
     void theWholeClusterRecoversFromItsLogs() throws Exception {
         ClusterState before;
