@@ -91,7 +91,7 @@ compile: target/versions
 	@printf '%s\0' '$(MAVEN) $(QUIET) $(QUIET_PACKAGING) -T2 -DskipTests package' \
 	  'nice -n 19 verify/tools/lint && nice -n 19 $(MAVEN) $(QUIET) spotless:check' | xargs -0 -n 1 -P 2 bash -c
 
-test-system: ## run the linters, Error Prone, and the tests that are slow or need a real switch or the lab (as root on Debian)
+test-system: ## run the linters, Error Prone, and the tests that are slow or need a real switch or the lab (as root on Debian, with Node.js 26)
 	@$(call suite,MODULE TESTS) bash -c 'make compile && $(MAVEN_TESTS) -Psystem-tests,cluster -Dspotless.check.skip'
 
 test-release: ## run test, test-system, pinned simulation seeds and the most telling scenarios of every rig (as root, at most 150 minutes on two cores)

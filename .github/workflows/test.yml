@@ -46,7 +46,7 @@ jobs:
       - name: Install make, git and curl
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git make
+          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git libatomic1 make
       - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
         with:
           persist-credentials: false
