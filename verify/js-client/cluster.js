@@ -3,8 +3,10 @@
 import grpc from '@grpc/grpc-js';
 import loader from '@grpc/proto-loader';
 import { randomUUID } from 'node:crypto';
+import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { checkServerIdentity } from 'node:tls';
 
 const PROTO = join(import.meta.dirname, '../../proto/src/main/proto');
 const ANSWER_BYTES_MAX = 64 << 20;
@@ -42,10 +44,23 @@ export function pauseAfter(refusal) {
   return hint === undefined ? PAUSE_MILLIS : hint * (1 + Math.random() / 4);
 }
 
-function credentialsOf({ ca, cert, key }) {
-  return ca === undefined
-    ? grpc.credentials.createInsecure()
-    : grpc.credentials.createSsl(ca, key, cert);
+/** Returns the channel's credentials, and the channel options that they need. */
+function securityOf({ endpoint, ca, cert, key }) {
+  if (ca === undefined) {
+    return { credentials: grpc.credentials.createInsecure() };
+  }
+  const host = endpoint.replace(/:\d+$/, '').replace(/^\[(.*)]$/, '$1');
+  if (!isIP(host)) {
+    return { credentials: grpc.credentials.createSsl(ca, key, cert) };
+  }
+  // grpc-js sends the host as the TLS server name, and Node.js rejects an IP address there.
+  // Send a placeholder instead, and still verify the certificate against the address.
+  return {
+    credentials: grpc.credentials.createSsl(ca, key, cert, {
+      checkServerIdentity: (_, certificate) => checkServerIdentity(host, certificate),
+    }),
+    options: { 'grpc.ssl_target_name_override': 'quorumlb.invalid' },
+  };
 }
 
 /** One node's API. Every call has a deadline, every write a request id. */
@@ -55,8 +70,10 @@ export class Cluster {
 
   /** @param values endpoint and credentials, as argumentsOf returns them */
   constructor(values) {
+    const { credentials, options } = securityOf(values);
     // A separate connection per instance, even to the same node.
-    this.#service = new schema.quorumlb.v1.ControlService(values.endpoint, credentialsOf(values), {
+    this.#service = new schema.quorumlb.v1.ControlService(values.endpoint, credentials, {
+      ...options,
       'grpc.max_receive_message_length': ANSWER_BYTES_MAX,
       'grpc.use_local_subchannel_pool': 1,
     });
