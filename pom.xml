@@ -4,7 +4,7 @@
 
   <groupId>io.quorumlb</groupId>
   <artifactId>quorumlb</artifactId>
-  <version>1.3.0-SNAPSHOT</version>
+  <version>1.4.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>quorumlb</name>
   <description>Clustered L4 load balancer controller for Open vSwitch</description>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.quorumlb</groupId>
     <artifactId>quorumlb</artifactId>
-    <version>1.3.0-SNAPSHOT</version>
+    <version>1.4.0-SNAPSHOT</version>
   </parent>
   <artifactId>base</artifactId>
   <description>Shared foundations: addresses, text, HTTP responses, durable files, the backup format, the CA and Linux system calls</description>

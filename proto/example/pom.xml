@@ -18,7 +18,7 @@
       <dependency>
         <groupId>io.quorumlb</groupId>
         <artifactId>quorumlb</artifactId>
-        <version>1.3.0-SNAPSHOT</version>
+        <version>1.4.0-SNAPSHOT</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -29,7 +29,7 @@
     <dependency>
       <groupId>io.quorumlb</groupId>
       <artifactId>client</artifactId>
-      <version>1.3.0-SNAPSHOT</version>
+      <version>1.4.0-SNAPSHOT</version>
     </dependency>
   </dependencies>
 

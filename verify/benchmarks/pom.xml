@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.quorumlb</groupId>
     <artifactId>quorumlb</artifactId>
-    <version>1.3.0-SNAPSHOT</version>
+    <version>1.4.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>verify-benchmarks</artifactId>

@@ -29,7 +29,7 @@ spec:
             app.kubernetes.io/name: lbkube
       containers:
       - name: lbkube
-        image: registry.example.com/lbkube:1.3.0
+        image: registry.example.com/lbkube:1.4.0
         imagePullPolicy: IfNotPresent
         args:
         - --cluster-id=prod

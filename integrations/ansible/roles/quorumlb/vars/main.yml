@@ -6,7 +6,7 @@ quorumlb_packages:
 quorumlb_needs_switch: "{{ not quorumlb_host.configured and not quorumlb_host.witness
   and ansible_facts.packages | select('match', 'openvswitch(-switch|[0-9.]*)$') | list | length == 0 }}"
 # The oldest release, as MAJOR.MINOR, that may run beside this one.
-quorumlb_previous_release: "1.2"
+quorumlb_previous_release: "1.3"
 # The host that has, or will get, the cluster's CA.
 quorumlb_first: "{{ quorumlb_hosts | first }}"
 # The settings and state of this run's hosts, in the order of quorumlb_hosts. They exist after tasks/inspect.yml.

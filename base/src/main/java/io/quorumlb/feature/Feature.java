@@ -135,7 +135,12 @@ public enum Feature {
     /** The end of a monitor's trial keeps the revision of its pool. */
     TRIAL_KEEPS_REVISION(6),
     /** Without a quorum, a node may answer for the addresses of a dead one. A cluster setting turns that off. */
-    PROVISIONAL_TAKEOVER(6);
+    PROVISIONAL_TAKEOVER(6),
+
+    // Release 1.4.0.
+
+    /** A member may not be a cluster port of a node, and a tenant's VIP must lie in a segment or a VIP prefix. */
+    ADDRESS_CONFINEMENT(7);
 
     private static final int HIGHEST_LEVEL =
             Arrays.stream(values()).mapToInt(Feature::level).max().orElseThrow();

@@ -9,12 +9,12 @@ import io.quorumlb.feature.Feature;
  */
 public final class FeatureLevel {
     /** The level of the previous release, the oldest one that may run beside this version. */
-    public static final int PREVIOUS_RELEASE = 5;
+    public static final int PREVIOUS_RELEASE = 6;
 
     /** The cause and the next step, for a cluster in which an older release runs beside this version. */
     public static final String UNSUPPORTED_UPGRADE =
-            "rolling upgrades from releases before 1.2.0 are unsupported and can break connections:"
-                    + " stop the controllers of the older nodes and upgrade them now, or install 1.2.0 on every node first";
+            "rolling upgrades from releases before 1.3.0 are unsupported and can break connections:"
+                    + " stop the controllers of the older nodes and upgrade them now, or install 1.3.0 on every node first";
 
     private FeatureLevel() {}
 
