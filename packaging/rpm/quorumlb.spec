@@ -75,6 +75,12 @@ done
 gzip -9n %{buildroot}/usr/share/man/man?/*
 install -D -m 0644 "%{checkout}/packaging/debian/quorumlb-node.default" %{buildroot}/etc/default/quorumlb-node
 
+%pre node
+%(cat "%{checkout}/packaging/debian/quorumlb-node.preinst")
+
+%pre lbctl
+%(cat "%{checkout}/packaging/debian/quorumlb-node.preinst")
+
 %post node
 systemd-sysusers quorumlb-node.conf
 systemd-tmpfiles --create quorumlb-node.conf

@@ -48,6 +48,7 @@ def start_node(host: Host, lbnode: str, settings: Json) -> None:
     Daemon(f"{host.name}-ovsdb").start(host.name, *ovs, "ovsdb-server", "-vsyslog:off", f"--remote=punix:{sockets}/db.sock", f"{sockets}/conf.db")
     run(*ovs, "ovs-vsctl", "--retry", "--no-wait", "init")
     start_switch(host)
+    run("lbctl", "ca", "issue", host.name, "--for", "node", "--address", host.v4)
     (WORK / f"{host.name}.yaml").write_text(json.dumps({
         "node": host.name,
         "cluster": {"id": "rig", "nodes": [{"id": node.name, "address": node.v4} for node in BALANCERS]},
@@ -58,6 +59,8 @@ def start_node(host: Host, lbnode: str, settings: Json) -> None:
         "socket": f"{sockets}/api.sock",
         "access": {"certificate": f"{WORK}/quorumlb-ca/lb/node.crt", "key": f"{WORK}/quorumlb-ca/lb/node.key",
                    "clientCa": f"{WORK}/{CA}", "tokens": f"{WORK}/tokens"},
+        "peers": {"certificate": f"{WORK}/quorumlb-ca/{host.name}/node.crt", "key": f"{WORK}/quorumlb-ca/{host.name}/node.key",
+                  "ca": f"{WORK}/{CA}"},
         **settings,
     }, indent=2))
     run(lbnode, "setup", f"{host.name}.yaml", host=host.name)

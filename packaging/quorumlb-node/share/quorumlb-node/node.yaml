@@ -46,7 +46,7 @@ access:
   key: /etc/quorumlb/access/node.key
   clientCa: /etc/quorumlb/access/ca.crt
 
-# Without this section, traffic between nodes is plain text.
+# Mutual TLS between the nodes.
 peers:
   certificate: /etc/quorumlb/access/node.crt
   key: /etc/quorumlb/access/node.key

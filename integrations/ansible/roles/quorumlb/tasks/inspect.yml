@@ -64,13 +64,36 @@
 - name: Reject a node whose configuration has become invalid
   ansible.builtin.assert:
     quiet: true
-    that: quorumlb_check.rc | default(0) == 0 or not quorumlb_log.stat.exists
+    that: quorumlb_check is skipped or quorumlb_configured or not quorumlb_log.stat.exists
     fail_msg: "{{ quorumlb_check.stderr | default('') }}"
+
+# The packages would stop too, but only after this node has left traffic and other nodes have been upgraded.
+- name: Read the node's configuration as ASCII
+  ansible.builtin.shell: tr -cd '\11\12\15\40-\176' < /etc/quorumlb/node.yaml
+  when: quorumlb_configured
+  register: quorumlb_file
+  check_mode: false
+  changed_when: false
+
+- name: Reject a node that would not start without peers
+  vars:
+    quorumlb_settings: "{{ quorumlb_file.stdout | from_yaml }}"
+  ansible.builtin.assert:
+    quiet: true
+    that: quorumlb_settings.peers | default('', true) | length > 0 or quorumlb_settings.cluster.nodes[0].address is match('127[.]')
+    fail_msg: >-
+      /etc/quorumlb/node.yaml has no 'peers' section, so any host that reaches this node can change the cluster,
+      and {{ quorumlb_version }} would not start. Enable TLS between the nodes first: see 'Enable TLS on a running cluster' in the manual.
+      If you trust every such host, add the line 'peers: plaintext' instead, immediately before you run the playbook again.
+      Versions before 1.4.0 do not start with that line, so remove it if you postpone the upgrade, and before a downgrade.
+  when:
+    - quorumlb_configured
+    - (quorumlb_version | string).split('.')[:2] | join('.') is version('1.4', '>=')
 
 - name: Check that a new host has an address
   ansible.builtin.assert:
     quiet: true
-    that: quorumlb_check.rc | default(1) == 0 or quorumlb_address | length > 0
+    that: quorumlb_configured or quorumlb_address | length > 0
     fail_msg: Set quorumlb_address of {{ inventory_hostname }}; Ansible found no default route, or the host lacks iproute2.
 
 # Role defaults are not in hostvars, so the other hosts read this fact instead.
@@ -83,7 +106,7 @@
       address: "{{ quorumlb_address }}"
       unused: "{{ [quorumlb_unused] | flatten }}"
       witness: "{{ quorumlb_witness | bool }}"
-      configured: "{{ quorumlb_check.rc | default(1) == 0 }}"
+      configured: "{{ quorumlb_configured }}"
       version: "{{ ansible_facts.packages['quorumlb-node'][0].version | default('') }}"
       outdated: "{{ ['quorumlb-node', 'quorumlb-lbctl'] | select('in', ansible_facts.packages) | map('extract', ansible_facts.packages, [0, 'version'])
         | list != [quorumlb_version | string] * 2 }}"

@@ -5,6 +5,10 @@ quorumlb_packages:
 # RHEL has one package per version of Open vSwitch, and they conflict. So an installed one stays.
 quorumlb_needs_switch: "{{ not quorumlb_host.configured and not quorumlb_host.witness
   and ansible_facts.packages | select('match', 'openvswitch(-switch|[0-9.]*)$') | list | length == 0 }}"
+# True if node.yaml is valid. It may already have the line that the upgrade needs, which versions before 1.4.0 reject.
+quorumlb_configured: >-
+  {{ quorumlb_check.rc | default(1) == 0 or (quorumlb_check.stderr_lines | default([]))[1:] | map('trim') | list
+  == ["peers: must be a section of 'name: value' fields, but is 'plaintext'"] }}
 # The oldest release, as MAJOR.MINOR, that may run beside this one.
 quorumlb_previous_release: "1.3"
 # The host that has, or will get, the cluster's CA.

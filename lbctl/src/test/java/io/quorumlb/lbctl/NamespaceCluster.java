@@ -37,6 +37,7 @@ final class NamespaceCluster implements AutoCloseable {
             Files.writeString(directory.resolve("node.yaml"), """
         node: n1
         cluster: {id: %s, nodes: [{id: n1, address: %s}]}
+        peers: plaintext
         data: %3$s/data
         socket: %3$s/api.sock
         ovs: {bridge: br0, rundir: %3$s}

@@ -81,7 +81,7 @@ final class RunCommand implements NodeCommand {
         if (!check) {
             Preload.start();
         }
-        NodeConfiguration configuration = ConfigurationFile.load(path);
+        NodeConfiguration configuration = ConfigurationFile.loadForStart(path);
         return check ? check(path, configuration, environment) : start(configuration, environment);
     }
 

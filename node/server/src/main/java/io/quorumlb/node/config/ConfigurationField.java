@@ -177,6 +177,11 @@ record ConfigurationField<T>(String path, ValueType<T> type, Presence presence, 
             ValueType.PATH,
             "/etc/quorumlb/access/tokens",
             "token file with lines of NAME ROLE SHA256");
+    static final ConfigurationField<PeerTls> PEERS_PLAINTEXT = optional(
+            "peers",
+            ValueType.PLAINTEXT,
+            "plaintext",
+            "in place of the peers section: no TLS, so any host that reaches the raft or peer port is trusted as a node");
     static final ConfigurationField<Path> PEERS_CERTIFICATE = required(
             "peers.certificate",
             ValueType.PATH,

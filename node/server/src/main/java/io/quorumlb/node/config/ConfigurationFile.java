@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Loads node.yaml. {@link ConfigurationField} lists its fields. */
 public final class ConfigurationFile {
@@ -23,15 +24,31 @@ public final class ConfigurationFile {
     }
 
     /**
+     * Loads the file of a node that is about to open its ports. Unless the node's address is a loopback address, the
+     * file must have {@code peers}. The commands that only prepare the host or its data do not need that.
+     *
+     * @throws ConfigurationException as {@link #load}
+     */
+    public static NodeConfiguration loadForStart(Path file) throws ConfigurationException {
+        return parse(file.toString(), readText(file), ConfigurationReader::readForStart);
+    }
+
+    /**
      * Parses and validates the text.
      *
      * @param file the file name, for messages
      * @throws ConfigurationException as {@link #load}
      */
     public static NodeConfiguration parse(String file, String text) throws ConfigurationException {
+        return parse(file, text, ConfigurationReader::read);
+    }
+
+    private static NodeConfiguration parse(
+            String file, String text, Function<YamlSection, Optional<NodeConfiguration>> reader)
+            throws ConfigurationException {
         var problems = new ArrayList<String>();
         Optional<NodeConfiguration> configuration =
-                ConfigurationReader.read(new YamlSection("", YamlTree.parse(file, text), problems));
+                reader.apply(new YamlSection("", YamlTree.parse(file, text), problems));
         return configuration.orElseThrow(() -> new ConfigurationException(file, problems));
     }
 

@@ -42,6 +42,7 @@ import static io.quorumlb.node.config.ConfigurationField.VIPS;
 import static io.quorumlb.node.config.ConfigurationField.VIPS_6;
 import static io.quorumlb.node.config.ConfigurationField.VIP_PREFIXES;
 
+import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
@@ -66,6 +67,8 @@ import java.util.stream.Collectors;
 
 /** Converts a parsed node.yaml to a {@link NodeConfiguration}, and runs the checks that span several fields. */
 final class ConfigurationReader {
+    private static final IpPrefix LOOPBACK = IpPrefix.parse("127.0.0.0/8");
+
     private ConfigurationReader() {}
 
     /** Returns the configuration; empty if the section's problems are not empty afterwards. */
@@ -131,10 +134,25 @@ final class ConfigurationReader {
                         : Optional.empty(),
                 new NodeConfiguration.Election(election.get(ELECTION_MIN), election.get(ELECTION_MAX)),
                 access(root),
-                root.has("peers") ? Optional.of(peers(root.section("peers"))) : Optional.empty(),
+                root.node("peers").isObject() ? Optional.of(peers(root.section("peers"))) : Optional.empty(),
                 root.find(HOST_NAMES).orElseGet(TreeSet::new),
                 root.find(VIP_PREFIXES).orElse(List.of()),
                 root.get(SOCKET)));
+    }
+
+    /** Like {@link #read}, but other hosts must be unable to pose as a node, unless the file permits that. */
+    static Optional<NodeConfiguration> readForStart(YamlSection root) {
+        Optional<NodeConfiguration> configuration = read(root);
+        Optional<Ipv4Address> exposed = configuration
+                .map(NodeConfiguration::address)
+                .filter(address -> !root.has("peers") && !LOOPBACK.contains(address));
+        exposed.ifPresent(address -> root.problem(
+                "peers",
+                ("is missing, so any host that reaches %s could change the cluster; add the section with certificate, key and ca"
+                                + " (in a running cluster: see 'Enable TLS on a running cluster' in the manual),"
+                                + " or add the line 'peers: plaintext' if you trust every such host")
+                        .formatted(address)));
+        return configuration.filter(_ -> exposed.isEmpty());
     }
 
     /** Returns true if the file lists its own node as a witness. */

@@ -44,9 +44,10 @@ public record ConfigurationTemplate(
     private static final int COMMENT_COLUMN = 52;
     private static final String DEFAULT_ACCESS = "/etc/quorumlb/access";
 
-    /** Fields that {@code links} implies, and the alternative to the {@code access} section. */
+    /** Fields that {@code links} implies, and the alternatives to the sections {@code access} and {@code peers}. */
     private static final Set<ConfigurationField<?>> OMITTED = Set.of(
             ConfigurationField.ACCESS_OPEN,
+            ConfigurationField.PEERS_PLAINTEXT,
             ConfigurationField.UPLINK_PORT,
             ConfigurationField.UPLINK_INTERFACE,
             ConfigurationField.SEGMENTS_PORT,

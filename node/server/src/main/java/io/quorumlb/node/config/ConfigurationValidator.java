@@ -62,7 +62,7 @@ final class ConfigurationValidator {
         Optional<ConfigurationField<?>> field = ConfigurationField.all().stream()
                 .filter(candidate -> candidate.path().equals(path))
                 .findFirst();
-        // "access" is a field or a section, depending on how it is written.
+        // "access" and "peers" are fields or sections, depending on how they are written.
         if (field.isPresent()
                 && (children(path + ".").isEmpty() || section.node(child).isValueNode())) {
             section.validate(field.get());

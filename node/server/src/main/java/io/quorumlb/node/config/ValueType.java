@@ -76,6 +76,7 @@ record ValueType<T>(String name, String limits, Function<String, T> parser, bool
     static final ValueType<DatapathType> DATAPATH_TYPE = oneOf(DatapathType.class);
     static final ValueType<PortType> PORT_TYPE = oneOf(PortType.class);
     static final ValueType<PeerTls> PEER_TLS = of("keyword", "`accept`, `speak`, `require`", ValueType::peerTls);
+    static final ValueType<PeerTls> PLAINTEXT = of("keyword", "`plaintext`", ValueType::plaintext);
     static final ValueType<AccessSettings> OPEN = of("keyword", "`open`", ValueType::open);
     static final ValueType<SortedSet<InterfacePrefix>> ADDRESSES = new ValueType<>(
             "list of ADDRESS/LENGTH", "IPv4 or IPv6, not link-local", ValueParsers::interfaceAddresses, true);
@@ -114,9 +115,17 @@ record ValueType<T>(String name, String limits, Function<String, T> parser, bool
         PeerTls tls = ValueParsers.oneOf(PeerTls.class, text);
         if (tls == PeerTls.OFF) {
             throw new IllegalArgumentException(
-                    "'off' is not allowed; to disable TLS between nodes, remove the 'peers' section");
+                    "'off' is not allowed; to disable TLS between nodes, replace the section with 'peers: plaintext'");
         }
         return tls;
+    }
+
+    private static PeerTls plaintext(String text) {
+        if (!text.equalsIgnoreCase("plaintext")) {
+            throw new IllegalArgumentException(
+                    "'%s' is invalid: expected 'plaintext' or a section with certificate, key and ca".formatted(text));
+        }
+        return PeerTls.OFF;
     }
 
     private static AccessSettings open(String text) {

@@ -24,6 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class MainTest {
+    private static final String PLAINTEXT = ConfigurationFileTest.GOOD + "peers: plaintext\n";
+
     @TempDir
     private Path directory;
 
@@ -38,7 +40,7 @@ class MainTest {
     @Test
     void checksWithoutStarting() throws Exception {
         // The check requires that this user can write the node's directories.
-        String configuration = ConfigurationFileTest.GOOD.replaceAll("/(var/lib|run)/quorumlb", directory.toString())
+        String configuration = PLAINTEXT.replaceAll("/(var/lib|run)/quorumlb", directory.toString())
                 + "socket: %s\n".formatted(directory.resolve("api.sock"));
         Path file = Files.writeString(directory.resolve("node.yaml"), configuration);
         assertEquals(0, run(started::add, "--check", file.toString()), () -> err.toString(StandardCharsets.UTF_8));
@@ -95,7 +97,22 @@ class MainTest {
 
     @Test
     void startsTheConfiguredNode() throws Exception {
+        Path file = Files.writeString(directory.resolve("node.yaml"), PLAINTEXT);
+        assertEquals(0, run(started::add, file.toString()));
+        assertEquals(List.of(ConfigurationFile.load(file)), started);
+    }
+
+    @Test
+    void nodeWithoutPeersStartsOnlyOnLoopback() throws Exception {
         Path file = Files.writeString(directory.resolve("node.yaml"), ConfigurationFileTest.GOOD);
+        assertEquals(64, run(started::add, file.toString()));
+        assertEquals(64, run(started::add, "--check", file.toString()));
+        assertEquals(List.of(), started);
+        String output = err.toString(StandardCharsets.UTF_8);
+        assertTrue(output.contains("peers: is missing, so any host that reaches 172.30.0.11 "), output);
+        assertTrue(output.contains("'peers: plaintext'"), output);
+
+        Files.writeString(file, ConfigurationFileTest.GOOD.replace("172.30.0.", "127.0.0."));
         assertEquals(0, run(started::add, file.toString()));
         assertEquals(List.of(ConfigurationFile.load(file)), started);
     }
@@ -114,7 +131,7 @@ class MainTest {
 
     @Test
     void failedStartPrintsOneLine() throws Exception {
-        Path file = Files.writeString(directory.resolve("node.yaml"), ConfigurationFileTest.GOOD);
+        Path file = Files.writeString(directory.resolve("node.yaml"), PLAINTEXT);
         int exit = run(
                 _ -> {
                     throw new IOException("port 172.30.0.11:7480 cannot be opened");
@@ -129,7 +146,7 @@ class MainTest {
     @ParameterizedTest
     @CsvSource({"DISK,74", "STORED,65", "OTHER,1"})
     void logFaultSelectsExitCode(LogFault fault, int exit) throws Exception {
-        Path file = Files.writeString(directory.resolve("node.yaml"), ConfigurationFileTest.GOOD);
+        Path file = Files.writeString(directory.resolve("node.yaml"), PLAINTEXT);
         int ended = run(
                 _ -> {
                     throw new RaftLogFailedException(fault, "the log is closed");
@@ -141,7 +158,7 @@ class MainTest {
 
     @Test
     void internalErrorPrintsNoStackTrace() throws Exception {
-        Path file = Files.writeString(directory.resolve("node.yaml"), ConfigurationFileTest.GOOD);
+        Path file = Files.writeString(directory.resolve("node.yaml"), PLAINTEXT);
         int exit = run(
                 _ -> {
                     throw new IllegalStateException("unknown log entry");

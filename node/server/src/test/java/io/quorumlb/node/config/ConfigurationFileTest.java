@@ -215,7 +215,11 @@ public class ConfigurationFileTest {
         assertProblem(GOOD + files.formatted(", tls: off"), "peers.tls: 'off' is not allowed; to disable TLS");
         assertProblem(GOOD + files.formatted(", tls: yes"), "peers.tls: 'yes' is not one of: ");
         assertProblem(GOOD + "peers: {certificate: /a, key: /b}\n", "peers.ca: is missing");
-        assertProblem(GOOD + "peers: open\n", "peers: must be a section of 'name: value' fields, but is 'open'");
+        assertProblem(GOOD + "peers: open\n", "peers: 'open' is invalid: expected 'plaintext' or a section");
+        assertEquals(
+                Optional.empty(),
+                ConfigurationFile.parse("node.yaml", GOOD + "peers: plaintext\n")
+                        .peers());
     }
 
     @Test

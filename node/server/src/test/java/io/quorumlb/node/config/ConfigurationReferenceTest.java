@@ -40,7 +40,7 @@ class ConfigurationReferenceTest {
               `uplink.link` makes a shared link both uplink and segment.
             - Without `announce`, the node needs neither BIRD nor the watchdog, and serves only VIPs inside a segment's prefix.
             - Without `access`, the API listens on loopback only, without TLS or authentication.
-            - Without `peers`, traffic between nodes is plain text.
+            - Without `peers`, a node starts only if its address is a loopback address.
             - The ports must differ from each other and be the same on all nodes.
             - A list is a YAML list, or one string with spaces or commas between the values.
             - Unknown fields, duplicate keys, YAML aliases and a second YAML document are errors.
