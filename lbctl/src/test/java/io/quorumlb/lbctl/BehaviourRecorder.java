@@ -2,7 +2,6 @@ package io.quorumlb.lbctl;
 
 import com.google.gson.JsonElement;
 import java.io.IOException;
-import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,18 +22,15 @@ final class BehaviourRecorder {
 
     private BehaviourRecorder() {}
 
-    /** Takes the version, its source tree, an empty directory, and optionally the names of scenarios. */
+    /** Takes the release's source tree, an empty directory, and optionally the names of scenarios. */
     public static void main(String[] arguments) throws Exception {
-        Version release = Version.parse(arguments[0]);
-        List<String> names = List.of(arguments).subList(3, arguments.length);
-        List<Scenario> scenarios = Scenario.all().stream()
-                .filter(scenario -> scenario.isSupportedBy(release))
-                .toList();
-        List<String> problems = new ArrayList<>(ScenarioCoverage.missing(Path.of(arguments[1]), scenarios));
+        List<String> names = List.of(arguments).subList(2, arguments.length);
+        List<Scenario> scenarios = Scenario.all();
+        List<String> problems = new ArrayList<>(ScenarioCoverage.missing(Path.of(arguments[0]), scenarios));
         try (ExecutorService threads = Executors.newFixedThreadPool(ScenarioRun.CLUSTERS_MAX)) {
             List<Future<List<String>>> recordings = scenarios.stream()
                     .filter(scenario -> names.isEmpty() || names.contains(scenario.name()))
-                    .map(scenario -> threads.submit(() -> record(release, scenario, Path.of(arguments[2]))))
+                    .map(scenario -> threads.submit(() -> record(scenario, Path.of(arguments[1]))))
                     .toList();
             for (Future<List<String>> recording : recordings) {
                 problems.addAll(recording.get());
@@ -45,11 +41,10 @@ final class BehaviourRecorder {
     }
 
     /** Runs a scenario twice, writes the first results, and returns how the second ones differ. */
-    private static List<String> record(Version release, Scenario scenario, Path scratch)
-            throws IOException, InterruptedException {
+    private static List<String> record(Scenario scenario, Path scratch) throws IOException, InterruptedException {
         List<JsonElement> first = run(scenario, scratch);
         List<JsonElement> second = run(scenario, scratch);
-        Recording.write(release, scenario, first);
+        Recording.write(scenario, first);
         List<String> problems = new ArrayList<>();
         for (int step = 0; step < first.size(); step++) {
             List<String> differences = JsonDifferences.between(first.get(step), second.get(step));

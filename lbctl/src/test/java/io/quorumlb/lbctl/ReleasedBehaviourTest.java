@@ -7,15 +7,11 @@ import com.google.gson.JsonElement;
 import io.quorumlb.testing.Await;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
-import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -28,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replays the {@link Scenario}s against today's dev cluster, and compares the results with those of every release. */
+/** Replays the {@link Scenario}s against today's dev cluster, and compares the results with those of the latest release. */
 class ReleasedBehaviourTest {
     private static final Path ACCEPTED = Scenario.DIRECTORY.resolve("accepted.txt");
     private static final Pattern UPGRADING = Pattern.compile("(?ms)^### Upgrading.*?(?=^#|\\z)");
@@ -76,20 +72,15 @@ class ReleasedBehaviourTest {
     }
 
     @Test
-    void everyReleaseIsRecorded() throws IOException {
-        assertEquals(
-                Pattern.compile("(?m)^\\| ([1-9][0-9.]+) \\| `")
-                        .matcher(Files.readString(Repository.path("docs/operations/upgrade.md")))
-                        .results()
-                        .map(row -> Version.parse(row.group(1)))
-                        .sorted()
-                        .toList(),
-                Recording.releases());
+    void everyScenarioIsRecorded() throws IOException {
+        for (Scenario scenario : Scenario.all()) {
+            assertEquals(scenario.steps().size(), Recording.read(scenario).size(), scenario::name);
+        }
     }
 
     @Test
     @Tag("slow")
-    void everyDifferenceFromAReleaseIsListed(@TempDir Path scratch)
+    void everyDifferenceFromTheReleaseIsListed(@TempDir Path scratch)
             throws IOException, InterruptedException, ExecutionException {
         List<String> differences = new ArrayList<>();
         try (ExecutorService threads = Executors.newFixedThreadPool(ScenarioRun.CLUSTERS_MAX)) {
@@ -145,7 +136,7 @@ class ReleasedBehaviourTest {
 
     /** Returns the differences of each step. A read is repeated while it has one that is not accepted. */
     private List<List<String>> replay(Scenario scenario, Path scratch) throws IOException, InterruptedException {
-        SortedMap<Version, List<JsonElement>> recorded = Recording.read(scenario);
+        List<JsonElement> recorded = Recording.read(scenario);
         List<List<String>> all = new ArrayList<>();
         boolean failed = false;
         var run = new ScenarioRun(scenario, Files.createTempDirectory(scratch, scenario.name()));
@@ -172,18 +163,13 @@ class ReleasedBehaviourTest {
         return all;
     }
 
-    /** Returns the differences of one step as lines of the list, each with the releases that it applies to. */
-    private List<String> compare(
-            Scenario scenario, int index, SortedMap<Version, List<JsonElement>> recorded, JsonElement result) {
+    /** Returns the differences of one step as lines of the list. */
+    private List<String> compare(Scenario scenario, int index, List<JsonElement> recorded, JsonElement result) {
         String step = scenario.steps().get(index);
-        JsonElement now = volatileValues.mask(step, result);
-        Map<String, String> releases = new LinkedHashMap<>();
-        recorded.forEach((release, results) -> JsonDifferences.between(
-                        volatileValues.mask(step, results.get(index)), now)
-                .forEach(difference -> releases.merge(difference, release.toString(), (a, b) -> a + " " + b)));
-        return releases.entrySet().stream()
-                .map(difference ->
-                        String.join(" :: ", difference.getValue(), scenario.name(), step, difference.getKey()))
+        return JsonDifferences.between(
+                        volatileValues.mask(step, recorded.get(index)), volatileValues.mask(step, result))
+                .stream()
+                .map(difference -> String.join(" :: ", scenario.name(), step, difference))
                 .toList();
     }
 }

@@ -3,7 +3,6 @@ package io.quorumlb.lbctl;
 import io.quorumlb.node.cli.DevMode;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
-import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,10 +15,9 @@ import java.util.stream.Stream;
 /**
  * Steps that run in order against one fresh dev cluster. The README in {@link #DIRECTORY} gives their syntax.
  *
- * @param since the first release that supports the steps
  * @param files the contents of the files that the steps read, by name
  */
-record Scenario(String name, Version since, DevMode.Options cluster, Map<String, String> files, List<String> steps) {
+record Scenario(String name, DevMode.Options cluster, Map<String, String> files, List<String> steps) {
     static final Path DIRECTORY = Repository.path("lbctl/src/test/resources/compatibility");
 
     private static final Pattern FILE = Pattern.compile("(?ms)^cat > (\\S+) <<EOF\n(.*?)^EOF$");
@@ -39,14 +37,13 @@ record Scenario(String name, Version since, DevMode.Options cluster, Map<String,
         Map<String, String> files = new TreeMap<>();
         FILE.matcher(text).results().forEach(file -> files.put(file.group(1), file.group(2)));
         List<String> lines = withoutComments(FILE.matcher(text).replaceAll(""));
-        List<String> start = List.of(lines.get(1).split(" "));
+        List<String> start = List.of(lines.getFirst().split(" "));
         var cluster = new DevMode.Options(
                 Integer.parseInt(start.get(start.indexOf("--port") + 1)),
                 !start.contains("--empty"),
                 start.contains("--witness"),
                 !start.contains("--no-traffic"));
-        Version since = Version.parse(lines.getFirst().replace("since ", ""));
-        return new Scenario(name, since, cluster, files, lines.subList(2, lines.size()));
+        return new Scenario(name, cluster, files, lines.subList(1, lines.size()));
     }
 
     /** Returns the lines that are neither blank nor comments. */
@@ -59,10 +56,6 @@ record Scenario(String name, Version since, DevMode.Options cluster, Map<String,
     /** Returns a pattern for a text in which {@code *} stands for any characters. */
     static Pattern glob(String text) {
         return Pattern.compile(Pattern.quote(text.strip()).replace("*", "\\E.*\\Q"), Pattern.DOTALL);
-    }
-
-    boolean isSupportedBy(Version release) {
-        return since.compareTo(release) <= 0;
     }
 
     @Override
