@@ -98,7 +98,7 @@ class StopAllUpgradeTest {
     }
 
     @ParameterizedTest(name = "format {0}")
-    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
     void releasedDataForwardsBeforeAndAfterTheLevelRises(int format) throws IOException {
         String text = Repository.readText(
                 Repository.path("consensus/src/test/resources/released/format-" + format, "state.txt"));

@@ -48,7 +48,7 @@ class TokenFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"format-3", "format-4", "format-5", "format-6"})
+    @ValueSource(strings = {"format-3", "format-4", "format-5", "format-6", "format-7"})
     void releasedFileWithATenantIsRead(String format) throws IOException {
         TokenFile file =
                 TokenFile.parse(Files.readString(Path.of("src", "test", "resources", "released", format, "tokens")));

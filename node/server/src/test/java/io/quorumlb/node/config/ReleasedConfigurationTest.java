@@ -200,7 +200,7 @@ class ReleasedConfigurationTest {
     }
 
     @ParameterizedTest(name = "format {0}")
-    @ValueSource(ints = {2, 3, 4, 5, 6})
+    @ValueSource(ints = {2, 3, 4, 5, 6, 7})
     void labKeepsItsLinks(int format) throws Exception {
         NodeConfiguration lab = read(format, "site.yaml");
         assertEquals(new Attachment("x-uplink", "uplink"), lab.uplink().attachment());
