@@ -23,7 +23,7 @@ def log(message: str) -> None:
 
 
 def check_mariadb_recipes() -> list[str]:
-    """Runs both recipes against the primary and the replica, and returns the failures. Only aborted connects can block a host."""
+    """Runs the default check and both recipes against both servers, and returns the failures. Only aborted connects can block a host."""
     def counter(name: str) -> list[int]:
         return [int(MARIADB.sql(server, f"SHOW GLOBAL STATUS LIKE '{name}'")[0][1]) for server in SERVERS]
 
@@ -31,6 +31,9 @@ def check_mariadb_recipes() -> list[str]:
         return {line for server in SERVERS for line in (WORK / f"mariadb-{server.name}.log").read_text().splitlines() if "[Note]" not in line}
 
     earlier = warnings()
+    balancers.create_service(MARIADB, "plain", MARIADB.port, SERVERS, "--monitor", "tcp")
+    until("the default check to pass", lambda: balancers.serving("plain") == {server.name for server in SERVERS})
+    run("lbctl", "service", "delete", "plain")
     for check, healthy in (manual.mariadb_check(), SERVERS), (manual.primary_check(MARIADB.name), (DB1,)):
         balancers.create_service(MARIADB, "recipe", MARIADB.port, SERVERS, *check)
         enough = max(counter("Connections")) + 15

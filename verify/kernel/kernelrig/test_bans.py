@@ -9,8 +9,8 @@ from kernelrig.ssh import MAXRETRY, SSH
 from kernelrig.system import until
 from kernelrig.traffic import Target
 
-# The monitor that the documentation recommends for sshd.
 ICMP = {"type": "MONITOR_TYPE_ICMP"}
+GREETING = {"type": "MONITOR_TYPE_TCP", "steps": ["expect SSH-2.0"]}
 MODES = ("normal", "aggressive")
 OWN_ADDRESSES = tuple(address for node in NODES for address in (node.v4, node.v6))
 OWNER_SOURCES = LAN.both(15)
@@ -23,14 +23,14 @@ class Bans(Scenario):
         self.member = self.host("bastion", LAN, 33)
 
     def ssh_service(self, name: str = "ssh", port: int = SSH) -> list[Target]:
-        return self.service(name, port, [self.member], SSH, monitor=ICMP)
+        return self.service(name, port, [self.member], SSH)
 
     def await_logs(self, server: ssh.Server) -> None:
         """Returns when both jails have read all earlier lines: they have counted a later failure of `far`."""
         server.fail_login(FAR, (self.member.v4, SSH))
         until("fail2ban to count the failed login", lambda: all(FAR.v4 in server.events(mode, "Found") for mode in MODES))
 
-    def test_path_checks_and_icmp_monitor_leave_no_trace(self) -> None:
+    def test_path_checks_and_default_monitor_leave_no_trace(self) -> None:
         server = self.enterContext(ssh.server(self.member, MODES))
         syns = self.filter(self.member, *(f"{'ip6' if ':' in each else 'ip'} saddr {each} tcp flags syn counter" for each in SOURCES))
         # Each pool has checks of its own, so this many arrive without a wait of minutes.
@@ -44,18 +44,9 @@ class Bans(Scenario):
             self.assertEqual([], server.events(mode, "Ban"))
         cluster.await_healthy()
 
-    def test_tcp_monitor_is_logged_and_banned_in_aggressive_mode(self) -> None:
-        # This is why the documentation recommends another monitor.
-        server = self.enterContext(ssh.server(self.member, MODES))
-        self.service("ssh", SSH, [self.member], SSH)
-        until("a ban of every node", lambda: set(server.events("aggressive", "Ban")) == set(OWN_ADDRESSES))
-        self.await_logs(server)
-        self.assertEqual([FAR.v4], server.events("normal", "Found"))
-        self.await_serving("ssh4", "ssh6", state="DOWN")
-
-    def test_exempt_nodes_are_not_banned_for_the_tcp_monitor(self) -> None:
+    def test_exempt_nodes_are_not_banned_for_a_monitor_with_steps(self) -> None:
         server = self.enterContext(ssh.server(self.member, ["aggressive"], exempt=OWN_ADDRESSES + SOURCES))
-        targets = self.service("ssh", SSH, [self.member], SSH)
+        targets = self.service("ssh", SSH, [self.member], SSH, monitor=GREETING)
         until("enough probes for a ban", lambda: min(map(server.events("aggressive", "Ignore").count, OWN_ADDRESSES)) > MAXRETRY)
         self.assertEqual([], server.events("aggressive", "Ban"))
         self.assertEqual(OWNER_SOURCES, tuple(server.log_in(NEAR, target) for target in targets))

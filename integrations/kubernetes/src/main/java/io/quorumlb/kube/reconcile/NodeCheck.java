@@ -17,7 +17,7 @@ import java.util.Optional;
  */
 enum NodeCheck {
     KUBE_PROXY,
-    /** A kubelet logs an error for each connection that ends without a handshake. */
+    /** Unlike a TCP check, it detects a frozen kubelet. */
     KUBELET_TLS,
     /** For a kubelet whose serving certificate has not been approved. */
     KUBELET_TCP;

@@ -10,7 +10,6 @@ import io.quorumlb.ovs.packet.EchoRequest;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -64,8 +63,8 @@ public final class DatapathProbe {
 
     private ProbeAttempt<Boolean> connect(NodeEffect.ProbePeerPath request) {
         Deadline deadline = Deadline.startingNow(TIMEOUT);
-        try (SocketChannel _ =
-                TcpConnector.open(request.source(), new MemberKey(request.target(), CLOSED_PORT), deadline)) {
+        try {
+            TcpConnector.probeHalfOpen(request.source(), new MemberKey(request.target(), CLOSED_PORT), deadline);
             return new ProbeAttempt.Sent<>(true);
         } catch (LocalSendException e) {
             return new ProbeAttempt.NotSent<>(e.getMessage());

@@ -5,7 +5,6 @@ import io.quorumlb.node.core.health.state.ProbeAttempt;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.health.state.ProbeTarget;
 import java.io.IOException;
-import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -42,8 +41,9 @@ final class HostProbe {
 
     /** Returns true if the host accepts or refuses a connection, or if a local error prevents the test. */
     private static boolean mayBeAlive(ProbeTarget target, int port, Deadline deadline) {
-        try (SocketChannel _ =
-                TcpConnector.open(target.source(), new MemberKey(target.key().address(), port), deadline)) {
+        try {
+            TcpConnector.probeHalfOpen(
+                    target.source(), new MemberKey(target.key().address(), port), deadline);
             return true;
         } catch (IOException e) {
             return e instanceof LocalSendException || TcpConnector.isRefusal(e);

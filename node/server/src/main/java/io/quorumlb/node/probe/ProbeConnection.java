@@ -34,15 +34,8 @@ final class ProbeConnection implements ProbeStream, AutoCloseable {
     private static SocketChannel connect(ProbeTarget target, Deadline deadline) throws IOException {
         try {
             return TcpConnector.open(target.source(), target.socketAddress(), deadline);
-        } catch (LocalSendException e) {
-            throw e;
         } catch (IOException e) {
-            if (TcpConnector.isRefusal(e)) {
-                throw e;
-            }
-            var silence = new ProbeFailure(ProbeFailure.Kind.SILENT, Prober.reason(e));
-            silence.initCause(e);
-            throw silence;
+            throw ProbeFailure.ofConnect(e);
         }
     }
 

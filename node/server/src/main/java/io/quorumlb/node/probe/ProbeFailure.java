@@ -44,4 +44,14 @@ final class ProbeFailure extends IOException {
     public String getMessage() {
         return Objects.requireNonNull(super.getMessage());
     }
+
+    /** Returns the failure of a connection attempt: silence, unless the host has refused it or nothing was sent. */
+    static IOException ofConnect(IOException cause) {
+        if (cause instanceof LocalSendException || TcpConnector.isRefusal(cause)) {
+            return cause;
+        }
+        var silence = new ProbeFailure(Kind.SILENT, Prober.reason(cause));
+        silence.initCause(cause);
+        return silence;
+    }
 }

@@ -48,8 +48,8 @@ public final class Prober {
      *
      * <p>An HTTP probe needs an expected status and, if configured, the expected text. A TLS probe needs a handshake
      * with a certificate that the monitor trusts. A gRPC probe needs SERVING from the health service. A TCP probe needs
-     * a connection; it cannot detect a frozen process, because the kernel completes handshakes until the listen backlog
-     * is full. A UDP probe needs a response that contains the expected bytes; an unreachable port fails immediately,
+     * a SYN-ACK; it cannot detect a frozen process, because the kernel responds until clients have filled the listen
+     * backlog. A UDP probe needs a response that contains the expected bytes; an unreachable port fails immediately,
      * and silence fails unless the monitor allows it.
      *
      * <p>A failure on the path or at the member is a failed probe, with the reason as its detail. A failure before
@@ -77,7 +77,8 @@ public final class Prober {
     }
 
     private static ProbeResult requireOpenPort(ProbeTarget target, ProbeResult result, Deadline deadline) {
-        try (var _ = TcpConnector.open(target.source(), target.key(), deadline)) {
+        try {
+            TcpConnector.probeHalfOpen(target.source(), target.key(), deadline);
             return result;
         } catch (IOException e) {
             return failed("port %d: %s; the check: %s".formatted(target.key().port(), reason(e), result.text()));
@@ -119,10 +120,13 @@ public final class Prober {
         return Deadline.startingNow(target.monitor().timeout());
     }
 
-    private ProbeResult tcp(ProbeTarget target) throws IOException {
+    private static ProbeResult tcp(ProbeTarget target) throws IOException {
         Deadline deadline = start(target);
-        try (var _ = new ProbeConnection(target, deadline, closer)) {
+        try {
+            TcpConnector.probeHalfOpen(target.source(), target.socketAddress(), deadline);
             return new ProbeResult(true, "connected").withLatency(deadline.elapsedMillis());
+        } catch (IOException e) {
+            throw ProbeFailure.ofConnect(e);
         }
     }
 

@@ -13,12 +13,18 @@ import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import jdk.net.ExtendedSocketOptions;
 
 /**
  * Opens TCP connections in two steps, because the same kernel error has a different meaning in each. Before the SYN is
  * sent, "permission denied" comes from this node's firewall; afterwards it comes from the remote firewall.
  */
 final class TcpConnector {
+    private enum Handshake {
+        COMPLETE,
+        HALF_OPEN
+    }
+
     private TcpConnector() {}
 
     /**
@@ -30,7 +36,21 @@ final class TcpConnector {
      * @throws IOException for any other failure
      */
     static SocketChannel open(IpAddress source, MemberKey target, Deadline deadline) throws IOException {
-        SocketChannel channel = startConnect(source, socketAddress(target.address(), target.port()));
+        return connect(source, target, deadline, Handshake.COMPLETE);
+    }
+
+    /**
+     * Waits for a SYN-ACK and responds with a reset, so that the server process gets no connection to log or to count
+     * against this node. Linux withholds the handshake's last ACK for only 200 ms, so a longer pause of this thread
+     * shows the server a reset connection. Throws like {@link #open}.
+     */
+    static void probeHalfOpen(IpAddress source, MemberKey target, Deadline deadline) throws IOException {
+        connect(source, target, deadline, Handshake.HALF_OPEN).close();
+    }
+
+    private static SocketChannel connect(IpAddress source, MemberKey target, Deadline deadline, Handshake handshake)
+            throws IOException {
+        SocketChannel channel = startConnect(source, socketAddress(target.address(), target.port()), handshake);
         try {
             finishConnect(channel, deadline);
             return channel;
@@ -53,11 +73,15 @@ final class TcpConnector {
         return new InetSocketAddress(InetAddress.getByAddress(address.bytes()), port);
     }
 
-    private static SocketChannel startConnect(IpAddress source, InetSocketAddress target) throws IOException {
+    private static SocketChannel startConnect(IpAddress source, InetSocketAddress target, Handshake handshake)
+            throws IOException {
         SocketChannel channel = openChannel(source);
         try {
             channel.setOption(StandardSocketOptions.SO_LINGER, 0);
             channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+            if (handshake == Handshake.HALF_OPEN) {
+                channel.setOption(ExtendedSocketOptions.TCP_QUICKACK, false);
+            }
             channel.bind(socketAddress(source, 0));
             // Set only now: with it, bind() scans a quarter of the ephemeral ports first, which TIME_WAIT can fill.
             channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);

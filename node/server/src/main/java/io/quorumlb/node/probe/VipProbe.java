@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -118,7 +117,8 @@ final class VipProbe {
 
     /** Returns true if the address accepts or refuses a TCP connection. Either shows that the host has the address. */
     private static boolean responds(ProbeTarget target, Deadline deadline) {
-        try (SocketChannel _ = TcpConnector.open(target.source(), target.socketAddress(), deadline)) {
+        try {
+            TcpConnector.probeHalfOpen(target.source(), target.socketAddress(), deadline);
             return true;
         } catch (IOException e) {
             return e instanceof ConnectException;

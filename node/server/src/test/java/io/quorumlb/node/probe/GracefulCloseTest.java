@@ -9,6 +9,7 @@ import io.quorumlb.consensus.monitor.HttpHeaders;
 import io.quorumlb.consensus.monitor.HttpMethod;
 import io.quorumlb.consensus.monitor.HttpProbeRequest;
 import io.quorumlb.consensus.monitor.MonitorCheck;
+import io.quorumlb.consensus.monitor.ProbeStep;
 import io.quorumlb.consensus.monitor.ProbeTls;
 import io.quorumlb.consensus.monitor.ProbeTls.Trust;
 import java.io.IOException;
@@ -69,8 +70,9 @@ class GracefulCloseTest {
     }
 
     @Test
-    void tcpCheckEndsWithFin() throws Exception {
-        assertEquals("end of stream", ending(plain(), new MonitorCheck.Tcp(), _ -> {}));
+    void dialogueEndsWithFin() throws Exception {
+        var check = new MonitorCheck.Dialogue(List.of(ProbeStep.parse("expect 220")), Optional.empty());
+        assertEquals("end of stream", ending(plain(), check, sending("220 ready\r\n")));
     }
 
     @Test

@@ -123,7 +123,6 @@ class ProberTest {
                 ProbeResult result = probe(new ProbeTarget(1, 1, new MemberKey(host, 1), monitor, host));
                 assertTrue(result.success(), result.detail());
             }
-            assertEquals(List.of(), server.seen().lines(), "the TCP check sends nothing");
             LoopbackServer.Seen seen = server.seen();
             assertEquals("GET /up HTTP/1.1", seen.lines().getFirst());
             assertTrue(seen.lines().contains("Host: " + new MemberKey(host, server.port())), seen::toString);

@@ -386,7 +386,7 @@ final class PackageTable {
                         "consensus.pool",
                         "maglev",
                         "net")
-                .with(PROTOBUF, GRPC, NETTY, SLF4J, "com.github.benmanes.caffeine.cache", "org.xbill.DNS");
+                .with(PROTOBUF, GRPC, NETTY, SLF4J, "com.github.benmanes.caffeine.cache", "org.xbill.DNS", "jdk.net");
         shell("node.dns", "node.core", "consensus.discovery", "consensus.model", "maglev", "net")
                 .with("org.xbill.DNS");
         shell("node.tls", "disk", "text", "consensus.machine", "consensus.model", "net", "proto.v1")
