@@ -8,6 +8,7 @@ import io.quorumlb.kube.reconcile.Ownership;
 import io.quorumlb.kube.reconcile.Snapshot;
 import io.quorumlb.kube.reconcile.Step;
 import io.quorumlb.proto.v1.ApplyRequest;
+import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ChangeKind;
 import io.quorumlb.proto.v1.ClusterEvent;
 import io.quorumlb.proto.v1.CommittedChange;
@@ -28,9 +29,12 @@ import io.quorumlb.proto.v1.WriteOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The controller's requests to quorumlb. All methods block and throw the client library's exceptions. */
 public final class BalancerApi {
+    private static final Logger LOG = LoggerFactory.getLogger(BalancerApi.class);
     private static final int VERIFY_MILLIS = 5_000;
 
     private final QuorumlbClient client;
@@ -120,10 +124,14 @@ public final class BalancerApi {
         var options = WriteOptions.newBuilder().setExpectedRevision(plannedAt);
         var apply = ApplyRequest.newBuilder().setOptions(options);
         return switch (step) {
-            case Step.Upsert(var selector, var objects) ->
-                client.control()
-                        .apply(apply.setLabelSelector(selector).setSite(objects).build())
-                        .getRevision();
+            case Step.Upsert(var selector, var objects) -> {
+                ApplyResponse response = client.control()
+                        .apply(apply.setLabelSelector(selector).setSite(objects).build());
+                response.getWarningsList()
+                        .forEach(warning ->
+                                LOG.warn("event=write-warning revision={} {}", response.getRevision(), warning));
+                yield response.getRevision();
+            }
             case Step.Prune(var selector, var kept) ->
                 client.control()
                         .apply(apply.setLabelSelector(selector)

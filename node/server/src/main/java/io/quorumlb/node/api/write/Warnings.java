@@ -23,6 +23,7 @@ public final class Warnings {
                         ForwardingWarnings.between(state, after),
                         FormerPoolWarnings.between(before, after),
                         ProtectionWarnings.between(before.model(), after.model()),
+                        SharedAddressWarnings.between(before.model(), after.model()),
                         MemberWarnings.between(before, after),
                         PortWarnings.between(before.model(), after.model()),
                         MonitorWarnings.between(before.model(), after.model()))
