@@ -142,6 +142,20 @@ class Host:
             with namespace(SWITCHES):
                 run("nft", "delete table bridge mtu")
 
+    @contextmanager
+    def jumbo_frames(self) -> Iterator[None]:
+        """During the block, eth0 and its port on the switch have an MTU of 9,000."""
+        def set_mtu(size: int) -> None:
+            self.ip(f"link set eth0 mtu {size}")
+            with namespace(SWITCHES):
+                run("ip", "link", "set", f"{self.name}-eth0", "mtu", str(size))
+
+        set_mtu(9000)
+        try:
+            yield
+        finally:
+            set_mtu(1500)
+
     def isolate(self) -> None:
         """Makes the host as silent as a power loss does."""
         with namespace(SWITCHES):

@@ -1,15 +1,18 @@
 """Faults that no health check sees."""
 
+import time
+
 from kernelrig import cluster, traffic
 from kernelrig.cluster import TARGETS, VIPS
 from kernelrig.members import PORT
-from kernelrig.network import CLIENTS, LAN, MEMBERS, REMOTE_MEMBERS, ROUTER
+from kernelrig.network import CLIENTS, LAN, MEMBERS, NEAR, REMOTE_MEMBERS, ROUTER
 from kernelrig.nodes import N1, N2, N3
 from kernelrig.scenario import Scenario
 from kernelrig.system import RigError, until
 from kernelrig.traffic import TCP
 
 SMALL_MTU = 1400
+PATH_CHECK_SECONDS = 70
 # More than the rounds that confirm a loss or a size.
 ECHO_ROUNDS = 12
 # Two peers send six small and six full-size requests each.
@@ -53,6 +56,26 @@ class PartialFaults(Scenario):
             finding, = self.await_findings("link-mtu", 1)
             self.assertEqual("n2", finding["node"])
             self.assertIn(f"above {SMALL_MTU} bytes", finding["problem"])
+
+    def test_only_the_owner_lacks_jumbo_frames(self) -> None:
+        for node in N1, N3:
+            self.enterContext(node.jumbo_frames())
+        # A standby learns only from its next path check that the members are back at 1,500.
+        self.addCleanup(time.sleep, PATH_CHECK_SECONDS)
+        for host in NEAR, *MEMBERS:
+            self.enterContext(host.jumbo_frames())
+        # These connections also bring the path checks forward.
+        self.assert_served()
+        with self.timed("moved"):
+            self.await_failover(N2, *VIPS)
+        self.await_served()
+        for client in CLIENTS:
+            for target in TARGETS:
+                # Segmentation offload carries a longer transfer across a veth of any MTU.
+                self.assertTrue(traffic.echo(client, target, 3000))
+        finding, = self.await_findings("link-mtu", 1)
+        self.assertEqual("n2", finding["node"])
+        self.assertIn("MTU of 1500", finding["problem"])
 
     def test_hosts_that_drop_ping_cause_no_finding(self) -> None:
         counters = "icmp type echo-request counter", "icmpv6 type echo-request counter"

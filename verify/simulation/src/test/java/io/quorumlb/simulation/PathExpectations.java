@@ -9,7 +9,7 @@ import java.util.List;
 
 /** The expectations that written plans have of the cluster under the {@link PathSteps}. */
 final class PathExpectations {
-    private static final Duration PERIOD = Duration.ofMillis(250);
+    static final Duration PERIOD = Duration.ofMillis(250);
 
     static final List<StepKind> ALL = List.of(
             StepKind.Type.STATE

@@ -64,7 +64,10 @@ final class PathSteps {
     }
 
     private static void lose(RunningStep step, List<Port> ports) {
-        add(step, new SimPorts.Fault(ports::contains, step.constant(1, Direction.class), step.number(2), SimPorts.MTU));
+        add(
+                step,
+                new SimPorts.Fault(
+                        ports::contains, step.constant(1, Direction.class), step.number(2), SimPorts.JUMBO_MTU));
     }
 
     private static void limit(RunningStep step, List<Port> ports) {

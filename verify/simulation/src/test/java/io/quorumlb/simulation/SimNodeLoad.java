@@ -32,7 +32,10 @@ final class SimNodeLoad {
     LinkReading read(NodeId node) {
         long usual = Duration.ofNanos(world.now()).toMillis() * USUAL_PACKETS_PER_SECOND / 1_000;
         long flood = floodPackets.getOrDefault(node, 0L);
-        return new LinkReading(SimPorts.MTU, usual + flood, usual * USUAL_PACKET_BYTES + flood * SimPorts.SMALL);
+        return new LinkReading(
+                world.ports.interfaceMtu(SimPorts.of(node)),
+                usual + flood,
+                usual * USUAL_PACKET_BYTES + flood * SimPorts.SMALL);
     }
 
     /** Saturates the CPUs of a node, and returns the action that ends that. */

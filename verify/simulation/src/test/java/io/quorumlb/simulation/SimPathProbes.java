@@ -57,7 +57,8 @@ final class SimPathProbes {
         }
         return world.hosts.refuses(node.id, host, check.target().port(), world.settings.monitor())
                 ? check.ended(PathCheck.Outcome.REJECTED)
-                : new PathCheck.Result(check, PathCheck.Outcome.ACCEPTED, SimPorts.MTU);
+                : new PathCheck.Result(
+                        check, PathCheck.Outcome.ACCEPTED, world.ports.interfaceMtu(world.ports.of(host)));
     }
 
     /** The response goes to the node that has the source address now, which relays it. */
@@ -108,6 +109,7 @@ final class SimPathProbes {
                 .plus(world.nodeLoad.delay(node.id))
                 .plus(responder instanceof Port.OfNode(var peer) ? world.nodeLoad.delay(peer) : Duration.ZERO);
         return Optional.of(time)
+                .filter(_ -> size <= world.ports.interfaceMtu(responder))
                 .filter(_ -> time.compareTo(EchoBurst.TIMEOUT) < 0 && world.ports.passesBothWays(own, responder, size));
     }
 

@@ -13,8 +13,10 @@ import java.util.stream.Stream;
  * packets, or those above a size. All links of a node have the same faults.
  */
 final class SimPorts {
-    /** The MTU of every interface. */
+    /** The MTU of the clients, and of every interface without jumbo frames. */
     static final int MTU = 1_500;
+
+    static final int JUMBO_MTU = 9_000;
 
     /** The size of a packet without data. */
     static final int SMALL = 60;
@@ -46,6 +48,7 @@ final class SimPorts {
     private final World world;
     private final SeededRandom dice;
     private final List<Fault> faults = new ArrayList<>();
+    private final List<Port> jumbo = new ArrayList<>();
     private final List<Integer> floods = new ArrayList<>();
 
     SimPorts(World world, SeededRandom dice) {
@@ -68,6 +71,17 @@ final class SimPorts {
         return () -> faults.remove(fault);
     }
 
+    /** Gives an interface jumbo frames, and returns the action that reverts it. */
+    Runnable enableJumboFrames(Port port) {
+        jumbo.add(port);
+        return () -> jumbo.remove(port);
+    }
+
+    /** Returns the MTU that a port's host has configured, whatever the port passes. */
+    int interfaceMtu(Port port) {
+        return jumbo.contains(port) ? JUMBO_MTU : MTU;
+    }
+
     /** Overloads the port of each node that attracts the VIP, so the loss follows every move. Returns the flood's end. */
     Runnable flood(int lossPercent) {
         floods.add(lossPercent);
@@ -88,7 +102,7 @@ final class SimPorts {
     }
 
     int mtu(Port port) {
-        return at(port).mapToInt(Fault::mtu).min().orElse(MTU);
+        return at(port).mapToInt(Fault::mtu).reduce(MTU, Math::min);
     }
 
     /** Returns true if a node's port has no fault, and no flood hides the faults of others. */

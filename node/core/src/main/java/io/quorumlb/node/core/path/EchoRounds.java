@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.path;
 
-import io.quorumlb.consensus.model.IdSummary;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpAddress;
@@ -12,7 +11,6 @@ import io.quorumlb.node.core.path.state.LinkLoad;
 import io.quorumlb.node.core.path.state.LinkQuality;
 import io.quorumlb.node.core.path.state.LinkVerdict;
 import io.quorumlb.node.core.path.state.LinkVerdict.Comparison;
-import io.quorumlb.node.core.path.state.PathHistory;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.PathReport;
 import io.quorumlb.node.core.state.NodeEffect;
@@ -53,8 +51,6 @@ public final class EchoRounds {
     private static final int LOSS_ROUNDS = 10;
 
     private static final int SIZE_ROUNDS = 7;
-
-    private static final IdSummary<PathHistory, Integer> MEMBER_MTU = new IdSummary<>(PathHistory::mtu, Math::max);
 
     private EchoRounds() {}
 
@@ -195,8 +191,13 @@ public final class EchoRounds {
             }
         }
         LinkQuality counted = link.targets(targets).build();
+        int mtu = round.reading().mtu();
+        var members = new MemberMtus(step, before.attachment(), mtu);
+        Optional<String> mismatch = members.mismatch();
+        step.markDirtyIf(!mismatch.equals(before.mismatch()));
         return link.loss(judgeLoss(step, counted, peers, lost))
-                .size(judgeSize(step, counted, peers, round.reading().mtu()))
+                .size(judgeSize(step, counted, peers, mtu, members))
+                .mismatch(mismatch)
                 .build();
     }
 
@@ -232,16 +233,16 @@ public final class EchoRounds {
                         step.now);
     }
 
-    private static LinkVerdict judgeSize(StepContext step, LinkQuality link, List<PathReport.Link> peers, int mtu) {
+    private static LinkVerdict judgeSize(
+            StepContext step, LinkQuality link, List<PathReport.Link> peers, int mtu, MemberMtus members) {
         String where = link.attachment().interfaceName();
-        OptionalInt missing = LinkComparison.missingMtu(
-                mtu, MEMBER_MTU.of(step.paths().histories()).orElse(0), peers);
+        OptionalInt missing = LinkComparison.missingMtu(mtu, members::need, peers);
         return link.size()
                 .after(
                         missing.isPresent() ? Comparison.WORSE : LinkComparison.size(link, peers),
                         SIZE_ROUNDS,
                         () -> missing.isPresent()
-                                ? "has an MTU of %d on %s, while its peers have %d"
+                                ? "has an MTU of %d on %s, while a peer has %d"
                                         .formatted(mtu, where, missing.getAsInt())
                                 : "loses the IP packets above %d bytes on %s, whose MTU is %d"
                                         .formatted(LinkComparison.largest(link), where, mtu),

@@ -7,6 +7,7 @@ import io.quorumlb.node.core.report.state.PathReport;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -25,7 +26,14 @@ final class LinkComparison {
     /** Fewer requests cannot show that a link is sound. */
     private static final int SENT_MIN = 200;
 
-    private static final int ETHERNET_MTU = 1500;
+    /** The evidence that a link has to carry packets above its MTU. */
+    enum Need {
+        NONE,
+        /** A member elsewhere accepts them, or a member's MTU is unknown. */
+        POSSIBLE,
+        /** A member on the link accepts them, or they are ordinary Ethernet frames that some member accepts. */
+        LIKELY
+    }
 
     private LinkComparison() {}
 
@@ -88,21 +96,24 @@ final class LinkComparison {
     }
 
     /**
-     * Returns the MTU that this node's own interface lacks; empty if it has enough. A node forwards packets of the size
-     * that clients and members have agreed on. Clients rarely have jumbo frames, so those do not count.
+     * Returns the MTU that this node's own interface lacks; empty if it has enough, or if no peer has more.
      *
-     * @param ofMembers the largest MTU that a member has announced; 0 if none has
+     * @param need evaluated only if a peer has more
      */
-    static OptionalInt missingMtu(int own, int ofMembers, List<PathReport.Link> peers) {
+    static OptionalInt missingMtu(int own, Supplier<Need> need, List<PathReport.Link> peers) {
         List<Integer> larger = peers.stream()
                 .map(PathReport.Link::mtu)
                 .filter(mtu -> mtu > own)
                 .toList();
-        // One larger peer alone may be the one that is wrong.
-        boolean outvoted = ofMembers == 0 ? larger.size() > 1 : ofMembers > own && !larger.isEmpty();
-        return own > 0 && own < ETHERNET_MTU && outvoted
-                ? OptionalInt.of(Collections.min(larger))
-                : OptionalInt.empty();
+        if (own == 0 || larger.isEmpty()) {
+            return OptionalInt.empty();
+        }
+        boolean outvoted = switch (need.get()) {
+            case NONE -> false;
+            case POSSIBLE -> larger.size() > 1; // One larger peer alone may be the one that is wrong.
+            case LIKELY -> true;
+        };
+        return outvoted ? OptionalInt.of(Collections.min(larger)) : OptionalInt.empty();
     }
 
     /** Compares the largest packet with that of the peers. */

@@ -14,6 +14,7 @@ import io.quorumlb.node.core.report.state.PathIds;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -49,6 +50,12 @@ public final class PathConditions {
         for (LinkQuality link : state.paths().links().values()) {
             addLoss(state, link, found);
             addSize(state, link, found);
+        }
+        Collection<LinkQuality> links = state.paths().links().values();
+        if (links.stream().noneMatch(link -> link.size().confirmed())) {
+            links.stream()
+                    .flatMap(link -> link.mismatch().stream())
+                    .forEach(text -> found.add(local(state, FindingCode.MTU_MISMATCH, text)));
         }
         return found;
     }

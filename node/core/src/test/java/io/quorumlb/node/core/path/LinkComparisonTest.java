@@ -6,6 +6,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.network.state.Attachment;
+import io.quorumlb.node.core.path.LinkComparison.Need;
 import io.quorumlb.node.core.path.state.EchoTarget;
 import io.quorumlb.node.core.path.state.LinkQuality;
 import io.quorumlb.node.core.path.state.LinkVerdict.Comparison;
@@ -20,10 +21,10 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class LinkComparisonTest {
-    private static OptionalInt missing(int own, int ofMembers, int... peers) {
+    private static OptionalInt missing(int own, Need need, int... peers) {
         return LinkComparison.missingMtu(
                 own,
-                ofMembers,
+                () -> need,
                 Arrays.stream(peers)
                         .mapToObj(mtu -> new PathReport.Link(mtu, false, new TreeMap<>()))
                         .toList());
@@ -31,8 +32,9 @@ class LinkComparisonTest {
 
     @Test
     void interfaceBelowItsPeersAndMembersLacksTheirMtu() {
-        assertEquals(OptionalInt.of(1500), missing(1400, 1500, 1500));
-        assertEquals(OptionalInt.of(1500), missing(1400, 0, 1500, 1500));
+        assertEquals(OptionalInt.of(1500), missing(1400, Need.LIKELY, 1500));
+        assertEquals(OptionalInt.of(9000), missing(1500, Need.LIKELY, 1500, 9000));
+        assertEquals(OptionalInt.of(1500), missing(1400, Need.POSSIBLE, 1500, 1500));
     }
 
     @Test
@@ -60,13 +62,14 @@ class LinkComparisonTest {
     }
 
     @Test
-    void jumboFramesOfOthersAreNoFault() {
-        assertEquals(OptionalInt.empty(), missing(1500, 9000, 9000, 9000));
+    void jumboFramesOfOnlyThePeersOrOnlyTheMembersAreNoFault() {
+        assertEquals(OptionalInt.empty(), missing(1500, Need.NONE, 9000, 9000));
+        assertEquals(OptionalInt.empty(), missing(1500, Need.LIKELY, 1500, 1500));
     }
 
     @Test
     void overlayWithOneLargerPeerIsNoFault() {
-        assertEquals(OptionalInt.empty(), missing(1450, 1450, 1500, 1450));
-        assertEquals(OptionalInt.empty(), missing(1450, 0, 1500, 1450));
+        assertEquals(OptionalInt.empty(), missing(1450, Need.NONE, 1500, 1450));
+        assertEquals(OptionalInt.empty(), missing(1450, Need.POSSIBLE, 1500, 1450));
     }
 }

@@ -17,6 +17,7 @@ import java.util.TreeMap;
  * @param nextRound the time of the next routine round
  * @param targets the hosts of the last round, by address
  * @param lostAt the time of the last lost request; empty after a while without one
+ * @param mismatch a predicate for the node's name, if a member has a larger MTU than the link
  * @param report the gossiped results
  * @param reportedAt the time of their last change
  */
@@ -29,6 +30,7 @@ public record LinkQuality(
         Optional<MonotonicTime> lostAt,
         LinkVerdict loss,
         LinkVerdict size,
+        Optional<String> mismatch,
         PathReport.Link report,
         MonotonicTime reportedAt)
         implements LinkQualityBuilder.With {
@@ -45,6 +47,7 @@ public record LinkQuality(
                 Optional.empty(),
                 LinkVerdict.NONE,
                 LinkVerdict.NONE,
+                Optional.empty(),
                 PathReport.Link.UNKNOWN,
                 now);
     }

@@ -384,6 +384,13 @@ public enum FindingCode {
                     + " there is one.",
             "Raise the MTU of the node's interface, of its switch port and of any trunk or overlay on the way. Otherwise lower the"
                     + " MTU of all hosts in that network to the size that passes."),
+    MTU_MISMATCH(
+            "mtu-mismatch",
+            Severity.WARNING,
+            "A member has a larger MTU than a node's link, and no node is better. Large transfers stall for each"
+                    + " client that has the larger MTU too.",
+            "Raise the MTU of the nodes' links. Otherwise lower the member's MTU, or that of its route to the nodes'"
+                    + " source addresses."),
     LINK_LOSS(
             "link-loss",
             Severity.WARNING,
