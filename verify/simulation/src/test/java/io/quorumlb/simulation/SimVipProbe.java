@@ -86,7 +86,10 @@ final class SimVipProbe {
                 Stream.concat(Stream.of(node), world.forwarders().stream()).toList()) {
             Optional<MacAddress> mac = send(holder, arp)
                     .filter(response -> response.port() == request.port())
-                    .map(response -> response.packet().sourceMac());
+                    .map(response -> response.packet().sourceMac())
+                    .or(() -> SimTopology.networkAt(request.port())
+                            .filter(network -> holder.takeover.answers(network, sent.source()))
+                            .map(network -> SimTopology.ownMac(holder.id, network)));
             if (mac.isPresent()) {
                 Optional<Verdict.Departure> first = send(
                         holder,

@@ -43,6 +43,7 @@ import io.quorumlb.node.core.sourcenat.NodeSourceNatRules;
 import io.quorumlb.node.core.sourcenat.SourceNatProtection;
 import io.quorumlb.node.core.state.Containment;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.takeover.EmergencyTables;
 import io.quorumlb.node.core.takeover.ProvisionalTakeover;
 import io.quorumlb.node.core.takeover.StandaloneMode;
 import io.quorumlb.node.core.vip.AddressConflicts;
@@ -134,6 +135,7 @@ enum StepPhase {
             Task.onForwarder("VIP verification", VipVerification::tick),
             Task.onForwarder("standalone mode", StandaloneMode::tick),
             Task.onForwarder("provisional takeover", ProvisionalTakeover::tick),
+            Task.onForwarder("emergency tables", EmergencyTables::tick),
             Task.onForwarder("gateway announcement", GatewayArp::tick),
             Task.onForwarder("address conflict detection", AddressConflicts::tick),
             Task.onForwarder("VIP claims", VipClaims::tick),

@@ -98,7 +98,7 @@ final class StateOwners {
         owners("SuspectedSwitches").write("setSuspectedSwitches");
         owners("GatewayArp").write("setAdvertisements", "setArpRefresh", "clearAdvertisements");
         owners("VipClaims").write("setNextVipClaims");
-        owners("ProvisionalTakeover", "ProbeRounds", "Baselines", "HeldAddresses", "StandaloneMode")
+        owners("ProvisionalTakeover", "ProbeRounds", "Baselines", "HeldAddresses", "StandaloneMode", "EmergencyTables")
                 .write("setTakeover");
         owners("RouteAnnouncement").write("setAnnouncement");
 

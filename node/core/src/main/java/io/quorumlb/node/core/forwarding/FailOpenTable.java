@@ -2,15 +2,19 @@ package io.quorumlb.node.core.forwarding;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.FailOpenPools;
+import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.TableCache;
+import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent.PoolStatus;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import java.util.Optional;
+import java.util.SortedSet;
 
 /**
  * Builds the slot table over all enabled members of a pool, regardless of health. Fail-open listeners use it while the
- * pool is empty. It depends only on committed state, so all nodes build the same table.
+ * pool is empty. It depends only on committed state, so all nodes build the same table. The exception is an emergency table.
  */
 final class FailOpenTable {
     private FailOpenTable() {}
@@ -31,5 +35,32 @@ final class FailOpenTable {
                 .map(definition -> before.flatMap(ServedPool::failOpen)
                         .filter(table -> table.definition().equals(definition))
                         .orElseGet(() -> TableCache.of(definition)));
+    }
+
+    /** Returns a pool that counts as empty and fails open to the given members; unchanged if there are none. */
+    static ServedPool inEmergency(ServedPool pool, PoolGeneration generation, SortedSet<Integer> members) {
+        if (members.isEmpty()) {
+            return pool;
+        }
+        var definition = new PoolDefinition(
+                generation.algorithm(),
+                pool.id(),
+                generation.slots(),
+                generation.members().stream()
+                        .map(member -> member.withEffective(members.contains(member.id()) ? member.weight() : 0))
+                        .toList());
+        return definition.validate().isEmpty()
+                ? new ServedPool(
+                        pool.id(),
+                        pool.generation(),
+                        pool.digest(),
+                        pool.table(),
+                        pool.members(),
+                        Optional.of(TableCache.of(definition)),
+                        PoolStatus.EMPTY,
+                        pool.forwarding(),
+                        pool.tracking(),
+                        pool.singlePrimary())
+                : pool;
     }
 }

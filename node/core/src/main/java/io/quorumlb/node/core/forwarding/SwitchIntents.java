@@ -11,6 +11,7 @@ import io.quorumlb.consensus.model.PrefixList;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.SlotMappingChange.Held;
+import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
@@ -93,7 +94,10 @@ public final class SwitchIntents {
                             .withUpgrade(pool.upgrade())
                             .withDeleted(step.log().cluster());
                     Optional<ServedPool> before = Optional.ofNullable(serving.get(poolId));
-                    ServedPool now = ServedPools.of(step.log().cluster(), macs, table, before, installedMacs);
+                    ServedPool now = FailOpenTable.inEmergency(
+                            ServedPools.of(step.log().cluster(), macs, table, before, installedMacs),
+                            generation.get(),
+                            step.takeover().emergency().membersOf(poolId));
                     // Without a leader, no generation will take a member out that has not come back.
                     if (!table.asExpected()
                             || (!ServedPools.withoutMac(now, table).isEmpty() && !step.installsAlone())
@@ -145,6 +149,7 @@ public final class SwitchIntents {
                 step.datapath().dump().version(),
                 step.datapath().table().filling(),
                 step.installsAlone(),
+                step.takeover().emergency().members(),
                 step.datapath().table().deadReceivers(),
                 LeaseIntent.awaitingGrant(cluster, step.datapath()));
     }
@@ -231,9 +236,10 @@ public final class SwitchIntents {
         Model model = step.log().cluster().model();
         var moving = step.log().cluster().handovers().listeners();
         // Only a listener in a handover depends on the served pools, and on more than the configuration.
+        var emergency = step.takeover().emergency().members();
         var inputs = moving.isEmpty()
-                ? DecisionInputs.of(model.listeners(), model.pools(), model.prefixLists())
-                : DecisionInputs.of(step.log().cluster(), step.datapath().serving());
+                ? DecisionInputs.of(model.listeners(), model.pools(), model.prefixLists(), emergency)
+                : DecisionInputs.of(step.log().cluster(), step.datapath().serving(), emergency);
         IntentParts parts = step.datapath().parts();
         if (!inputs.isSameAs(parts.listenerInputs())) {
             step.setIntentParts(parts.withListenerInputs(inputs)
@@ -282,7 +288,7 @@ public final class SwitchIntents {
                 listener.vip(),
                 listener.traffic(),
                 held.map(Held::hash).orElseGet(() -> model.hashOf(listener)),
-                listener.whenEmpty(),
+                step.takeover().emergency().covers(poolId) ? new EmptyPolicy.FailOpen() : listener.whenEmpty(),
                 model.fallbackOf(listener).map(Pool::id).filter(fallback -> fallback != poolId),
                 listener.affinity() == Affinity.REMEMBERED,
                 listener.connectionRate(),

@@ -128,7 +128,12 @@ public final class ServiceHealthEvaluator {
         return new ServiceHealth(
                 listener,
                 found,
-                pool.serving,
+                state.takeover().emergency().covers(listener.poolId())
+                        ? state.takeover()
+                                .emergency()
+                                .membersOf(listener.poolId())
+                                .size()
+                        : pool.serving,
                 pool.desired,
                 nodes.size(),
                 reasons,
@@ -210,6 +215,14 @@ public final class ServiceHealthEvaluator {
         if (isCutOff()) {
             reasons.add("this node reaches none of its networks and no other node; those may still be forwarding");
             return State.DOWN;
+        }
+        int emergency =
+                state.takeover().emergency().membersOf(listener.poolId()).size();
+        if (emergency > 0) {
+            reasons.addAll(nodes.isEmpty() ? noForwardingNodeReasons(listener) : nodeReasons);
+            reasons.add("%s uses the %d of %d members that it sees up, until a leader confirms them"
+                    .formatted(state.settings().self(), emergency, pool.desired));
+            return nodes.isEmpty() ? State.DOWN : State.DEGRADED;
         }
         boolean selfDrained = pool.desired == 0
                 && cluster.model().presentMembersOf(listener.poolId()).stream().anyMatch(cluster::acceptsTraffic);

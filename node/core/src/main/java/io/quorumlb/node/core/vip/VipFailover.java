@@ -258,12 +258,15 @@ public final class VipFailover {
             return rank;
         }
         unserved.add(vip);
-        if (VipWithdrawal.reason(cluster, vip).isPresent() || !mayJudge(node)) {
+        if (!mayJudge(node)) {
             return rank;
         }
         if (!serves
                 && ranking.forwarders().stream().anyMatch(other -> !other.equals(node) && ranking.holds(other, vip))) {
             return rank.with(UNSERVED, "does not serve a VIP that another node holds");
+        }
+        if (VipWithdrawal.reason(cluster, vip).isPresent()) {
+            return rank;
         }
         // A new owner gets the full time.
         Unanswered timer = Optional.ofNullable(

@@ -26,6 +26,7 @@ import java.util.SortedSet;
  * @param dump the version of the flow dump
  * @param filling true while the connection table is being filled
  * @param alone true while the node installs its last committed state without a leader
+ * @param emergency the members to which a pool fails open without a quorum, by pool
  * @param deadReceivers the nodes that get no copies of connections
  * @param awaitingGrant the converted pools that wait for the lease gate
  */
@@ -38,6 +39,7 @@ public record ReconcileInputs(
         long dump,
         boolean filling,
         boolean alone,
+        SortedMap<Integer, SortedSet<Integer>> emergency,
         SortedSet<NodeId> deadReceivers,
         SortedSet<Integer> awaitingGrant)
         implements ReconcileInputsBuilder.With {
@@ -68,6 +70,7 @@ public record ReconcileInputs(
     public Optional<SortedSet<Integer>> changedPools(ReconcileInputs earlier) {
         if (!memberMacs().equals(earlier.memberMacs())
                 || alone != earlier.alone
+                || !emergency.equals(earlier.emergency)
                 || !awaitingGrant.equals(earlier.awaitingGrant)
                 || !cluster.model().segments().equals(earlier.cluster.model().segments())) {
             return Optional.empty();

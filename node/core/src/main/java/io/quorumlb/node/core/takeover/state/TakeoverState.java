@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
  * @param releases the number of times that the node has stopped holding addresses
  * @param peerReleases the same number as each peer has last reported it
  * @param peerReleasedAt the last time at which a peer has reported a release
+ * @param emergency the pools that the node serves from its own observations
  */
 @RecordBuilder
 public record TakeoverState(
@@ -39,7 +40,8 @@ public record TakeoverState(
         long releases,
         SortedMap<NodeId, Long> peerReleases,
         Optional<MonotonicTime> peerReleasedAt,
-        Standalone standalone)
+        Standalone standalone,
+        Emergency emergency)
         implements TakeoverStateBuilder.With {
 
     public TakeoverState {
@@ -60,7 +62,8 @@ public record TakeoverState(
                 0,
                 new TreeMap<>(),
                 Optional.empty(),
-                Standalone.initial(now));
+                Standalone.initial(now),
+                Emergency.none(now));
     }
 
     /** Returns true if the node answers for the address without owning it. */
