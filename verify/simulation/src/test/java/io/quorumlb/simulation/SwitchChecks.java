@@ -29,7 +29,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Checks the flow changes, installed flows and forwarding of each switch against the committed state. */
 final class SwitchChecks {
@@ -45,6 +47,7 @@ final class SwitchChecks {
     /** A node may request flows for a state that it replaced this long ago. */
     private static final Duration OUTDATED_MAX = Duration.ofSeconds(5);
 
+    private final SortedMap<String, SortedSet<Integer>> chosen = new TreeMap<>();
     private final World world;
     private final CommittedHistory canon;
 
@@ -66,6 +69,16 @@ final class SwitchChecks {
         if (indexes.lastEntry().getValue() != node.state().appliedIndex()) {
             indexes.put(world.now(), node.state().appliedIndex());
         }
+        node.state()
+                .takeover()
+                .emergency()
+                .members()
+                .forEach((pool, members) -> emergencyMembers(node, pool).addAll(members));
+    }
+
+    /** Returns the members that a node has ever chosen for a pool's emergency table. */
+    private SortedSet<Integer> emergencyMembers(SimNode node, int pool) {
+        return chosen.computeIfAbsent(node.id + "/" + pool, _ -> new TreeSet<>());
     }
 
     private NavigableMap<Long, Long> appliedBy(SimNode node) {
@@ -222,7 +235,9 @@ final class SwitchChecks {
                 return;
             }
             if (set >= FAIL_OPEN) {
-                if (!touched && !canon.wasFailOpen(set - FAIL_OPEN, owners)) {
+                if (!touched
+                        && !canon.wasFailOpen(set - FAIL_OPEN, owners)
+                        && !emergencyMembers(node, set - FAIL_OPEN).containsAll(owners)) {
                     throw new InvariantViolation(
                             Invariant.ONLY_ELIGIBLE_MEMBERS,
                             "the fail-open table of %s matches no set of members that was ever enabled"
@@ -267,6 +282,9 @@ final class SwitchChecks {
         int pool = (int) set & (FAIL_OPEN - 1);
         boolean opens = set >>> 16 == 1;
         if (!opens && set >>> 16 != 2) {
+            return;
+        }
+        if (opens && !emergencyMembers(node, pool).isEmpty()) {
             return;
         }
         EmptyPolicy policy = opens ? new EmptyPolicy.FailOpen() : new EmptyPolicy.Reject();
