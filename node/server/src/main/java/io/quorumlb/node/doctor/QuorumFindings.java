@@ -13,18 +13,18 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Detects a lost Raft quorum. A normal election finishes before it is reported. */
+/** Detects a lost Raft quorum, and a network that would then prevent a takeover. A normal election is not reported. */
 final class QuorumFindings {
     private QuorumFindings() {}
 
     /**
      * Returns the finding for a node that has had no leader for longer than an election takes. It concerns the cluster
-     * if no reachable node leads, and otherwise only this node.
+     * if no reachable node leads, and otherwise only this node. With a leader, it returns the obstacle to a takeover.
      */
     static Optional<Condition> of(NodeState state, MonotonicTime now) {
         Duration leaderless = LastCommit.leaderless(state, now);
         if (leaderless.isZero()) {
-            return Optional.empty();
+            return takeoverObstacle(state);
         }
         ClusterView view = ClusterViews.of(state, now);
         Optional<NodeView> leader = leader(view);
@@ -48,6 +48,18 @@ final class QuorumFindings {
                                 state.settings().majority(),
                                 state.settings().voters().size(),
                                 silent)));
+    }
+
+    private static Optional<Condition> takeoverObstacle(NodeState state) {
+        String obstacle = state.takeover().obstacle();
+        return obstacle.isEmpty()
+                        || state.log().isLeaderless()
+                        || !state.takeover().watched().isEmpty()
+                ? Optional.empty()
+                : Optional.of(Condition.ofNode(
+                        state.settings().self().value(),
+                        FindingCode.TAKEOVER_UNAVAILABLE,
+                        "the node could take no VIP over without a quorum, because it " + obstacle));
     }
 
     /** Returns a node whose fresh report claims the leadership. */

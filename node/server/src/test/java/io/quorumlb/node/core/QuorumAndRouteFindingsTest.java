@@ -9,6 +9,7 @@ import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.state.BgpSession;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.doctor.Diagnosis;
 import io.quorumlb.node.doctor.Doctor;
 import io.quorumlb.node.wire.ServiceListing;
@@ -57,6 +58,22 @@ class QuorumAndRouteFindingsTest {
         Finding first = findings().getFirst();
         assertEquals(FindingSeverity.FINDING_SEVERITY_ERROR, first.getSeverity());
         assertTrue(first.getProblem().matches(".*2 of 3 voters.*n2 unreachable.*n3 unreachable.*"), first::getProblem);
+    }
+
+    @Test
+    void obstacleToATakeoverIsAWarningWhileThereIsALeader() {
+        var step = new StepContext(cluster.node(ClusterFixture.N1).state(), cluster.now());
+        String obstacle = "gets no echo replies from n2 through the router of segment lan";
+        step.setTakeover(step.takeover().withObstacle(obstacle));
+
+        List<Finding> found =
+                Doctor.examineStateOnly(step.state(), cluster.now()).getFindingsList();
+
+        assertEquals(
+                List.of("takeover-unavailable"),
+                found.stream().map(Finding::getCode).toList());
+        assertEquals(FindingSeverity.FINDING_SEVERITY_WARNING, found.getFirst().getSeverity());
+        assertTrue(found.getFirst().getProblem().endsWith(obstacle));
     }
 
     @Test

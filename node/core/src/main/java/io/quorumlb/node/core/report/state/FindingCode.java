@@ -16,6 +16,14 @@ public enum FindingCode {
             "Start the missing controllers or repair the control network; forwarding continues meanwhile."
                     + " If 'lbctl status' shows a VIP as down, it says when to use 'lbctl node serve-alone'."
                     + " If a majority of the voters is lost permanently, use 'lbnode recover'."),
+    TAKEOVER_UNAVAILABLE(
+            "takeover-unavailable",
+            Severity.WARNING,
+            "After a loss of the quorum, the node could not [take over](../operations/no-quorum.md) a dead peer's"
+                    + " VIPs, because its probes do not reach that peer.",
+            "Give the segment a router, and let it forward pings from the segment back into the segment. Firewalls"
+                    + " often need a rule for that. Let the nodes exchange ARP and ND. To rely on 'lbctl node serve-alone'"
+                    + " instead, run 'lbctl cluster provisional-takeover off'."),
     POOL_EMPTY(
             "pool-empty",
             Severity.ERROR,
