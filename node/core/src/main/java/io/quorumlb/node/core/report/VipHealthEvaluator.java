@@ -229,9 +229,14 @@ public final class VipHealthEvaluator {
         // A starting controller has not changed the switch yet. It gets no planned move, so an earlier one is no cover.
         return vips.verifiedRevision() == 0
                 ? report.datapath().flowModsSent() == 0 || hasPausedWithoutLeader(report, vip, owner.node())
-                : owner.previousOwner().isPresent()
-                        && report.faults().stream()
-                                .noneMatch(fault -> fault.kind().equals(NodeFault.Kind.ofNode(Fitness.STALE)));
+                : owner.previousOwner().isPresent() && !isStale(owner.node(), report);
+    }
+
+    /** A node that receives no entries does not know that it is stale, so its peers' view counts too. */
+    private boolean isStale(NodeId node, NodeReport report) {
+        NodeFault.Kind stale = NodeFault.Kind.ofNode(Fitness.STALE);
+        return report.faults().stream().anyMatch(fault -> fault.kind().equals(stale))
+                || ranking.confirmedRank(node).faults().containsKey(stale);
     }
 
     private String whyUnassigned(IpAddress vip) {
