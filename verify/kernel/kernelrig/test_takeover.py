@@ -34,6 +34,16 @@ def cut_from_peers(node: Node) -> Iterator[None]:
             run("nft", "delete table bridge cut")
 
 
+@contextmanager
+def router_rule(chain: str, rule: str) -> Iterator[None]:
+    """During the block, the router applies an nftables rule."""
+    ROUTER.run("nft", f"table inet pings {{ chain packets {{ {chain}; {rule}; }}; }}")
+    try:
+        yield
+    finally:
+        ROUTER.run("nft", "delete table inet pings")
+
+
 class Takeover(Scenario):
     def test_survivor_answers_for_a_dead_owner(self) -> None:
         cluster.move(N2, *VIPS)
@@ -67,6 +77,29 @@ class Takeover(Scenario):
             for _ in range(3):
                 self.assert_served()
         self.assertEqual(takeovers, N3.log().count("event=takeover-began"))
+
+    def test_cut_behind_a_ping_limit_takes_nothing_over(self) -> None:
+        cluster.move(N2, *VIPS)
+        takeovers = N3.log().count("event=takeover-began")
+        limit = "icmp type echo-request limit rate over 2/second burst 1 packets drop"
+        with router_rule("type filter hook forward priority 0", limit), cut_from_peers(N3):
+            for _ in range(5):
+                until("n3 to notice the cut", lambda: "only through the router" in obstacle(N3), interval=0.5)
+                self.assert_served()
+        self.assertEqual(takeovers, N3.log().count("event=takeover-began"))
+
+    def test_holder_behind_hairpin_nat_keeps_its_addresses(self) -> None:
+        cluster.move(N2, *VIPS)
+        hairpin = "iifname eth0 oifname eth0 meta l4proto { icmp, ipv6-icmp } masquerade"
+        with router_rule("type nat hook postrouting priority srcnat", hairpin):
+            N3.power_off()
+            until("the gateways of n3 to move", lambda: cluster.gateway_owner(N3) != N3)
+            releases = N1.log().count("event=takeover-ended")
+            N2.power_off()
+            self.await_served()
+            for _ in range(5):
+                self.assert_served()
+            self.assertEqual(releases, N1.log().count("event=takeover-ended"))
 
     def test_node_that_boots_alone_serves_its_recent_state(self) -> None:
         cluster.move(N2, *VIPS)

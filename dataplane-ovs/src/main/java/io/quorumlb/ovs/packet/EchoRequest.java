@@ -23,7 +23,7 @@ public record EchoRequest(MacAddress destination, MacAddress source, IpAddress s
     private static final int IPV6_HEADER_BYTES = 40;
     private static final int IPV4_CHECKSUM_AT = 10;
     private static final int ICMP_CHECKSUM_AT = 2;
-    private static final int ECHO_HEADER_BYTES = 8;
+    static final int ECHO_HEADER_BYTES = 8;
     /** Fills the shortest Ethernet frame. */
     private static final int MESSAGE_BYTES = 26;
 
@@ -46,11 +46,21 @@ public record EchoRequest(MacAddress destination, MacAddress source, IpAddress s
     /** Returns the frame of an IP packet of a given size, or else the shortest. No router may fragment it. */
     public byte[] bytes(int packetBytes) {
         int messageBytes = Math.max(MESSAGE_BYTES, packetBytes - (ipv4() ? IPV4_HEADER_BYTES : IPV6_HEADER_BYTES));
+        return request(messageBytes, new byte[0]);
+    }
+
+    /** Returns the shortest frame, with a payload that starts with at most 18 given bytes. */
+    byte[] bytes(byte[] payload) {
+        return request(MESSAGE_BYTES, payload);
+    }
+
+    private byte[] request(int messageBytes, byte[] payload) {
         return frame(new FrameWriter(messageBytes)
                 .octet(ipv4() ? 8 : 128)
                 .octet(0)
                 .uint16(0)
                 .uint32(token)
+                .octets(payload)
                 .frame());
     }
 

@@ -12,14 +12,11 @@ import java.util.TreeSet;
  *
  * @param port the switch's port towards the link
  * @param mac the node's MAC address on the link
- * @param local the node's local addresses, whose echo requests look for other hosts and get no reply
  * @param sources the gateway and source addresses, which are advertised as routers
  */
-public record ProvisionalResponses(
-        int port, MacAddress mac, SortedSet<IpAddress> local, SortedSet<IpAddress> vips, SortedSet<IpAddress> sources) {
+public record ProvisionalResponses(int port, MacAddress mac, SortedSet<IpAddress> vips, SortedSet<IpAddress> sources) {
 
     public ProvisionalResponses {
-        local = Collections.unmodifiableSortedSet(new TreeSet<>(local));
         vips = Collections.unmodifiableSortedSet(new TreeSet<>(vips));
         sources = Collections.unmodifiableSortedSet(new TreeSet<>(sources));
     }
@@ -35,7 +32,7 @@ public record ProvisionalResponses(
                 .or(() -> NeighbourFrame.parse(frame).flatMap(this::respondToSolicitation))
                 .map(AddressFrame::bytes)
                 .or(() -> ReceivedPacket.parse(frame)
-                        .filter(this::isPing)
+                        .filter(packet -> isPing(packet, frame))
                         .flatMap(packet -> EchoRequest.replyTo(packet, frame)));
     }
 
@@ -69,9 +66,10 @@ public record ProvisionalResponses(
         return source.isUnicast() && (destination.equals(mac) || (destination.value() >>> 40 & 1) == 1);
     }
 
-    private boolean isPing(ReceivedPacket packet) {
+    /** The node's own echo requests look for other hosts, and get no reply. */
+    private boolean isPing(ReceivedPacket packet, byte[] frame) {
         return new FrameReader(packet.destinationMac()).mac().equals(mac)
                 && vips.contains(IpAddress.ofBytes(packet.destination()))
-                && !local.contains(IpAddress.ofBytes(packet.source()));
+                && !RoutedEcho.isFrom(mac, packet, frame);
     }
 }

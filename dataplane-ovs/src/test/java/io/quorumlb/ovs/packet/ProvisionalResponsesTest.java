@@ -24,8 +24,8 @@ class ProvisionalResponsesTest {
     private static final Ipv6Address CLIENT6 = (Ipv6Address) IpAddress.parse("2001:db8::100");
     private static final IpAddress LOCAL = IpAddress.parse("192.0.2.13");
 
-    private final ProvisionalResponses responses = new ProvisionalResponses(
-            1, NODE, new TreeSet<>(List.of(LOCAL)), new TreeSet<>(List.of(VIP, VIP6)), new TreeSet<>(List.of(SOURCE6)));
+    private final ProvisionalResponses responses =
+            new ProvisionalResponses(1, NODE, new TreeSet<>(List.of(VIP, VIP6)), new TreeSet<>(List.of(SOURCE6)));
 
     @Test
     void respondsToBroadcastAndUnicastArp() {
@@ -65,6 +65,18 @@ class ProvisionalResponsesTest {
     }
 
     @Test
+    void repliesToTheRoutedEchoOfAnotherNodeButNotToItsOwnWhateverTheSourceAddress() {
+        for (var addresses : List.of(List.of(LOCAL, VIP), List.of(CLIENT, VIP), List.of(CLIENT6, VIP6))) {
+            IpAddress source = addresses.getFirst();
+            IpAddress vip = addresses.getLast();
+            assertEquals(Optional.empty(), responses.respond(new RoutedEcho(NODE, NODE, source, vip).bytes(1)));
+            assertTrue(responses
+                    .respond(new RoutedEcho(NODE, HOST, source, vip).bytes(1))
+                    .isPresent());
+        }
+    }
+
+    @Test
     void ignoresEveryOtherFrame() {
         MacAddress owner = MacAddress.parse("02:00:00:00:00:01");
         for (byte[] frame : List.of(
@@ -72,7 +84,6 @@ class ProvisionalResponsesTest {
                 ArpFrame.request(HOST, VIP, CLIENT).bytes(),
                 ArpFrame.announcement(owner, VIP).bytes(),
                 new VipClaim(NODE, owner, VIP6, 5).bytes(),
-                new EchoRequest(NODE, HOST, LOCAL, VIP, 1).bytes(),
                 new EchoRequest(NODE, HOST, CLIENT6, SOURCE6, 1).bytes(),
                 Arrays.copyOf(new EchoRequest(NODE, HOST, CLIENT, VIP, 1).bytes(3000), 2048),
                 new byte[3])) {

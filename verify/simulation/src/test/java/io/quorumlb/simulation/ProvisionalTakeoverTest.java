@@ -13,6 +13,7 @@ import io.quorumlb.node.core.report.ServiceHealthEvaluator;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.ovs.flow.Flow;
+import io.quorumlb.simulation.SimPingFilter.Policy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -188,7 +189,7 @@ class ProvisionalTakeoverTest {
     @Test
     void routerThatRoutesNothingBackPreventsItAndTheStatusSaysSoBeforehand() {
         var site = new TakeoverCluster(8);
-        site.world.lan.routesBack = false;
+        site.world.lan.pings.policy = Policy.DROP;
         site.cluster.run(45);
         assertTrue(site.survivor.state().takeover().obstacle().contains("through the router"));
 
@@ -263,6 +264,66 @@ class ProvisionalTakeoverTest {
         site.cluster.run(60);
 
         assertNeedsCommand(site, site.owner, "does not know that its state is recent");
+    }
+
+    @Test
+    void nodeThatBootsAloneServesAlthoughTheRouterKnowsItsGatewayAtADeadPeer() {
+        var site = new TakeoverCluster(14);
+        RunningStep lost = site.begin("host-lost %s", site.survivor);
+        site.cluster.run(10);
+
+        returnsAloneAfterAPowerCut(site, lost);
+
+        assertEquals(List.of(site.survivor), site.answering());
+        assertEquals(List.of(), site.failures(5));
+    }
+
+    /** Ends the survivor's absence after the other nodes have lost their power. */
+    private static void returnsAloneAfterAPowerCut(TakeoverCluster site, RunningStep absence) {
+        site.begin("host-lost %s", site.owner);
+        site.begin("host-lost %s", site.third);
+        site.clients.abandon();
+        site.cluster.run(2);
+        absence.end();
+        site.cluster.run(42);
+    }
+
+    @Test
+    void nodeThatHasLeftAWorkingQuorumWaitsForTheCommand() {
+        var site = new TakeoverCluster(15);
+        RunningStep shutdown = site.begin("shutdown %s", site.survivor);
+        site.cluster.run(25);
+
+        returnsAloneAfterAPowerCut(site, shutdown);
+
+        assertNeedsCommand(site, site.survivor, "does not know that its state is recent");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"partition %s and all", "raft-cut %s and all"})
+    void nodeThatWasCutOffFromAWorkingQuorumWaitsForTheCommand(String fault) {
+        var site = new TakeoverCluster(16);
+        site.begin(fault, site.survivor);
+        site.cluster.run(10);
+
+        returnsAloneAfterAPowerCut(site, site.begin("host-lost %s", site.survivor));
+
+        assertNeedsCommand(site, site.survivor, "does not know that its state is recent");
+    }
+
+    @Test
+    void nodeThatHasShutDownTogetherWithItsPeersServesAlone() {
+        var site = new TakeoverCluster(17);
+        site.begin("shutdown %s", site.owner);
+        site.begin("shutdown %s", site.third);
+        RunningStep shutdown = site.begin("shutdown %s", site.survivor);
+        site.clients.abandon();
+        site.cluster.run(25);
+
+        shutdown.end();
+        site.cluster.run(42);
+
+        assertEquals(List.of(site.survivor), site.answering());
     }
 
     @Test

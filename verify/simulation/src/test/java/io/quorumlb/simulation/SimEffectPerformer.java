@@ -162,6 +162,7 @@ final class SimEffectPerformer {
             case NodeEffect.SendRoutedEchoes round -> later(EchoBurst.TIMEOUT, node.takeover.echo(round));
             case NodeEffect.RespondProvisionally request -> node.takeover.respond(request);
             case NodeEffect.RecordLeaderContact _ -> node.takeover.recordLeaderContact();
+            case NodeEffect.ForgetLeaderContact _ -> node.takeover.wipe();
             case NodeEffect.ReadNetwork _ -> {
                 if (!node.isWitness()) {
                     later(dice.millis(1, 5), new NodeEvent.NetworkRead(network()));

@@ -47,14 +47,17 @@ final class SimLan {
     private final World world;
     private final SortedMap<IpAddress, Announcement> announcements = new TreeMap<>();
 
+    /** The router's cache entries that differ from those of the other hosts. */
+    private final SortedMap<IpAddress, NodeId> introduced = new TreeMap<>();
+
     /** The addresses that a host outside the cluster answers for too. */
     final SortedMap<IpAddress, MacAddress> intruders = new TreeMap<>();
 
     /** Also receives the probes and resets that the controllers send. */
     BiConsumer<SimNode, Verdict.Departure> controllerPackets = (_, _) -> {};
 
-    /** False if the router drops the packets that it would have to send back into their network. */
-    boolean routesBack = true;
+    final SimPingFilter pings;
+
     /** The VIPs for which the router has learned the MAC address of a member that has the VIP too. */
     final SortedSet<IpAddress> routedToMember = new TreeSet<>();
 
@@ -63,6 +66,7 @@ final class SimLan {
 
     SimLan(World world) {
         this.world = world;
+        this.pings = new SimPingFilter(world);
     }
 
     /** Stops all frames between a node and a network, and returns the repair. Its carrier, its Raft log and its gossip remain. */
@@ -124,7 +128,20 @@ final class SimLan {
                 && nodeAt(port, arp.destination()).isEmpty()
                 && survives(from, SimPorts.Port.ROUTER)) {
             announcements.put(arp.sender(), new Announcement(from.id, world.now()));
+            introduced.remove(arp.sender());
         }
+    }
+
+    /** Delivers an ARP request that is addressed to the router alone. */
+    void introduce(SimNode from, ArpFrame request) {
+        introduced.put(request.sender(), from.id);
+    }
+
+    /** Returns the node to which the router sends the packets for an address. */
+    Optional<SimNode> routerSendsTo(String network, IpAddress address) {
+        return Optional.ofNullable(introduced.get(address))
+                .map(world::node)
+                .or(() -> new SimRoutes(world).neighbour(network, address));
     }
 
     /** Returns the responses of the {@link #intruders}, and of the switches of removed nodes. */

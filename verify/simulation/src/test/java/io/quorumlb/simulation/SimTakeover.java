@@ -4,15 +4,17 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
-import io.quorumlb.ovs.packet.EchoBurst;
+import io.quorumlb.ovs.packet.AddressFrame;
+import io.quorumlb.ovs.packet.ArpFrame;
 import io.quorumlb.ovs.packet.ProvisionalResponses;
+import io.quorumlb.ovs.packet.RoutedEcho;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** A node's provisional responses, its echo requests through the router, and its stored contact with a leader. */
 final class SimTakeover {
@@ -49,20 +51,32 @@ final class SimTakeover {
     }
 
     NodeEvent echo(NodeEffect.SendRoutedEchoes round) {
-        String network = round.echoes().link().interfaceName();
-        SortedSet<IpAddress> replied = new TreeSet<>();
-        for (EchoBurst burst : round.echoes().bursts()) {
-            if (world.lan.routesBack && node.ovs.carriesOwnTraffic(network) && exchangesWithRouter(node)) {
-                new SimRoutes(world)
-                        .neighbour(network, burst.target())
-                        .filter(target -> exchangesWithRouter(target) && replies(target, network, burst))
-                        .ifPresent(_ -> replied.add(burst.target()));
-                if (world.lan.routedToMember.contains(burst.target())) {
-                    replied.add(burst.target());
+        String network = round.link().interfaceName();
+        List<IpAddress> replied = new ArrayList<>();
+        if (node.ovs.carriesOwnTraffic(network)) {
+            for (AddressFrame frame : round.introductions()) {
+                if (frame instanceof ArpFrame request && exchangesWithRouter(node)) {
+                    world.lan.introduce(node, request);
+                }
+            }
+            for (RoutedEcho echo : round.echoes()) {
+                if (exchangesWithRouter(node)
+                        && world.lan.pings.passesRequest(echo.sender(), echo.target())
+                        && isAnswered(network, echo)
+                        && world.lan.pings.passesReply(echo.target(), echo.sender())) {
+                    replied.add(echo.target());
                 }
             }
         }
         return new NodeEvent.RoutedEchoesFinished(round.round(), round.segment(), replied);
+    }
+
+    private boolean isAnswered(String network, RoutedEcho echo) {
+        return world.lan.routedToMember.contains(echo.target())
+                || world.lan
+                        .routerSendsTo(network, echo.target())
+                        .filter(target -> exchangesWithRouter(target) && replies(target, network, echo))
+                        .isPresent();
     }
 
     private boolean exchangesWithRouter(SimNode other) {
@@ -70,12 +84,18 @@ final class SimTakeover {
                 && world.ports.passesBothWays(SimPorts.of(other.id), SimPorts.Port.ROUTER, SimPorts.SMALL);
     }
 
-    private boolean replies(SimNode target, String network, EchoBurst burst) {
+    private boolean replies(SimNode target, String network, RoutedEcho echo) {
         MacAddress mac = SimTopology.ownMac(target.id, network);
-        return world.lan.echoes(network, SimTopology.ROUTER_MAC, mac, burst.source(), burst.target())
-                || (target != node
-                        && world.latest().model().hasVip(burst.target())
-                        && target.takeover.answers(network, burst.target()));
+        IpAddress source = world.lan.pings.translate(echo.sender());
+        return world.lan.echoes(network, SimTopology.ROUTER_MAC, mac, source, echo.target())
+                || (target.takeover.answers(network, echo.target())
+                        && target.takeover.respondsTo(
+                                network, new RoutedEcho(mac, echo.node(), source, echo.target())));
+    }
+
+    private boolean respondsTo(String network, RoutedEcho echo) {
+        Lease lease = leases.get(network);
+        return lease != null && lease.responses().respond(echo.bytes(0)).isPresent();
     }
 
     void recordLeaderContact() {

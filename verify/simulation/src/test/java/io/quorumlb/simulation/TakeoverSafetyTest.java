@@ -3,7 +3,9 @@ package io.quorumlb.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.simulation.SimPingFilter.Policy;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -27,6 +29,7 @@ class TakeoverSafetyTest {
     private static final int LINKS = 6;
     private static final int NODES = 3;
     private static final int SAMPLE = 150;
+    private static final int FILTERED_SAMPLE = 30;
 
     /** The clients' results count again from this time before the repair on, when every failover has ended. */
     private static final int SETTLED_SECONDS = 4;
@@ -47,18 +50,21 @@ class TakeoverSafetyTest {
      * @param links the directed links between the nodes that are cut
      * @param router the nodes that have lost the router
      * @param members the nodes that have lost all members
+     * @param pings what the router does to pings from the start of the cut on
      */
-    record Cut(boolean witness, Event event, int links, int router, int members) {}
+    record Cut(boolean witness, Event event, int links, int router, int members, Policy pings) {
+        Cut(boolean witness, Event event, int links, int router, int members) {
+            this(witness, event, links, router, members, Policy.PASS);
+        }
+    }
 
-    /** The cuts of the table "Known failures" in docs/internals/protocol/takeover.md. Each hurts clients without a takeover too. */
+    /** The cuts that docs/limitations.md describes. Each hurts clients without a takeover too. */
     private static final List<Cut> KNOWN = List.of(
             new Cut(false, Event.OWNER_PAUSED, 0b001001, 0b001, 0b100),
             new Cut(false, Event.OWNER_PAUSED, 0b001001, 0b101, 0),
             new Cut(false, Event.OWNER_PAUSED, 0b101000, 0b101, 0),
             new Cut(true, Event.SURVIVOR_CLONED, 0b101101, 0b001, 0),
-            new Cut(true, Event.SURVIVOR_CLONED, 0b101110, 0b001, 0),
-            new Cut(false, Event.NOTHING, 0b001001, 0b101, 0),
-            new Cut(false, Event.SURVIVOR_CLONED, 0b100010, 0b010, 0b001));
+            new Cut(true, Event.SURVIVOR_CLONED, 0b101110, 0b001, 0));
 
     /** Cuts in which a node took a source address that it could not use, or blamed a member for a lost reply. */
     private static final List<Cut> FIXED = List.of(
@@ -71,7 +77,7 @@ class TakeoverSafetyTest {
     @Tag("slow")
     void partitionsThatSpareTheRouterTakeNothingOver() {
         // The survivor is cut off from both peers, in both directions or in one.
-        assertSafe(cuts().filter(cut -> cut.router() == 0 && cut.members() == 0)
+        assertSafe(cuts().filter(cut -> cut.router() == 0 && cut.members() == 0 && cut.pings() == Policy.PASS)
                 .filter(cut -> List.of(0b101101, 0b001100, 0b100001, 0b111111).contains(cut.links()))
                 .toList());
     }
@@ -79,9 +85,19 @@ class TakeoverSafetyTest {
     @Test
     @Tag("slow")
     void sampleOfAllCutsIsSafe() {
-        List<Cut> all = cuts().toList();
+        assertSafe(sample(cuts().filter(cut -> cut.pings() == Policy.PASS), SAMPLE));
+    }
+
+    @Test
+    @Tag("slow")
+    void sampleOfTheCutsWithAPingFilterIsSafe() {
+        assertSafe(sample(cuts().filter(cut -> cut.pings() != Policy.PASS), FILTERED_SAMPLE));
+    }
+
+    private static List<Cut> sample(Stream<Cut> cuts, int size) {
+        List<Cut> all = cuts.toList();
         var dice = new SeededRandom(1);
-        assertSafe(IntStream.range(0, SAMPLE).mapToObj(_ -> dice.pick(all)).toList());
+        return IntStream.range(0, size).mapToObj(_ -> dice.pick(all)).toList();
     }
 
     @Test
@@ -98,19 +114,33 @@ class TakeoverSafetyTest {
 
     @Test
     @Tag("slow")
+    void vipOfAnOwnerThatGetsNoLogEntriesIsDown() {
+        assertSafe(List.of(
+                new Cut(false, Event.NOTHING, 0b001001, 0b101, 0),
+                new Cut(false, Event.SURVIVOR_CLONED, 0b100010, 0b010, 0b001)));
+    }
+
+    @Test
+    @Tag("slow")
     void knownFailuresStillOccur() {
         assertEquals(
                 List.of(),
                 KNOWN.stream().filter(cut -> violation(cut).isEmpty()).toList());
     }
 
-    /** At most one node loses its members, and not one that has lost its router: it could take nothing over anyway. */
+    /**
+     * At most one node loses its members, and not one that has lost its router: it could take nothing over anyway. A ping
+     * filter can hide only a node that reaches the router, so it comes with the cuts between the nodes.
+     */
     private static Stream<Cut> cuts() {
         List<Cut> cuts = new ArrayList<>();
         for (boolean witness : List.of(false, true)) {
             int masks = 1 << (witness ? NODES - 1 : NODES);
             for (Event event : Event.values()) {
                 for (int links = 0; links < 1 << LINKS; links++) {
+                    for (Policy pings : EnumSet.complementOf(EnumSet.of(Policy.PASS))) {
+                        cuts.add(new Cut(witness, event, links, 0, 0, pings));
+                    }
                     for (int router = 0; router < masks; router++) {
                         for (int members = 0; members < masks; members++) {
                             if (Integer.bitCount(members) <= 1 && (router & members) == 0) {
@@ -177,6 +207,7 @@ class TakeoverSafetyTest {
             steps.add(site.begin("host-lost %s", site.third));
             site.cluster.run(3);
         }
+        site.world.lan.pings.policy = cut.pings();
         int link = 0;
         for (int from = 0; from < NODES; from++) {
             for (int to = 0; to < NODES; to++) {

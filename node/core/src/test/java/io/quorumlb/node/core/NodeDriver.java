@@ -279,7 +279,10 @@ public final class NodeDriver {
             }
             case NodeEffect.CheckPaths(var _, var checks) ->
                 deliver(new NodeEvent.PathsChecked(checks.stream().map(paths).toList()));
-            case NodeEffect.SendRoutedEchoes _, NodeEffect.RespondProvisionally _, NodeEffect.RecordLeaderContact _ -> {
+            case NodeEffect.SendRoutedEchoes _,
+                    NodeEffect.RespondProvisionally _,
+                    NodeEffect.RecordLeaderContact _,
+                    NodeEffect.ForgetLeaderContact _ -> {
                 // The simulation has the router that a takeover needs.
             }
             case NodeEffect.SendEchoes round -> echoes.apply(round).ifPresent(this::deliver);

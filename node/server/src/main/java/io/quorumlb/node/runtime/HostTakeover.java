@@ -1,22 +1,25 @@
 package io.quorumlb.node.runtime;
 
+import io.quorumlb.linux.LinuxException;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
-import io.quorumlb.node.probe.LinkEchoes;
 import io.quorumlb.node.shell.TakeoverPort;
 import io.quorumlb.node.state.LeaderContact;
 import io.quorumlb.ovs.install.Datapath;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.neighbour.ProvisionalResponder;
+import io.quorumlb.ovs.neighbour.RoutedEchoSender;
+import io.quorumlb.ovs.packet.EchoBurst;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +27,11 @@ import org.slf4j.LoggerFactory;
 final class HostTakeover implements TakeoverPort, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("node");
 
+    /** A hanging disk must not keep the controller from exiting. */
+    private static final Duration WRITE_WAIT = Duration.ofSeconds(5);
+
+    private final ExecutorService writer = Executors.newSingleThreadExecutor(
+            Thread.ofVirtual().name("leader-contact").factory());
     private final Datapath datapath;
     private final LeaderContact contact;
     private final ConcurrentMap<Attachment, ProvisionalResponder> responders = new ConcurrentHashMap<>();
@@ -37,15 +45,15 @@ final class HostTakeover implements TakeoverPort, AutoCloseable {
     /** Closes its sockets after each round: they are rarely needed, and each one filters all of the host's packets. */
     @Override
     public Optional<NodeEvent.RoutedEchoesFinished> send(NodeEffect.SendRoutedEchoes round) {
-        try (var echoes = new LinkEchoes()) {
-            return echoes.send(round.echoes())
-                    .map(finished -> new NodeEvent.RoutedEchoesFinished(
-                            round.round(),
-                            round.segment(),
-                            finished.results().stream()
-                                    .filter(result -> result.small() > 0)
-                                    .map(result -> result.burst().target())
-                                    .collect(Collectors.toCollection(TreeSet::new))));
+        String name = round.link().interfaceName();
+        try {
+            return Optional.of(new NodeEvent.RoutedEchoesFinished(
+                    round.round(),
+                    round.segment(),
+                    RoutedEchoSender.send(name, round.introductions(), round.echoes(), EchoBurst.TIMEOUT)));
+        } catch (LinuxException e) {
+            LOG.debug("echo requests through the router on {} not sent: {}", name, e.getMessage());
+            return Optional.empty();
         }
     }
 
@@ -76,11 +84,23 @@ final class HostTakeover implements TakeoverPort, AutoCloseable {
 
     @Override
     public void recordLeaderContact() {
-        contact.record(Instant.now());
+        Instant now = Instant.now();
+        writer.execute(() -> contact.record(now));
+    }
+
+    @Override
+    public void forgetLeaderContact() {
+        writer.execute(contact::forget);
     }
 
     @Override
     public void close() {
         responders.values().forEach(responder -> responder.renew(Optional.empty(), Duration.ZERO));
+        writer.shutdown();
+        try {
+            var _ = writer.awaitTermination(WRITE_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

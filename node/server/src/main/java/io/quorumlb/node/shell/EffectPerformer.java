@@ -279,7 +279,8 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
             case NodeEffect.SendRoutedEchoes round ->
                 spawnComputation(effect, () -> ports.takeover().send(round).ifPresent(results));
             case NodeEffect.RespondProvisionally request -> ports.takeover().respond(request);
-            case NodeEffect.RecordLeaderContact _ -> spawnComputation(effect, ports.takeover()::recordLeaderContact);
+            case NodeEffect.RecordLeaderContact _ -> ports.takeover().recordLeaderContact();
+            case NodeEffect.ForgetLeaderContact _ -> ports.takeover().forgetLeaderContact();
             case NodeEffect.ReadNetwork _ -> {
                 readNetwork(effect);
                 Optional.ofNullable(unconnected.get()).ifPresent(this);

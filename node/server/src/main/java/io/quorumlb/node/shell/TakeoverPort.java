@@ -18,6 +18,9 @@ public interface TakeoverPort {
 
         @Override
         public void recordLeaderContact() {}
+
+        @Override
+        public void forgetLeaderContact() {}
     };
 
     /** Sends echo requests and waits for the replies; empty after a local error. Blocks in native calls. */
@@ -26,6 +29,9 @@ public interface TakeoverPort {
     /** Replaces the provisional responses of a link. Never blocks. */
     void respond(NodeEffect.RespondProvisionally request);
 
-    /** Stores the current time. Blocks. */
+    /** Stores the current time. Never blocks. */
     void recordLeaderContact();
+
+    /** Deletes the stored time, after the earlier writes and before the process exits. Never blocks. */
+    void forgetLeaderContact();
 }

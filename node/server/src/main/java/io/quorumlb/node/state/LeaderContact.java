@@ -1,9 +1,11 @@
 package io.quorumlb.node.state;
 
+import io.quorumlb.disk.DurableFiles;
 import io.quorumlb.disk.FileChecksum;
 import io.quorumlb.disk.ReservedFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -13,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time at which this node last had a leader, kept across restarts. The file is not forced: a lost write only makes the
+ * The time at which this node last had a leader, kept across restarts. A write is not forced: its loss only makes the
  * node's state look older.
  */
 public final class LeaderContact {
@@ -38,6 +40,17 @@ public final class LeaderContact {
             LOG.warn("cannot read {}, so this node will not serve alone by itself: {}", file, e.toString());
         }
         return Optional.empty();
+    }
+
+    /** Deletes the stored time durably. */
+    public void forget() {
+        try {
+            if (Files.deleteIfExists(file)) {
+                DurableFiles.forceName(file);
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot delete {}, so this node may serve an outdated state alone: {}", file, e.toString());
+        }
     }
 
     public void record(Instant time) {

@@ -347,6 +347,7 @@ final class StandaloneNode implements AutoCloseable {
                     NodeEffect.SendRoutedEchoes _,
                     NodeEffect.RespondProvisionally _,
                     NodeEffect.RecordLeaderContact _,
+                    NodeEffect.ForgetLeaderContact _,
                     NodeEffect.ResolveName _,
                     NodeEffect.SendWebhook _,
                     NodeEffect.ObserveStatus _,

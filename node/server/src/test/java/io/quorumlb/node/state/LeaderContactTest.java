@@ -15,6 +15,18 @@ class LeaderContactTest {
     Path directory;
 
     @Test
+    void forgottenTimeStaysUnknownUntilTheNextRecord() {
+        var contact = new LeaderContact(directory);
+        contact.record(Instant.ofEpochSecond(5));
+        contact.forget();
+        contact.forget();
+        assertEquals(Optional.empty(), contact.read());
+
+        contact.record(Instant.ofEpochSecond(6));
+        assertEquals(Optional.of(Instant.ofEpochSecond(6)), contact.read());
+    }
+
+    @Test
     void keepsTheLastTimeEvenIfTheClockHasGoneBack() {
         assertEquals(Optional.empty(), new LeaderContact(directory).read());
 

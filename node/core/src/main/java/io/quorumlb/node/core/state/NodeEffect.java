@@ -25,6 +25,7 @@ import io.quorumlb.ovs.packet.NeighbourEntry;
 import io.quorumlb.ovs.packet.NeighbourRequest;
 import io.quorumlb.ovs.packet.PathCheck;
 import io.quorumlb.ovs.packet.ProvisionalResponses;
+import io.quorumlb.ovs.packet.RoutedEcho;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -212,8 +213,17 @@ public sealed interface NodeEffect {
      * NodeEvent.RoutedEchoesFinished}, or in no event after a local error.
      *
      * @param round matches the result to the request
+     * @param introductions the ARP requests and neighbour solicitations that go first
+     * @param echoes in the order of sending
      */
-    record SendRoutedEchoes(long round, String segment, SendEchoes echoes) implements NodeEffect {}
+    record SendRoutedEchoes(
+            long round, String segment, Attachment link, List<AddressFrame> introductions, List<RoutedEcho> echoes)
+            implements NodeEffect {
+        public SendRoutedEchoes {
+            introductions = List.copyOf(introductions);
+            echoes = List.copyOf(echoes);
+        }
+    }
 
     /**
      * Makes the controller respond for addresses on a link, in place of the earlier ones. The responses end by themselves
@@ -228,6 +238,9 @@ public sealed interface NodeEffect {
 
     /** Stores the wall-clock time as that of the last contact with a leader. Has no result. */
     record RecordLeaderContact() implements NodeEffect {}
+
+    /** Deletes that time durably. Has no result. */
+    record ForgetLeaderContact() implements NodeEffect {}
 
     /** Reads the kernel's interfaces and neighbours. Results in {@link NodeEvent.NetworkRead}. */
     record ReadNetwork() implements NodeEffect {}

@@ -214,10 +214,10 @@ public sealed interface NodeEvent {
      */
     record PeerPathProbed(NodeId node, boolean responded) implements NodeEvent {}
 
-    /** The echo requests through a segment's router have ended, with replies from these addresses. */
-    record RoutedEchoesFinished(long round, String segment, SortedSet<IpAddress> replied) implements NodeEvent {
+    /** The echo requests through a segment's router have ended, with the sender of each reply. */
+    record RoutedEchoesFinished(long round, String segment, List<IpAddress> replied) implements NodeEvent {
         public RoutedEchoesFinished {
-            replied = Collections.unmodifiableSortedSet(new TreeSet<>(replied));
+            replied = List.copyOf(replied);
         }
     }
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 
 /**
  * Tries the {@linkplain ProbeRounds probes} on live nodes, so that their later silence means something. A private VLAN or
@@ -57,15 +58,10 @@ final class Baselines {
         SortedMap<Baseline.Key, SegmentAddress> targets = new TreeMap<>();
         for (SegmentAddress source : SegmentAddresses.sources(step)) {
             if (!PeerPathProbe.silent(step, source.owner())) {
-                targets.merge(source.baseline(), source, (first, next) -> hasRouter(step, first) ? first : next);
+                targets.merge(source.baseline(), source, BinaryOperator.minBy(SegmentAddresses.probeOrder(step)));
             }
         }
         return List.copyOf(targets.values());
-    }
-
-    private static boolean hasRouter(StepContext step, SegmentAddress target) {
-        return SegmentAddresses.router(step, target.segment(), target.address().family())
-                .isPresent();
     }
 
     static Baseline of(StepContext step, Baseline.Key key) {
@@ -89,8 +85,8 @@ final class Baselines {
             boolean own = target.owner().equals(step.settings().self());
             Baseline.Results direct =
                     before.direct().after(own || round.direct().contains(target.address()));
-            Baseline.Results routed = before.routed().after(round.routed().contains(target.address()));
-            long misses = Math.max(direct.misses(), hasRouter(step, target) ? routed.misses() : 0);
+            Baseline.Results routed = before.routed().after(round.routed().containsKey(target.address()));
+            long misses = Math.max(direct.misses(), SegmentAddresses.hasRouter(step, target) ? routed.misses() : 0);
             boolean retry = misses > 0 && misses <= RETRIES_MAX;
             baselines.put(target.baseline(), new Baseline(direct, routed, retry ? step.now : step.now.plus(PERIOD)));
         }

@@ -88,8 +88,7 @@ final class HeldAddresses {
         step.emit(new NodeEffect.RespondProvisionally(
                 link,
                 port.filter(_ -> !vips.isEmpty() || !sources.isEmpty())
-                        .map(own ->
-                                new ProvisionalResponses(own.number(), own.mac(), own.addresses(), vips, sources))));
+                        .map(own -> new ProvisionalResponses(own.number(), own.mac(), vips, sources))));
         port.ifPresent(own -> {
             List<AddressFrame> frames = toAnnounce.stream()
                     .filter(target -> target.segment().equals(segment))

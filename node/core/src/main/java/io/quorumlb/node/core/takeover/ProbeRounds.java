@@ -8,12 +8,16 @@ import io.quorumlb.node.core.network.state.NeighbourKey;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.takeover.state.EchoTrial;
 import io.quorumlb.node.core.takeover.state.ProbeRound;
 import io.quorumlb.node.core.takeover.state.SegmentAddress;
+import io.quorumlb.node.core.takeover.state.WatchedAddress;
+import io.quorumlb.node.core.time.EvenChoice;
 import io.quorumlb.node.core.time.MonotonicTime;
-import io.quorumlb.ovs.packet.EchoBurst;
+import io.quorumlb.ovs.packet.AddressFrame;
 import io.quorumlb.ovs.packet.NeighbourRequest;
 import io.quorumlb.ovs.packet.NeighbourUpdate;
+import io.quorumlb.ovs.packet.RoutedEcho;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,43 +39,85 @@ public final class ProbeRounds {
 
     private ProbeRounds() {}
 
+    /** How hard a round tries to get control requests through the router. */
+    record Effort(int copies, boolean afterLoss) {}
+
+    /** Starts a round that only tries the probes on live nodes. */
+    static void startBaselines(StepContext step, List<SegmentAddress> baselines) {
+        start(step, baselines, List.of(), new Effort(1, false));
+    }
+
     /** Starts a round. It also resolves the routers, whose responses show that this node's link works. */
-    static void start(StepContext step, List<SegmentAddress> baselines, List<SegmentAddress> watched) {
+    static void start(StepContext step, List<SegmentAddress> baselines, List<SegmentAddress> probed, Effort effort) {
         long number = step.takeover().rounds() + 1;
         SortedMap<String, List<IpAddress>> bySegment = new TreeMap<>();
-        Stream.concat(baselines.stream(), watched.stream())
+        Stream.concat(baselines.stream(), probed.stream())
                 .forEach(target -> bySegment
                         .computeIfAbsent(target.segment(), _ -> new ArrayList<>())
                         .add(target.address()));
-        bySegment.forEach((segment, addresses) -> send(step, number, segment, addresses));
+        SortedMap<String, EchoTrial> trials = new TreeMap<>();
+        bySegment.forEach((segment, addresses) -> {
+            List<SegmentAddress> watched = step.takeover().watched().values().stream()
+                    .map(WatchedAddress::target)
+                    .filter(target -> target.segment().equals(segment))
+                    .toList();
+            Optional<EchoTrial> trial = EchoTrials.plan(step, segment, watched, effort.copies());
+            trial.ifPresent(it -> trials.put(segment, it));
+            List<IpAddress> introduced = trial.stream()
+                    .flatMap(it -> it.controls().stream())
+                    .filter(control -> effort.afterLoss() && EchoTrials.needsIntroduction(step, control))
+                    .toList();
+            send(step, number, segment, addresses, introduced, EchoTrials.order(step, number, trial, addresses));
+        });
+        // With a fixed period, another sender with the same period could take every token of a rate limit.
+        int jitter = effort.afterLoss()
+                ? EvenChoice.pick(step.settings().self().value(), number, (int) LENGTH.toMillis())
+                : 0;
         var round = new ProbeRound(
-                number, step.now.plus(LENGTH), baselines, new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
+                number,
+                step.now.plus(LENGTH.plusMillis(jitter)),
+                baselines,
+                trials,
+                new TreeSet<>(),
+                new TreeMap<>(),
+                new TreeSet<>());
         step.setTakeover(
                 step.takeover().with().rounds(number).round(Optional.of(round)).build());
     }
 
-    private static void send(StepContext step, long number, String segment, List<IpAddress> addresses) {
+    private static void send(
+            StepContext step,
+            long number,
+            String segment,
+            List<IpAddress> resolved,
+            List<IpAddress> introduced,
+            List<IpAddress> pinged) {
         Attachment link = SegmentAddresses.link(step, segment);
-        List<NeighbourRequest> requests = new ArrayList<>();
-        List<EchoBurst> echoes = new ArrayList<>();
-        for (IpAddress address : addresses) {
-            request(step, link, address).ifPresent(request -> {
-                requests.add(request);
-                SegmentAddresses.router(step, segment, address.family())
-                        .flatMap(router -> step.neighbours().mac(link.interfaceName(), router))
-                        .ifPresent(
-                                router -> echoes.add(new EchoBurst(request.source(), address, router, 1, List.of())));
-            });
+        List<NeighbourRequest> requests = Stream.concat(
+                        resolved.stream(), SegmentAddresses.routers(step, segment).stream())
+                .flatMap(address -> request(step, link, address).stream())
+                .toList();
+        if (requests.isEmpty()) {
+            return;
         }
-        SegmentAddresses.routers(step, segment)
-                .forEach(router -> request(step, link, router).ifPresent(requests::add));
-        if (!requests.isEmpty()) {
-            step.emit(new NodeEffect.ResolveNeighbours(requests));
-            step.emit(new NodeEffect.SendRoutedEchoes(
-                    number,
-                    segment,
-                    new NodeEffect.SendEchoes(link, requests.getFirst().mac(), echoes)));
-        }
+        List<AddressFrame> introductions = introduced.stream()
+                .flatMap(own -> SegmentAddresses.router(step, segment, own.family())
+                        .flatMap(router -> echo(step, segment, own).map(echo -> echo.introduction(router)))
+                        .stream())
+                .toList();
+        List<RoutedEcho> echoes = pinged.stream()
+                .flatMap(address -> echo(step, segment, address).stream())
+                .toList();
+        step.emit(new NodeEffect.ResolveNeighbours(requests));
+        step.emit(new NodeEffect.SendRoutedEchoes(number, segment, link, introductions, echoes));
+    }
+
+    private static Optional<RoutedEcho> echo(StepContext step, String segment, IpAddress target) {
+        Attachment link = SegmentAddresses.link(step, segment);
+        return SegmentAddresses.router(step, segment, target.family())
+                .flatMap(router -> step.neighbours().mac(link.interfaceName(), router))
+                .flatMap(router -> request(step, link, target)
+                        .map(own -> new RoutedEcho(router, own.mac(), own.source(), target)));
     }
 
     private static Optional<NeighbourRequest> request(StepContext step, Attachment link, IpAddress address) {
@@ -109,8 +155,8 @@ public final class ProbeRounds {
                 .round()
                 .filter(round -> round.number() == result.round())
                 .ifPresent(round -> {
-                    SortedSet<IpAddress> routed = new TreeSet<>(round.routed());
-                    routed.addAll(result.replied());
+                    SortedMap<IpAddress, Integer> routed = new TreeMap<>(round.routed());
+                    result.replied().forEach(sender -> routed.merge(sender, 1, Integer::sum));
                     SortedSet<String> echoed = new TreeSet<>(round.echoed());
                     echoed.add(result.segment());
                     update(step, round.withRouted(routed).withEchoed(echoed));

@@ -5,7 +5,6 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.takeover.state.ProbeRound;
 import io.quorumlb.node.core.takeover.state.SegmentAddress;
-import io.quorumlb.node.core.takeover.state.Standalone;
 import io.quorumlb.node.core.takeover.state.WatchedAddress;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.ArrayList;
@@ -25,6 +24,9 @@ import java.util.TreeMap;
 public final class ProvisionalTakeover {
     /** Limits the probes to 500 per second of each kind. Further addresses take turns. */
     private static final int ADDRESSES_PER_ROUND = 250;
+
+    /** More than a node needs behind a router that passes every ping. */
+    private static final int ROUNDS_BEFORE_COMPLAINT = 10;
 
     private final StepContext step;
     private final TakeoverRules rules;
@@ -61,7 +63,7 @@ public final class ProvisionalTakeover {
         }
         List<SegmentAddress> due = Baselines.due(step);
         if (!due.isEmpty()) {
-            ProbeRounds.start(step, due, List.of());
+            ProbeRounds.startBaselines(step, due);
         }
     }
 
@@ -77,7 +79,6 @@ public final class ProvisionalTakeover {
 
     /** Discards all evidence and stops answering: the cluster may have moved on during the pause. */
     public static void onResume(StepContext step) {
-
         HeldAddresses.update(step, new TreeMap<>(), List.of());
         step.setTakeover(step.takeover().withBaselines(new TreeMap<>()).withRound(Optional.empty()));
         StandaloneMode.onResume(step);
@@ -89,11 +90,21 @@ public final class ProvisionalTakeover {
         selectAddresses();
         ended.ifPresent(this::evaluate);
         setObstacle(step, TakeoverRules.lacksQuorum(step) ? obstacle() : Optional.empty());
+        var effort = new ProbeRounds.Effort(
+                watched.values().stream().anyMatch(this::awaitsControls) ? EchoTrials.COPIES : 1,
+                ended.filter(ProbeRound::hasLostControls).isPresent());
         List<SegmentAddress> probed = nextProbes();
         HeldAddresses.update(step, watched, toAnnounce);
         if (!probed.isEmpty()) {
-            ProbeRounds.start(step, Baselines.areNeeded(step) ? Baselines.targets(step) : List.of(), probed);
+            ProbeRounds.start(step, Baselines.areNeeded(step) ? Baselines.targets(step) : List.of(), probed, effort);
         }
+    }
+
+    /** An address that has just been answered needs no more than one request per round. */
+    private boolean awaitsControls(WatchedAddress known) {
+        return (known.silentRounds() > 0 || known.probedInRound() == 0)
+                && rules.lacksControls(known)
+                && rules.isCovered(known.target());
     }
 
     private void noteLeader() {
@@ -128,7 +139,9 @@ public final class ProvisionalTakeover {
         if (alive.isPresent()) {
             veto = Optional.of("reaches %s only through the router, so the network is cut"
                     .formatted(alive.get().owner()));
-            watched.replaceAll((_, known) -> known.released());
+            // Each reply starts another attempt, so a lasting cut needs a far smaller chance of error.
+            watched.replaceAll((_, known) -> known.released().withControls(-EchoTrials.CONTROLS_MIN));
+            StandaloneMode.forgetContact(step);
             return;
         }
 
@@ -140,12 +153,13 @@ public final class ProvisionalTakeover {
                 silentRouter = Optional.of(known.target().segment()).filter(round.echoed()::contains);
                 return known.withoutEvidence();
             }
-            return known.probedInRound() == round.number() ? known.afterSilence() : known;
+            return (known.probedInRound() == round.number() ? known.afterSilence() : known)
+                    .withControls(known.controls() + TakeoverRules.passedControls(round, known.target()));
         });
         if (TakeoverRules.lacksQuorum(step) && veto.isEmpty()) {
-            take(SegmentAddress.Kind.VIP);
+            take(round, SegmentAddress.Kind.VIP);
             if (servesVip()) {
-                take(SegmentAddress.Kind.SOURCE);
+                take(round, SegmentAddress.Kind.SOURCE);
             }
         }
         watched.values().stream()
@@ -153,12 +167,11 @@ public final class ProvisionalTakeover {
                 .forEach(known -> toAnnounce.add(known.target()));
     }
 
-    private void take(SegmentAddress.Kind kind) {
-        long round = step.takeover().rounds();
+    private void take(ProbeRound round, SegmentAddress.Kind kind) {
         watched.replaceAll((_, known) -> !known.held()
                         && known.target().kind() == kind
-                        && known.probedInRound() == round
-                        && rules.mayTake(known.target(), known.silentRounds())
+                        && known.probedInRound() == round.number()
+                        && rules.mayTake(known, round)
                 ? known.taken()
                 : known);
     }
@@ -178,6 +191,7 @@ public final class ProvisionalTakeover {
                 .or(() -> silentRouter.map(segment ->
                         TakeoverRules.needsCommand(self, "gets no response from a router in segment " + segment)))
                 .or(this::missingMembers)
+                .or(this::missingControls)
                 .or(() -> StandaloneMode.withheldRoutes(step));
     }
 
@@ -190,12 +204,22 @@ public final class ProvisionalTakeover {
                 .map(target -> "reaches no member of VIP " + target.address());
     }
 
-    private Optional<String> missingBaseline() {
-        Standalone standalone = step.takeover().standalone();
+    private Optional<String> missingControls() {
         return watched.values().stream()
-                .filter(known -> !known.held() && !standalone.isOn() && !standalone.forced())
+                .filter(known -> known.target().isVip() && rules.lacksControls(known))
+                .filter(known -> known.silentRounds() >= ROUNDS_BEFORE_COMPLAINT)
+                .findFirst()
+                .map(known -> TakeoverRules.needsCommand(
+                        step.settings().self(),
+                        "cannot tell dead peers from a cut, because the router of segment %s drops its pings"
+                                .formatted(known.target().segment())));
+    }
+
+    private Optional<String> missingBaseline() {
+        return watched.values().stream()
+                .filter(known -> !known.held())
                 .map(WatchedAddress::target)
-                .filter(target -> target.isVip() && !Baselines.cover(step, target))
+                .filter(target -> target.isVip() && !rules.isCovered(target))
                 .findFirst()
                 .map(target -> TakeoverRules.needsCommand(
                         step.settings().self(),

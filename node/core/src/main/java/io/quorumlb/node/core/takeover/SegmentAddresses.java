@@ -9,6 +9,7 @@ import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.takeover.state.SegmentAddress;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -65,6 +66,19 @@ final class SegmentAddresses {
                 .flatMap(network -> network.router()
                         .or(() -> Optional.ofNullable(step.settings().nextHops().get(family))
                                 .filter(_ -> uplink)));
+    }
+
+    static boolean hasRouter(StepContext step, SegmentAddress target) {
+        return router(step, target.segment(), target.address().family()).isPresent();
+    }
+
+    /** Orders a node's addresses by how well a probe shows whether it lives: its own gateway address is the best. */
+    static Comparator<SegmentAddress> probeOrder(StepContext step) {
+        return Comparator.comparing((SegmentAddress target) -> !hasRouter(step, target))
+                .thenComparing(target -> step.log().cluster().model().segment(target.segment()).stream()
+                        .noneMatch(segment -> segment.gateways(target.owner()).contains(target.address())))
+                .thenComparing(SegmentAddress::isVip)
+                .thenComparing(SegmentAddress::address);
     }
 
     /** Returns a segment's routers of both address families. */

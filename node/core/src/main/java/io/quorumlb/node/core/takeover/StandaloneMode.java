@@ -2,6 +2,7 @@ package io.quorumlb.node.core.takeover;
 
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.departure.state.StopState;
 import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
@@ -70,6 +71,8 @@ public final class StandaloneMode {
             if (!standalone.forced() && step.now.reached(standalone.nextRecord())) {
                 recordContact(step);
             }
+        } else if (leavesQuorum(step) || (step.log().frozen(step.now) && TakeoverRules.isLeftBehind(step))) {
+            forgetContact(step);
         }
         if (step.log().caughtUp() || standalone.installs() || !step.log().frozen(step.now)) {
             return;
@@ -88,12 +91,33 @@ public final class StandaloneMode {
         if (standalone.isOn() || standalone.forced()) {
             update(step, standalone.withMode(Standalone.Mode.OFF).withForced(false));
             step.markDirty();
+        } else if (leavesQuorum(step)) {
+            forgetContact(step);
         } else if (step.now.reached(standalone.nextRecord())
                 && !step.takeover().baselines().isEmpty()
                 && Baselines.areNeeded(step)
                 && step.settings().forwarders().stream().anyMatch(node -> Baselines.isRoutedTo(step, node))
                 && !NodeRanking.of(step).lacksLog(step.settings().self())) {
             recordContact(step);
+        }
+    }
+
+    /** Returns true if the node is stopping, and a majority of the voters stays and can commit without it. */
+    private static boolean leavesQuorum(StepContext step) {
+        return step.service().stop().isPresent()
+                && step.settings().voters().stream()
+                                .flatMap(node -> TakeoverRules.heard(step, node).stream())
+                                .filter(report -> !report.wantsOut().equals(StopState.REASON))
+                                .count()
+                        >= step.settings().majority();
+    }
+
+    /** Notes that the other nodes may commit without this one, so that its state no longer counts as recent. */
+    static void forgetContact(StepContext step) {
+        Standalone before = step.takeover().standalone();
+        if (before.currentAt().isPresent() && !before.forced()) {
+            update(step, before.withCurrentAt(Optional.empty()).withNextRecord(step.now));
+            step.emit(new NodeEffect.ForgetLeaderContact());
         }
     }
 

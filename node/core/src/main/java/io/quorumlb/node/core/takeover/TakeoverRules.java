@@ -19,6 +19,7 @@ import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.takeover.state.ProbeRound;
 import io.quorumlb.node.core.takeover.state.SegmentAddress;
 import io.quorumlb.node.core.takeover.state.Standalone;
+import io.quorumlb.node.core.takeover.state.WatchedAddress;
 import io.quorumlb.ovs.pipeline.ReadBack;
 import java.time.Duration;
 import java.util.List;
@@ -136,6 +137,14 @@ final class TakeoverRules {
                 : Optional.of(needsCommand(step.settings().self(), "does not hear a majority that may be running"));
     }
 
+    /** Returns true if a peer has a leader or a later state. */
+    static boolean isLeftBehind(StepContext step) {
+        return step.settings().nodes().stream()
+                .flatMap(node -> heard(step, node).stream())
+                .anyMatch(report ->
+                        hasLeader(report) || report.appliedIndex() > step.log().appliedIndex());
+    }
+
     static String whyOff(ClusterState cluster, NodeId self) {
         return needsCommand(
                 self,
@@ -186,13 +195,17 @@ final class TakeoverRules {
                 && (standalone.isOn() || standalone.forced() || isDead(step, target.owner()));
     }
 
-    /** Returns true if the node may take an address that has been silent for so many rounds. */
-    boolean mayTake(SegmentAddress target, long silentRounds) {
-        if (silentRounds < SILENT_ROUNDS_MIN + ROUNDS_PER_POSITION * position()) {
+    /** Returns true if the node may take an address after a round that has probed it. */
+    boolean mayTake(WatchedAddress known, ProbeRound round) {
+        SegmentAddress target = known.target();
+        if (known.silentRounds() < SILENT_ROUNDS_MIN + ROUNDS_PER_POSITION * position()) {
             return false; // An earlier candidate goes first, and then responds.
         }
-        if (!standalone.isOn() && !standalone.forced() && !Baselines.cover(step, target)) {
+        if (!isCovered(target)) {
             return false; // The probes might never reach a live owner.
+        }
+        if (lacksControls(known) || (!standalone.forced() && passedControls(round, target) == 0)) {
+            return false; // The router may have dropped the requests to a live owner.
         }
         if (!target.isVip()) {
             return canServe(target);
@@ -201,6 +214,28 @@ final class TakeoverRules {
                 && (standalone.mode() == Standalone.Mode.KEEPS_FLOWS
                         || step.announcement().owned().contains(target.address()))
                 && reachesMember(target.address());
+    }
+
+    /** Returns true if the probes have worked for an address's owner, or the node cannot know or need not. */
+    boolean isCovered(SegmentAddress target) {
+        return standalone.isOn() || standalone.forced() || Baselines.cover(step, target);
+    }
+
+    /** Returns true if an address's silence could still be the router's doing. */
+    boolean lacksControls(WatchedAddress known) {
+        return !known.held()
+                && !standalone.forced()
+                && known.controls() < EchoTrials.CONTROLS_MIN + EchoTrials.COPIES * ROUNDS_PER_POSITION * position();
+    }
+
+    /** Returns the controls of a round that count for an address. A segment that has only members often has no router. */
+    static int passedControls(ProbeRound round, SegmentAddress target) {
+        return target.isVip()
+                ? round.passedControls(target.segment())
+                : round.trials().keySet().stream()
+                        .mapToInt(round::passedControls)
+                        .max()
+                        .orElse(0);
     }
 
     /** Returns the number of candidates that go before this node. */
@@ -235,9 +270,17 @@ final class TakeoverRules {
         // Without a quorum no node has a lease, and another one may get it first.
         return !target.isVip()
                 || (switchForwards.test(address)
-                        && VipWithdrawal.reason(cluster, address).isEmpty()
+                        && !isWithdrawn(address)
                         && cluster.model().listenersOn(address).stream()
                                 .noneMatch(listener -> cluster.model().isSinglePrimary(listener.poolId())));
+    }
+
+    private boolean isWithdrawn(IpAddress vip) {
+        return VipWithdrawal.reason(cluster, vip).isPresent()
+                && (cluster.model().disabledVips().contains(vip)
+                        || cluster.model().listenersOn(vip).stream()
+                                .noneMatch(
+                                        listener -> step.takeover().emergency().covers(listener.poolId())));
     }
 
     private boolean isServedByOwner(SegmentAddress target) {
@@ -270,7 +313,7 @@ final class TakeoverRules {
         return cluster.vipOwners().keySet().stream().anyMatch(vip -> switchResponds.test(vip) && reachesMember(vip));
     }
 
-    /** Returns true if a round's silence in a segment is evidence, because this node's own path has worked in it. */
+    /** Returns true if a round's silence in a segment counts, because this node's own link has worked in it. */
     boolean isValid(ProbeRound round, SegmentAddress target) {
         String segment = target.segment();
         if (!round.echoed().contains(segment)) {
@@ -281,15 +324,7 @@ final class TakeoverRules {
             // Only source addresses can be taken here, unless an operator has decided.
             return standalone.forced() || !target.isVip();
         }
-        if (standalone.forced()) {
-            return true;
-        }
-        // The echo request to its own gateway address shows that the router still routes back into the segment.
-        boolean routes = round.baselines().stream()
-                .filter(own -> own.owner().equals(self) && own.segment().equals(segment))
-                .filter(own -> Baselines.of(step, own.baseline()).routed().worked())
-                .allMatch(own -> round.routed().contains(own.address()));
-        return routes && routers.stream().anyMatch(round.direct()::contains);
+        return standalone.forced() || routers.stream().anyMatch(round.direct()::contains);
     }
 
     /** Returns true if another host has responded for an address in a round. */
@@ -314,7 +349,7 @@ final class TakeoverRules {
 
     /** The switch replies for the node's own gateway and source addresses, whoever owns them. */
     private boolean repliedThroughRouter(ProbeRound round, SegmentAddress target) {
-        return round.routed().contains(target.address())
+        return round.routed().containsKey(target.address())
                 && cluster.model()
                         .segment(target.segment())
                         .flatMap(segment -> segment.nodeWith(target.address()))
