@@ -85,8 +85,6 @@ public enum Feature {
     VIP_EVENTS(3),
     /** A new webhook replaces one that was restored without its secrets. */
     WEBHOOK_REPLACEMENT(3),
-    /** A backup for a client that does not choose its secrets has them packed into one header. */
-    PACKED_SECRETS(3),
 
     // Release 1.1.0.
 

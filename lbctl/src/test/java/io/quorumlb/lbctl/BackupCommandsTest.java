@@ -22,7 +22,6 @@ import io.quorumlb.proto.v1.SnapshotMember;
 import io.quorumlb.proto.v1.SnapshotRevision;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -102,27 +101,22 @@ class BackupCommandsTest {
     }
 
     @Test
-    void plainBackupOmitsSecretsAndReportsThat() throws IOException {
+    void plainBackupIsCompleteAndPrivate() throws IOException {
         answers(STATE, "node n2 knows no leader: what others have committed since entry 4711 is not in it");
         Path file = directory.resolve("shop.backup");
-        CommandResult.at(node, "backup " + file)
-                .endsWith(ExitCode.SUCCESS)
-                .prints("knows no leader")
-                .prints("possible secrets were omitted");
+        CommandResult.at(node, "backup " + file).endsWith(ExitCode.SUCCESS).prints("knows no leader");
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
         BackupFile written = BackupFile.read(Files.readAllBytes(file), Optional.empty());
-        ClusterSnapshot kept = ClusterSnapshot.parseFrom(written.state());
+        assertEquals(STATE, ClusterSnapshot.parseFrom(written.state()));
         assertEquals(
-                "{Host=www.example.org}",
-                kept.getPools(0).getMonitor().getHeadersMap().toString());
-        assertFalse(new String(written.state(), StandardCharsets.ISO_8859_1).contains("s3cret"), "nor in the history");
+                BackupSecrets.BACKUP_SECRETS_INCLUDE,
+                ((BackupRequest) node.requests().getFirst()).getSecrets());
 
         CommandResult verified = CommandResult.line("backup --verify " + file).endsWith(ExitCode.SUCCESS);
         for (String part : new String[] {
             "is a complete backup of cluster shop",
             "from n2, at Raft index 4711, revision 88",
-            "0 segments, 1 pools, 1 members, 0 listeners",
-            "omitted: pool web: header Authorization of its monitor"
+            "0 segments, 1 pools, 1 members, 0 listeners"
         }) {
             assertTrue(verified.out().contains(part), verified::toString);
         }
@@ -144,13 +138,31 @@ class BackupCommandsTest {
                         .addOmittedSecrets("webhook ops")
                         .build());
         Path file = directory.resolve("shop.backup");
-        CommandResult.at(node, "backup " + file).endsWith(ExitCode.SUCCESS).prints("possible secrets were omitted");
+        CommandResult.at(node, "backup --omit-secrets " + file)
+                .endsWith(ExitCode.SUCCESS)
+                .prints("secrets were omitted");
         BackupFile written = BackupFile.read(Files.readAllBytes(file), Optional.empty());
         assertEquals(masked.build(), ClusterSnapshot.parseFrom(written.state()));
         assertEquals(
                 BackupSecrets.BACKUP_SECRETS_OMIT,
                 ((BackupRequest) node.requests().getFirst()).getSecrets());
         assertEquals(List.of("webhook ops"), written.header().leftOut());
+    }
+
+    @Test
+    void writesNothingIfTheNodeLeavesASecretIn() throws IOException {
+        ClusterSnapshot.Builder state = STATE.toBuilder().clearPools();
+        state.getRevisionsBuilder(0)
+                .getPoolsBuilder(0)
+                .getMonitorBuilder()
+                .clearHeaders()
+                .setPath("/?token=s3cret");
+        answers(state.build(), "");
+        Path file = directory.resolve("shop.backup");
+        CommandResult.at(node, "backup --omit-secrets " + file)
+                .endsWith(ExitCode.FAILURE)
+                .prints("node n2 is too old to omit all secrets");
+        assertFalse(Files.exists(file));
     }
 
     @Test

@@ -74,9 +74,9 @@ class MonitorCommandsTest {
         CommandResult.at(node, "monitor list -o wide -l site=a")
                 .endsWith(ExitCode.SUCCESS)
                 .writes("""
-                POOL  TYPE  PROBE                  INTERVAL  TIMEOUT   FAST  RISE  FALL  LABELS  REVISION  ID
-                a     http  /health                      1s    500ms  200ms     2     3  -              9   3
-                b     udp   "ping" expects "pong"        1s    500ms  200ms     2     3  -              9   3
+                POOL  TYPE  PROBE                    INTERVAL  TIMEOUT   FAST  RISE  FALL  LABELS  REVISION  ID
+                a     http  /health                        1s    500ms  200ms     2     3  -              9   3
+                b     udp   <hidden> expects "pong"        1s    500ms  200ms     2     3  -              9   3
                 """);
         assertEquals(
                 List.of("", "t1"),

@@ -50,7 +50,7 @@ class WebhookCommandsTest {
                     .writes("test event delivered to " + origin + "/***\n");
 
             Path backup = directory.resolve("backup");
-            cluster.runUntil("backup " + backup, result -> result.status() == 0).prints("secrets were omitted");
+            cluster.runUntil("backup --omit-secrets " + backup, result -> result.status() == 0).prints("secrets were omitted");
             assertFalse(ClusterSnapshot.parseFrom(BackupFile.read(Files.readAllBytes(backup), Optional.empty())
                             .state())
                     .toString()

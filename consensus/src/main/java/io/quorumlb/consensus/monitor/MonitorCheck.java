@@ -4,9 +4,10 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.PlainText;
 import io.quorumlb.net.SecretHeaders;
+import io.quorumlb.net.SecretPaths;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** The type and parameters of a probe. */
 public sealed interface MonitorCheck {
@@ -22,19 +23,43 @@ public sealed interface MonitorCheck {
         return settings.map(ProbeTls::clientCertificate).orElse("");
     }
 
+    /** Names the secrets that the check lacks, because it was restored from a backup without them. */
+    default List<String> omittedSecrets() {
+        List<String> omitted = new ArrayList<>();
+        switch (this) {
+            case Http http -> {
+                http.request().headers().values().forEach((name, value) -> {
+                    if (SecretHeaders.isMask(value)) {
+                        omitted.add("header " + name);
+                    }
+                });
+                if (SecretPaths.hasMask(http.request().path())) {
+                    omitted.add("the query");
+                }
+            }
+            case Udp udp -> {
+                if (udp.expect().isOmitted()) {
+                    omitted.add("the expected response");
+                }
+                if (udp.payload().isOmitted()) {
+                    omitted.add("the payload");
+                }
+            }
+            case Dialogue dialogue -> {
+                if (dialogue.steps().stream().anyMatch(ProbeStep::isOmitted)) {
+                    omitted.add("the steps");
+                }
+            }
+            case Tcp _, Tls _, Grpc _, Icmp _, Dns _, None _ -> {}
+        }
+        return omitted;
+    }
+
     /** Returns the reason why every probe fails, if the check was restored from a backup without its secrets. */
     default Optional<String> omittedSecret() {
-        Stream<String> omitted = switch (this) {
-            case Http http ->
-                http.request().headers().values().entrySet().stream()
-                        .filter(header -> SecretHeaders.isMask(header.getValue()))
-                        .map(header -> "header " + header.getKey());
-            case Dialogue dialogue ->
-                dialogue.steps().stream().filter(ProbeStep::isOmitted).map(_ -> "a send step");
-            default -> Stream.empty();
-        };
-        return omitted.findFirst()
-                .map("%s was omitted from the backup: set the check again with 'lbctl monitor set'"::formatted);
+        return omittedSecrets().stream()
+                .findFirst()
+                .map("the backup omitted %s: set the check again with 'lbctl monitor set'"::formatted);
     }
 
     /**
@@ -99,8 +124,7 @@ public sealed interface MonitorCheck {
                         "monitor payload is empty: a UDP probe sends 1..%d bytes".formatted(ProbeBytes.LENGTH_MAX));
             }
             if (silence == Silence.WEAKLY_UP && expect.length() > 0) {
-                throw new IllegalArgumentException(
-                        "monitor expect '%s' conflicts with silence_up: set only one of them".formatted(expect));
+                throw new IllegalArgumentException("monitor expect conflicts with silence_up: set only one of them");
             }
         }
     }

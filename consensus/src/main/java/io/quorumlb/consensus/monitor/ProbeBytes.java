@@ -1,7 +1,8 @@
 package io.quorumlb.consensus.monitor;
 
+import io.quorumlb.net.SecretHeaders;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.HexFormat;
 
 /** The payload or expected response of a probe: 0..1024 bytes. */
 public final class ProbeBytes {
@@ -57,9 +58,14 @@ public final class ProbeBytes {
         return Arrays.hashCode(bytes);
     }
 
-    /** Returns the bytes in hexadecimal. */
+    /** Returns true if the bytes stand for a secret that a backup lacked. */
+    boolean isOmitted() {
+        return Arrays.equals(bytes, SecretHeaders.OMITTED.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Returns only the length, because the bytes may hold a secret. */
     @Override
     public String toString() {
-        return HexFormat.of().formatHex(bytes);
+        return bytes.length + " bytes";
     }
 }

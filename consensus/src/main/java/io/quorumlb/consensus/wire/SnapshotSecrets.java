@@ -2,13 +2,13 @@ package io.quorumlb.consensus.wire;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.webhook.Webhook;
 import io.quorumlb.consensus.webhook.WebhookPatch;
 import io.quorumlb.consensus.webhook.WebhookQueue;
 import io.quorumlb.consensus.webhook.WebhookSecret;
 import io.quorumlb.consensus.webhook.WebhookUrl;
 import io.quorumlb.consensus.webhook.Webhooks;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.net.SecretHeaders;
 import io.quorumlb.net.SecretSteps;
 import io.quorumlb.proto.v1.ClusterSnapshot;
@@ -16,68 +16,62 @@ import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.PoolOrBuilder;
 import io.quorumlb.proto.v1.SnapshotWebhooks;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Removes the secrets from the snapshot of a backup, and puts them or their masks back at a restore. */
 public final class SnapshotSecrets {
-    // Older clients print these two in their list of omitted secrets. No real pool can have this name.
+    // Where a backup of a client before 1.0.0 has its secrets. No real pool can have this name.
     private static final String PACK_POOL = "(all)";
     private static final String PACK_HEADER = "packed-secrets";
 
     // The lines of a backup's header. They are part of the file format.
     private static final String WEBHOOK = "webhook ";
-    private static final String STEPS = "pool %s: the steps of its monitor";
-    private static final String HEADER = "pool %s: header %s of its monitor";
+    private static final String MONITOR = "pool %s: %s of its monitor";
+    private static final String STEPS = MONITOR.formatted("%s", "the steps");
+    private static final String HEADER = MONITOR.formatted("%s", "header %s");
 
     private SnapshotSecrets() {}
 
-    /** Lists the secrets of the webhooks, the pools and the pools' earlier versions, as a backup's header does. */
-    public static List<String> names(ClusterSnapshot snapshot) {
+    /** Lists what {@link #masked} has masked in the webhooks, the pools and their earlier versions, for a backup's header. */
+    public static List<String> names(ClusterSnapshot masked) {
         SortedSet<String> names = new TreeSet<>();
-        allPools(snapshot.toBuilder()).forEach(pool -> names.addAll(names(pool, _ -> true)));
-        snapshot.getWebhooks().getWebhooksList().forEach(webhook -> names.add(WEBHOOK + webhook.getName()));
+        allPools(masked.toBuilder())
+                .flatMap(pool -> names(pool.getName(), CheckCodec.fromWire(pool.getMonitor())))
+                .forEach(names::add);
+        masked.getWebhooks().getWebhooksList().forEach(webhook -> names.add(WEBHOOK + webhook.getName()));
         return List.copyOf(names);
     }
 
-    private static List<String> names(PoolOrBuilder pool, Predicate<String> values) {
-        List<String> names = new ArrayList<>();
-        new TreeMap<>(pool.getMonitor().getHeadersMap()).forEach((name, value) -> {
-            if (SecretHeaders.isSecret(name) && values.test(value)) {
-                names.add(HEADER.formatted(pool.getName(), name));
-            }
-        });
-        if (pool.getMonitor().getStepsList().stream()
-                .filter(SecretSteps::isSecret)
-                .anyMatch(values)) {
-            names.add(STEPS.formatted(pool.getName()));
-        }
-        return names;
+    private static Stream<String> names(String pool, MonitorCheck check) {
+        return check.omittedSecrets().stream().map(secret -> MONITOR.formatted(pool, secret));
     }
 
     /** Lists the secrets that must be set again before the state's health checks and webhooks work. */
     public static List<String> omitted(ClusterState state) {
-        Predicate<String> isMask = value -> SecretHeaders.isMask(value) || SecretSteps.isMask(value);
         return Stream.concat(
                         state.model().pools().values().stream()
-                                .flatMap(pool -> names(ModelCodec.toWire(pool), isMask).stream()),
+                                .flatMap(pool ->
+                                        names(pool.name(), pool.monitor().check())),
                         state.webhooks().queues().values().stream()
                                 .filter(queue -> queue.webhook().omittedSecret().isPresent())
                                 .map(queue -> WEBHOOK + queue.webhook().name()))
                 .toList();
     }
 
-    /** Returns the snapshot with a mask in place of every secret. */
-    public static ClusterSnapshot masked(ClusterSnapshot snapshot) {
+    /**
+     * Returns the snapshot with a mask in place of every secret.
+     *
+     * @param mask masks the secrets of one monitor
+     */
+    public static ClusterSnapshot masked(ClusterSnapshot snapshot, UnaryOperator<HealthMonitor> mask) {
         ClusterSnapshot.Builder masked = snapshot.toBuilder();
-        allPools(masked).forEach(pool -> pool.setMonitor(masked(pool.getMonitor(), SecretHeaders.OMITTED)));
+        allPools(masked).forEach(pool -> pool.setMonitor(mask.apply(pool.getMonitor())));
         if (masked.hasWebhooks()) {
             for (var stored : masked.getWebhooksBuilder().getWebhooksBuilderList()) {
                 Webhook webhook = WebhookCodec.fromWire(stored.getSettings()).create(stored.getName());
@@ -87,46 +81,10 @@ public final class SnapshotSecrets {
         return masked.build();
     }
 
-    /** Returns the monitor with its secret steps masked, and the given text as the value of its secret headers. */
-    public static HealthMonitor masked(HealthMonitor monitor, String headerMask) {
-        HealthMonitor.Builder masked = monitor.toBuilder().clearSteps();
-        monitor.getStepsList().forEach(step -> masked.addSteps(SecretSteps.masked(step)));
-        monitor.getHeadersMap().keySet().stream()
-                .filter(SecretHeaders::isSecret)
-                .forEach(name -> masked.putHeaders(name, headerMask));
-        return masked.build();
-    }
-
     /**
-     * Returns the snapshot for a client that does not state whether it wants secrets. Released clients send the same
-     * request for encrypted and unencrypted backups, and secret headers are the only thing that all of them remove
-     * from an unencrypted one. So the masked snapshot gets a revision 0 with one header that holds every secret.
+     * Puts back the secrets that nodes up to 1.3.0 masked and packed into one header of a revision 0, for a client that
+     * did not state whether it wanted them. The masks stay if the client has removed that header.
      */
-    public static ClusterSnapshot packed(ClusterSnapshot snapshot) {
-        if (!Feature.PACKED_SECRETS.isEnabledAt(snapshot.getFeatureLevel())
-                || names(snapshot).isEmpty()) {
-            return snapshot;
-        }
-        ClusterSnapshot.Builder secrets = ClusterSnapshot.newBuilder();
-        allPools(snapshot.toBuilder())
-                .filter(SnapshotSecrets::hasSecrets)
-                .forEach(pool -> secrets.addPoolsBuilder().setMonitor(pool.getMonitor()));
-        snapshot.getWebhooks()
-                .getWebhooksList()
-                .forEach(webhook ->
-                        secrets.getWebhooksBuilder().addWebhooksBuilder().setSettings(webhook.getSettings()));
-        ClusterSnapshot.Builder packed = masked(snapshot).toBuilder();
-        packed.addRevisionsBuilder()
-                .addPoolsBuilder()
-                .setName(PACK_POOL)
-                .getMonitorBuilder()
-                .putHeaders(
-                        PACK_HEADER,
-                        Base64.getEncoder().encodeToString(secrets.build().toByteArray()));
-        return packed.build();
-    }
-
-    /** Reverses {@link #packed}. The masks stay if the client has removed the header. */
     public static ClusterSnapshot unpacked(ClusterSnapshot snapshot) throws InvalidProtocolBufferException {
         int last = snapshot.getRevisionsCount() - 1;
         Optional<Pool> pack = last < 0
@@ -144,7 +102,7 @@ public final class SnapshotSecrets {
         }
         ClusterSnapshot secrets = ClusterSnapshot.parseFrom(Base64.getDecoder().decode(header));
         List<Pool.Builder> pools =
-                allPools(unpacked).filter(SnapshotSecrets::hasSecrets).toList();
+                allPools(unpacked).filter(SnapshotSecrets::hasPackedSecrets).toList();
         SnapshotWebhooks webhooks = secrets.getWebhooks();
         if (pools.size() != secrets.getPoolsCount()
                 || webhooks.getWebhooksCount() != snapshot.getWebhooks().getWebhooksCount()) {
@@ -219,8 +177,10 @@ public final class SnapshotSecrets {
         return lines.subSet(prefix, prefix + Character.MAX_VALUE);
     }
 
-    private static boolean hasSecrets(PoolOrBuilder pool) {
-        return !names(pool, _ -> true).isEmpty();
+    /** Only headers and steps were ever packed. */
+    private static boolean hasPackedSecrets(PoolOrBuilder pool) {
+        return pool.getMonitor().getHeadersMap().keySet().stream().anyMatch(SecretHeaders::isSecret)
+                || pool.getMonitor().getStepsList().stream().anyMatch(SecretSteps::isSecret);
     }
 
     private static Stream<Pool.Builder> allPools(ClusterSnapshot.Builder snapshot) {

@@ -201,7 +201,7 @@ class BadInputTest {
                 "type: MONITOR_TYPE_HTTP                         | monitor path ''",
                 "type: MONITOR_TYPE_UDP payload: 'x' path: '/'   | monitor.path applies only to an HTTP probe",
                 "type: MONITOR_TYPE_TCP path: '/'                | monitor.path applies only to an HTTP probe",
-                "type: MONITOR_TYPE_UDP payload: 'x' expect: 'y' silence_up: true | monitor expect '79' conflicts with silence_up",
+                "type: MONITOR_TYPE_UDP payload: 'x' expect: 'y' silence_up: true | monitor expect conflicts with silence_up",
                 "type: MONITOR_TYPE_TCP port: 65536              | monitor port 65536 is outside 1..65535",
                 "type: MONITOR_TYPE_HTTP path: '/' expect: 'x'   | an HTTP probe uses expect_status and expect_body",
                 "type: MONITOR_TYPE_HTTP path: '/' expect_status: '2000' | monitor.expect_status: status 2000 is outside 200..599",

@@ -20,6 +20,7 @@ import io.quorumlb.proto.v1.BackupRequest;
 import io.quorumlb.proto.v1.BackupResponse;
 import io.quorumlb.proto.v1.BackupSecrets;
 import io.quorumlb.proto.v1.ClusterSnapshot;
+import io.quorumlb.service.MonitorSecrets;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -40,7 +42,7 @@ import picocli.CommandLine.Parameters;
             "",
             "To start new nodes from a backup, run 'lbnode restore FILE'.",
             "",
-            "Probe steps and headers such as Authorization may contain secrets, so only an encrypted backup includes them."
+            "The file contains the secrets of health checks and webhooks, so only its owner can read it."
         },
         footer = {
             "# Write an encrypted backup",
@@ -64,6 +66,12 @@ public final class Backup implements SessionCommand {
             paramLabel = "FILE",
             description = "File with the passphrase that encrypts or decrypts the backup.")
     private Optional<String> passphrase = Optional.empty();
+
+    @Option(
+            names = "--omit-secrets",
+            description =
+                    "Mask the secrets. After a restore, their health checks and webhooks fail until they are set again.")
+    private boolean omitSecrets;
 
     @Option(names = "--replace", description = "Overwrite FILE if it exists.")
     private boolean replace;
@@ -102,9 +110,7 @@ public final class Backup implements SessionCommand {
         BackupResponse response = session.read(new PagedList<>(
                 (stub, token) -> stub.backup(BackupRequest.newBuilder()
                         .setSecrets(
-                                secret.isPresent()
-                                        ? BackupSecrets.BACKUP_SECRETS_INCLUDE
-                                        : BackupSecrets.BACKUP_SECRETS_OMIT)
+                                omitSecrets ? BackupSecrets.BACKUP_SECRETS_OMIT : BackupSecrets.BACKUP_SECRETS_INCLUDE)
                         .setPageToken(token)
                         .build()),
                 BackupResponse::getNextPageToken,
@@ -113,11 +119,11 @@ public final class Backup implements SessionCommand {
                         .build()));
         byte[] state = decompressed(response);
         List<String> omitted = response.getOmittedSecretsList();
-        if (secret.isEmpty() && omitted.isEmpty()) {
-            // An older node sends the secrets whatever the request asks for.
-            var secrets = MonitorSecrets.of(snapshot(state));
-            omitted = secrets.names();
-            state = omitted.isEmpty() ? state : secrets.redacted().toByteArray();
+        if (omitSecrets && hasSecrets(snapshot(state), omitted)) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "node %s is too old to omit all secrets, so nothing was written; upgrade it, or encrypt the backup with --passphrase-file"
+                            .formatted(response.getAnsweredBy()));
         }
         BackupFile backup = BackupFile.of(
                 new BackupHeader(
@@ -136,10 +142,18 @@ public final class Backup implements SessionCommand {
             session.report(response.getCaveat());
         }
         if (!omitted.isEmpty()) {
-            session.report(
-                    "possible secrets were omitted and must be set again after a restore; use --passphrase-file to include them, encrypted");
+            session.report("secrets were omitted and must be set again after a restore");
         }
         return backup;
+    }
+
+    private static boolean hasSecrets(ClusterSnapshot state, List<String> omitted) {
+        return (state.getWebhooks().getWebhooksCount() > 0 && omitted.isEmpty())
+                || Stream.concat(
+                                state.getPoolsList().stream(),
+                                state.getRevisionsList().stream().flatMap(revision -> revision.getPoolsList().stream()))
+                        .anyMatch(pool ->
+                                !MonitorSecrets.omitted(pool.getMonitor()).equals(pool.getMonitor()));
     }
 
     private Path path() {

@@ -1,20 +1,22 @@
 package io.quorumlb.lbctl.output;
 
 import com.google.protobuf.ByteString;
-import io.quorumlb.net.SecretSteps;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.HttpMethod;
 import io.quorumlb.proto.v1.ProbeAddress;
+import io.quorumlb.service.MonitorSecrets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/** Summarises a health check: {@code /health}, {@code port 9000}, {@code "ping" expects "pong"}. */
+/** Summarises a health check: {@code /health}, {@code port 9000}, {@code <hidden> expects "pong"}. */
 public final class MonitorText {
     private MonitorText() {}
 
-    public static String of(HealthMonitor monitor) {
+    /** Returns the summary, without secrets. */
+    public static String of(HealthMonitor complete) {
+        HealthMonitor monitor = MonitorSecrets.omitted(complete);
         List<String> parts = new ArrayList<>();
         if (monitor.getMethodValue() != 0) {
             parts.add(EnumNames.upper(HttpMethod.class, monitor.getMethodValue()));
@@ -40,9 +42,7 @@ public final class MonitorText {
             parts.add("weight from " + monitor.getWeightHeader());
         }
         if (monitor.getStepsCount() > 0) {
-            parts.add(String.join(
-                    ", ",
-                    monitor.getStepsList().stream().map(SecretSteps::masked).toList()));
+            parts.add(String.join(", ", monitor.getStepsList()));
         }
         if (!monitor.getDnsName().isEmpty()) {
             parts.add(monitor.getDnsName() + " " + monitor.getDnsType());
@@ -83,6 +83,9 @@ public final class MonitorText {
     }
 
     private static String text(ByteString bytes) {
+        if (bytes.equals(MonitorSecrets.MASK_BYTES)) {
+            return bytes.toStringUtf8();
+        }
         boolean printable = true;
         for (byte octet : bytes) {
             printable &= octet >= ' ' && octet < 127;

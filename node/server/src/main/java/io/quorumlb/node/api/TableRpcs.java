@@ -26,6 +26,7 @@ import io.quorumlb.proto.v1.CompactPoolRequest;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.SetHealthMonitorRequest;
 import io.quorumlb.proto.v1.SetSlotFunctionRequest;
+import io.quorumlb.service.MonitorSecrets;
 import java.util.function.LongSupplier;
 
 /** The RPCs for the slot tables, guards and health monitors of pools. */
@@ -75,7 +76,7 @@ record TableRpcs(
     }
 
     private WritePlan setMonitor(SetHealthMonitorRequest request) throws InterruptedException {
-        if (!ProbeSecrets.hasMask(request.getMonitor())) {
+        if (!MonitorSecrets.hasMask(request.getMonitor())) {
             return WritePlan.of(Commands.of(request));
         }
         ClusterState cluster = rpcs.applied().cluster();

@@ -9,6 +9,7 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.proto.v1.BackupResponse;
 import io.quorumlb.proto.v1.BackupSecrets;
 import io.quorumlb.proto.v1.ClusterSnapshot;
+import io.quorumlb.service.MonitorSecrets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -74,11 +75,8 @@ public final class BackupPager {
     public BackupResponse first(NodeState state, BackupSecrets secrets, String caveat) {
         ClusterState cluster = state.cluster();
         ClusterSnapshot complete = SnapshotCodec.toWire(cluster);
-        ClusterSnapshot sent = switch (secrets) {
-            case BACKUP_SECRETS_INCLUDE -> complete;
-            case BACKUP_SECRETS_UNSPECIFIED -> SnapshotSecrets.packed(complete);
-            case BACKUP_SECRETS_OMIT, UNRECOGNIZED -> SnapshotSecrets.masked(complete);
-        };
+        boolean omit = secrets == BackupSecrets.BACKUP_SECRETS_OMIT;
+        ClusterSnapshot sent = omit ? SnapshotSecrets.masked(complete, MonitorSecrets::omitted) : complete;
         byte[] snapshot = sent.toByteArray();
         BackupResponse head = BackupResponse.newBuilder()
                 .setAnsweredBy(state.settings().self().value())
@@ -88,8 +86,7 @@ public final class BackupPager {
                 .setFeatureLevel(cluster.featureLevel())
                 .setDigest(StateDigest.of(snapshot).hex())
                 .setCaveat(caveat)
-                .addAllOmittedSecrets(
-                        secrets == BackupSecrets.BACKUP_SECRETS_OMIT ? SnapshotSecrets.names(complete) : List.of())
+                .addAllOmittedSecrets(omit ? SnapshotSecrets.names(sent) : List.of())
                 .build();
         ByteString content = compressed(snapshot);
         synchronized (this) {

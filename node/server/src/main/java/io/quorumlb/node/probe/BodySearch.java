@@ -84,19 +84,24 @@ final class BodySearch {
         return !found && length < BODY_MAX;
     }
 
-    /** Returns the result of a probe whose status code was as expected. */
-    ProbeResult result(String detail) {
-        return found ? new ProbeResult(true, detail) : Prober.failed(detail + ", but " + describeMismatch());
+    /**
+     * Returns the result of a probe whose status code was as expected.
+     *
+     * @param secrets the parts of the request that an excerpt of the body must not repeat
+     */
+    ProbeResult result(String detail, List<String> secrets) {
+        return found ? new ProbeResult(true, detail) : Prober.failed(detail + ", but " + describeMismatch(secrets));
     }
 
-    private String describeMismatch() {
+    private String describeMismatch(List<String> secrets) {
         if (!undecoded.isEmpty()) {
             return undecoded;
         }
         if (length == 0) {
             return "the body is empty, expected '%s'".formatted(text);
         }
-        String excerpt = new String(prefix.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8).strip();
+        String shown = EchoedSecrets.hide(prefix, prefix.length(), String.join("\0", secrets));
+        String excerpt = new String(shown.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8).strip();
         return "'%s' is not in the %s of the body: '%s'"
                 .formatted(
                         text,

@@ -5,17 +5,12 @@ import io.quorumlb.net.PlainText;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 
 /** Runs the steps of a dialogue on one connection. Text holds one character per byte. */
 final class DialogueProbe {
     private static final int BUFFER = 4096;
     private static final int EXCERPT_MAX = 60;
-
-    /** Runs of this length that were sent are hidden in an excerpt, because servers quote the commands that they reject. */
-    private static final int QUOTE_MIN = 4;
 
     private final ProbeStream stream;
     private final byte[] buffer = new byte[BUFFER];
@@ -79,14 +74,7 @@ final class DialogueProbe {
     }
 
     private String excerpt() {
-        String text = unread.toString().strip();
-        byte[] shown = text.substring(0, Math.min(text.length(), EXCERPT_MAX)).getBytes(StandardCharsets.ISO_8859_1);
-        String secret = sent.toString().toLowerCase(Locale.ROOT);
-        for (int at = 0; at < shown.length && at + QUOTE_MIN <= text.length(); at++) {
-            if (secret.contains(text.substring(at, at + QUOTE_MIN).toLowerCase(Locale.ROOT))) {
-                Arrays.fill(shown, at, Math.min(shown.length, at + QUOTE_MIN), (byte) '*');
-            }
-        }
-        return ProbeStep.escape(shown);
+        String shown = EchoedSecrets.hide(unread.toString().strip(), EXCERPT_MAX, sent.toString());
+        return ProbeStep.escape(shown.getBytes(StandardCharsets.ISO_8859_1));
     }
 }

@@ -39,7 +39,8 @@ final class Http2Probe implements Http2Call.Listener {
         if (!head.needsBody()) {
             return head.withoutBody();
         }
-        return head.withBody(BodySearch.run(expectation.body(), response.encodings, () -> response.nextPart(call)));
+        return head.withBody(
+                BodySearch.run(expectation.body(), response.encodings, () -> response.nextPart(call)), check.request());
     }
 
     private byte[] nextPart(Http2Call call) throws IOException {

@@ -69,7 +69,7 @@ final class HttpProbe {
             if (header.isEmpty()) {
                 var _ = readHeaders(response);
             }
-            return head.withBody(search(response, expectation.body()));
+            return head.withBody(search(response, expectation.body()), check.request());
         }
         ProbeResult result = head.withoutBody();
         if (result.success()) {

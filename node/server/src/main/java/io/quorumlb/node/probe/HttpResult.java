@@ -1,6 +1,7 @@
 package io.quorumlb.node.probe;
 
 import io.quorumlb.consensus.monitor.ExpectedHttpResponse;
+import io.quorumlb.consensus.monitor.HttpProbeRequest;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.PlainText;
 import io.quorumlb.node.core.health.state.ProbeResult;
@@ -71,8 +72,8 @@ final class HttpResult {
     }
 
     /** Returns the result after the body has been searched. */
-    ProbeResult withBody(BodySearch search) {
-        ProbeResult result = search.result(text);
+    ProbeResult withBody(BodySearch search, HttpProbeRequest request) {
+        ProbeResult result = search.result(text, request.secrets());
         return result.success() ? withoutBody() : result.withResponse("status " + status);
     }
 }

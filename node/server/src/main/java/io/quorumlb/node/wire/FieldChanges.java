@@ -8,18 +8,17 @@ import com.google.protobuf.Message;
 import io.quorumlb.consensus.model.PoolTimeout;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.net.SecretHeaders;
-import io.quorumlb.net.SecretSteps;
 import io.quorumlb.proto.v1.FieldChange;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.PrefixList;
+import io.quorumlb.service.MonitorSecrets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -30,6 +29,7 @@ import java.util.stream.Collectors;
  */
 public final class FieldChanges {
     private static final int PREFIXES_SHOWN = 5;
+    private static final String CHANGED = " (changed)";
 
     private final List<FieldChange> differences = new ArrayList<>();
 
@@ -61,15 +61,8 @@ public final class FieldChanges {
                 compare(path + field.getName() + ".", (Message) old, (Message) updated);
             } else if (!same
                     && before instanceof HealthMonitor oldMonitor
-                    && after instanceof HealthMonitor newMonitor
-                    && field.getNumber() == HealthMonitor.HEADERS_FIELD_NUMBER) {
-                if (!oldMonitor.getHeadersMap().equals(newMonitor.getHeadersMap())) {
-                    differences.add(FieldChange.newBuilder()
-                            .setField(path + field.getName())
-                            .setBefore(headers(oldMonitor.getHeadersMap(), oldMonitor.getHeadersMap()))
-                            .setAfter(headers(newMonitor.getHeadersMap(), oldMonitor.getHeadersMap()))
-                            .build());
-                }
+                    && after instanceof HealthMonitor newMonitor) {
+                compareMasked(path, field, oldMonitor, newMonitor);
             } else if (!same
                     && before instanceof PrefixList oldList
                     && after instanceof PrefixList newList
@@ -79,17 +72,6 @@ public final class FieldChanges {
                         .setBefore(prefixes(oldList.getPrefixesList(), newList.getPrefixesList()))
                         .setAfter(prefixes(newList.getPrefixesList(), oldList.getPrefixesList()))
                         .build());
-            } else if (!same
-                    && before instanceof HealthMonitor oldMonitor
-                    && after instanceof HealthMonitor newMonitor
-                    && field.getNumber() == HealthMonitor.STEPS_FIELD_NUMBER) {
-                String earlier = steps(oldMonitor);
-                String later = steps(newMonitor);
-                differences.add(FieldChange.newBuilder()
-                        .setField(path + field.getName())
-                        .setBefore(earlier)
-                        .setAfter(later.equals(earlier) ? later + " (changed)" : later)
-                        .build());
             } else if (!same) {
                 differences.add(FieldChange.newBuilder()
                         .setField(path + field.getName())
@@ -97,6 +79,22 @@ public final class FieldChanges {
                         .setAfter(text(after, field, updated))
                         .build());
             }
+        }
+    }
+
+    /** Adds the change of a monitor's field without its secrets. If only they differ, it says that they changed. */
+    private void compareMasked(String path, FieldDescriptor field, HealthMonitor before, HealthMonitor after) {
+        var change = FieldChange.newBuilder().setField(path + field.getName());
+        if (field.getNumber() != HealthMonitor.HEADERS_FIELD_NUMBER) {
+            String earlier = maskedText(before, field);
+            String later = maskedText(after, field);
+            differences.add(change.setBefore(earlier)
+                    .setAfter(later.equals(earlier) ? later + CHANGED : later)
+                    .build());
+        } else if (!before.getHeadersMap().equals(after.getHeadersMap())) {
+            differences.add(change.setBefore(headers(before, before))
+                    .setAfter(headers(after, before))
+                    .build());
         }
     }
 
@@ -118,19 +116,26 @@ public final class FieldChanges {
                                 : "");
     }
 
-    private static String steps(HealthMonitor monitor) {
-        return monitor.getStepsList().stream().map(SecretSteps::masked).collect(Collectors.joining(", "));
+    private static String maskedText(HealthMonitor monitor, FieldDescriptor field) {
+        HealthMonitor masked = MonitorSecrets.omitted(monitor);
+        Object value = masked.getField(field);
+        if (value.equals(MonitorSecrets.MASK_BYTES)) {
+            return SecretHeaders.OMITTED;
+        }
+        return field.getNumber() == HealthMonitor.STEPS_FIELD_NUMBER
+                ? String.join(", ", masked.getStepsList())
+                : text(masked, field, value);
     }
 
     /** Lists headers with their secret values masked, and marks those secrets that differ from the earlier ones. */
-    private static String headers(Map<String, String> headers, Map<String, String> earlier) {
-        return headers.entrySet().stream()
+    private static String headers(HealthMonitor monitor, HealthMonitor earlier) {
+        return MonitorSecrets.omitted(monitor).getHeadersMap().entrySet().stream()
                 .map(header -> {
-                    String value = header.getValue();
-                    String changed =
-                            earlier.getOrDefault(header.getKey(), value).equals(value) ? "" : " (changed)";
-                    return header.getKey() + "="
-                            + (SecretHeaders.isSecret(header.getKey()) ? SecretHeaders.MASK.strip() + changed : value);
+                    String value = monitor.getHeadersOrThrow(header.getKey());
+                    boolean changed = SecretHeaders.isMask(header.getValue())
+                            && !earlier.getHeadersOrDefault(header.getKey(), value)
+                                    .equals(value);
+                    return header.getKey() + "=" + header.getValue() + (changed ? CHANGED : "");
                 })
                 .collect(Collectors.joining(" "));
     }

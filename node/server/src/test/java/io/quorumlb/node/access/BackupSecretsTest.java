@@ -10,27 +10,26 @@ import io.grpc.Channel;
 import io.quorumlb.backup.BackupFile;
 import io.quorumlb.backup.BackupHeader;
 import io.quorumlb.consensus.machine.StateMachine;
-import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ClusterState;
-import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.raft.ClusterBootstrap;
 import io.quorumlb.consensus.webhook.TestWebhooks;
 import io.quorumlb.consensus.webhook.WebhookCommand;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.consensus.wire.SnapshotSecrets;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.proto.v1.BackupRequest;
 import io.quorumlb.proto.v1.BackupResponse;
 import io.quorumlb.proto.v1.BackupSecrets;
 import io.quorumlb.proto.v1.ClusterSnapshot;
 import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.service.MonitorSecrets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -51,6 +50,8 @@ class BackupSecretsTest {
             site {
               pools {name: 'plain' monitor {type: MONITOR_TYPE_TCP}}
               pools {name: 'redis' monitor {type: MONITOR_TYPE_TCP steps: 'send AUTH s3cret-%1$s' steps: 'expect master'}}
+              pools {name: 'snmp' monitor {type: MONITOR_TYPE_UDP payload: 'get s3cret-%1$s' expect: 's3cret'}}
+              pools {name: 'token' monitor {type: MONITOR_TYPE_HTTP path: '/health?token=s3cret-%1$s'}}
               pools {name: 'web' monitor {type: MONITOR_TYPE_HTTP path: '/' headers {key: 'Host' value: 'shop.test'}
                      headers {key: 'Authorization' value: 's3cret-%1$s'} headers {key: 'X-Forwarded-Token' value: 's3cret'}}}
             }
@@ -62,11 +63,10 @@ class BackupSecretsTest {
 
     private NodeWithRoles roles;
     private ClusterSnapshot complete;
-    private ClusterSnapshot belowLevel3;
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException, GeneralSecurityException {
-        roles = new NodeWithRoles(directory, TestStates.before(Feature.PACKED_SECRETS));
+        roles = new NodeWithRoles(directory);
         Channel admin = roles.as("admin").getChannel();
         call(admin, "Apply", OBJECTS.formatted("old"));
         call(admin, "Apply", OBJECTS.formatted("new"));
@@ -75,8 +75,6 @@ class BackupSecretsTest {
                 "CreateWebhook",
                 "name: 'ops' settings {url: 'http://me:s3cret@127.0.0.1:9/s3cret' paused: true secrets: 'whsec_%s'}"
                         .formatted(KEY));
-        belowLevel3 = snapshot(fetch(BackupSecrets.BACKUP_SECRETS_UNSPECIFIED));
-        roles.node.raiseFeatureLevel(FeatureLevel.known());
         complete = snapshot(fetch(BackupSecrets.BACKUP_SECRETS_INCLUDE));
     }
 
@@ -130,12 +128,33 @@ class BackupSecretsTest {
         return leftOut;
     }
 
-    private static void assertSecretsAreOmitted(ClusterState state) {
-        assertFalse(SnapshotCodec.toWire(state).toString().contains("s3cret"));
+    /** Returns what a node of release 1.3.0 sent to a client that did not choose. */
+    private ClusterSnapshot.Builder packed() {
+        ClusterSnapshot.Builder secrets = ClusterSnapshot.newBuilder().setWebhooks(complete.getWebhooks());
+        pools(complete.toBuilder())
+                .filter(pool -> List.of("redis", "web").contains(pool.getName()))
+                .forEach(pool -> secrets.addPoolsBuilder().setMonitor(pool.getMonitor()));
+        ClusterSnapshot.Builder packed = SnapshotSecrets.masked(
+                complete,
+                monitor -> monitor.getHeadersCount() + monitor.getStepsCount() > 0
+                        ? MonitorSecrets.omitted(monitor)
+                        : monitor)
+                .toBuilder();
+        packed.addRevisionsBuilder()
+                .addPoolsBuilder()
+                .setName("(all)")
+                .getMonitorBuilder()
+                .putHeaders(
+                        "packed-secrets",
+                        Base64.getEncoder().encodeToString(secrets.build().toByteArray()));
+        return packed;
+    }
+
+    private static void assertSecretsAreOmitted(ClusterState state, String... pools) {
         for (var configuration :
                 state.revisions().configurations(state.configuration(), 1).values()) {
             assertEquals(
-                    List.of("redis", "web"),
+                    List.of(pools),
                     configuration.model().pools().values().stream()
                             .filter(pool ->
                                     pool.monitor().check().omittedSecret().isPresent())
@@ -155,11 +174,14 @@ class BackupSecretsTest {
         BackupResponse response = fetch(BackupSecrets.BACKUP_SECRETS_OMIT);
         assertFalse(snapshot(response).toString().contains("s3cret"));
         ClusterState state = restored(snapshot(response), response.getOmittedSecretsList());
-        assertSecretsAreOmitted(state);
+        assertSecretsAreOmitted(state, "redis", "snmp", "token", "web");
         assertEquals(snapshot(response), SnapshotCodec.toWire(state));
         assertEquals(
                 List.of(
                         "pool redis: the steps of its monitor",
+                        "pool snmp: the expected response of its monitor",
+                        "pool snmp: the payload of its monitor",
+                        "pool token: the query of its monitor",
                         "pool web: header Authorization of its monitor",
                         "pool web: header X-Forwarded-Token of its monitor",
                         "webhook ops"),
@@ -168,7 +190,7 @@ class BackupSecretsTest {
     }
 
     @Test
-    void encryptedBackupOfAReleasedClientIsComplete() throws IOException {
+    void backupIsCompleteByDefault() throws IOException {
         assertTrue(complete.toString().contains("s3cret-old")
                 && complete.toString().contains(KEY));
         ClusterSnapshot sent = snapshot(fetch(BackupSecrets.BACKUP_SECRETS_UNSPECIFIED));
@@ -176,25 +198,24 @@ class BackupSecretsTest {
     }
 
     @Test
-    void releasedNodesCanRestoreABackupOfTheirLevel() {
-        assertEquals(withSecrets(complete), withSecrets(belowLevel3));
+    void packedSecretsAreRestored() throws IOException {
+        assertEquals(withSecrets(complete), withSecrets(SnapshotCodec.toWire(restored(packed().build(), List.of()))));
     }
 
     @Test
-    void clientThatRemovesOnlyHeadersWritesNoSecret() throws IOException {
-        ClusterSnapshot.Builder written = snapshot(fetch(BackupSecrets.BACKUP_SECRETS_UNSPECIFIED)).toBuilder();
+    void masksStayIfAClientRemovedThePack() throws IOException {
+        ClusterSnapshot.Builder written = packed();
         List<String> leftOut = removeHeaders(written);
-        assertFalse(written.toString().contains("s3cret"));
-        assertSecretsAreOmitted(restored(written.build(), leftOut));
+        assertSecretsAreOmitted(restored(written.build(), leftOut), "redis", "web");
     }
 
     @Test
     void secretsThatAReleasedClientRemovedAreRestoredAsOmitted() throws IOException {
-        ClusterSnapshot.Builder written = belowLevel3.toBuilder().clearWebhooks();
+        ClusterSnapshot.Builder written = complete.toBuilder().clearWebhooks();
         pools(written).forEach(pool -> pool.getMonitorBuilder().clearSteps().removeHeaders("X-Forwarded-Token"));
         List<String> leftOut = new ArrayList<>(removeHeaders(written));
         leftOut.addAll(List.of("pool redis: the steps of its monitor", "webhook ops"));
-        assertSecretsAreOmitted(restored(written.build(), leftOut));
+        assertSecretsAreOmitted(restored(written.build(), leftOut), "redis", "web");
     }
 
     @Test

@@ -8,11 +8,15 @@ import io.grpc.Channel;
 import io.grpc.Status.Code;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ExportResponse;
+import io.quorumlb.proto.v1.SetHealthMonitorResponse;
+import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.WatchRequest;
 import io.quorumlb.proto.v1.WatchResponse;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +25,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Secret probe header values reach neither viewers nor history, and their masks are never stored. */
+/** Probe secrets reach neither viewers nor history, and their masks are never stored. */
 @Tag("slow")
 class ProbeSecretsTest {
     private static final String MONITOR =
@@ -52,9 +58,15 @@ class ProbeSecretsTest {
         roles.close();
     }
 
+    /** The history shows bytes in Base64. */
+    private static boolean shows(String text, String value) {
+        return text.contains(value)
+                || text.contains(Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.US_ASCII)));
+    }
+
     private static void assertMasked(Object response) {
         String text = response.toString();
-        assertTrue(text.contains("<hidden>") && text.contains("shop.test") && !text.contains("s3cret"), text);
+        assertTrue(text.contains("<hidden>") && shows(text, "shop.test") && !shows(text, "s3cret"), text);
     }
 
     private String stored() {
@@ -87,12 +99,53 @@ class ProbeSecretsTest {
         assertMaskedForViewersAndInHistory(6);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "type: MONITOR_TYPE_HTTP path: '/shop.test?token=s3cret-%s'",
+                "type: MONITOR_TYPE_HTTP path: '/shop.test//me:s3cret-%s@host/'",
+                "type: MONITOR_TYPE_UDP payload: 's3cret-%s' expect: 'shop.test %1$s'"
+            })
+    void queriesAndPayloadsAreMaskedAndTheirMasksResolved(String check) throws IOException {
+        String monitor = "monitor { %s }".formatted(check);
+        call(operator, "SetHealthMonitor", "pool: 'web' " + monitor.formatted("old"));
+        var changed = (SetHealthMonitorResponse)
+                call(operator, "SetHealthMonitor", "pool: 'web' " + monitor.formatted("new"));
+        NodeWithRoles.failed(
+                Code.INVALID_ARGUMENT,
+                () -> call(
+                        operator,
+                        "SetHealthMonitor",
+                        "pool: 'web' monitor { type: MONITOR_TYPE_HTTP path: 'http://me:s3cret@host/?s3cret' }"));
+
+        Site stored = ((ExportResponse) call(operator, "Export", "")).getSite();
+        Site masked = ((ExportResponse) call(viewer, "Export", "")).getSite();
+        String given = masked.getPools(0).getMonitor().toString();
+        call(operator, "Apply", "site { %s }".formatted(masked));
+        call(operator, "SetHealthMonitor", "pool: 'web' monitor { %s }".formatted(given));
+        call(
+                operator,
+                "UpdatePool",
+                "pool { name: 'web' monitor { %s } } update_mask { paths: 'monitor' }".formatted(given));
+        assertEquals(
+                stored.getPools(0).getMonitor(),
+                ((ExportResponse) call(operator, "Export", ""))
+                        .getSite()
+                        .getPools(0)
+                        .getMonitor());
+        NodeWithRoles.failed(
+                Code.INVALID_ARGUMENT,
+                () -> call(operator, "CreatePool", "pool { name: 'copy' monitor { %s } }".formatted(given)));
+
+        assertMaskedForViewersAndInHistory(changed.getRevision());
+    }
+
     @Test
     void viewersAndHistorySeeMasks() throws IOException {
         assertMaskedForViewersAndInHistory(2);
     }
 
-    private void assertMaskedForViewersAndInHistory(int lastChange) throws IOException {
+    private void assertMaskedForViewersAndInHistory(long lastChange) throws IOException {
         Map<String, String> current = Map.of(
                 "ListPools", "", "ListHealthMonitors", "", "Export", "", "ExplainMember", "pool: 'web' member: 'be1'");
         current.forEach((method, request) -> {

@@ -93,7 +93,7 @@ class CompressedBodyTest {
 
         BodySearch search = BodySearch.run("ready", List.of(coding), () -> bomb.readNBytes(1));
 
-        assertFails("not in the first 64 KiB", search.result("200"));
+        assertFails("not in the first 64 KiB", search.result("200", List.of()));
         assertTrue(bomb.available() > 15_000, "the rest stays unread");
     }
 
@@ -105,7 +105,7 @@ class CompressedBodyTest {
         for (int length = 0; length <= whole.length; length++) {
             var cut = new ByteArrayInputStream(whole, 0, length);
             boolean success = BodySearch.run("ready", List.of(coding), () -> cut.readNBytes(3))
-                    .result("200")
+                    .result("200", List.of())
                     .success();
             assertEquals(found || success, success, "more data never hides the text");
             found = success;

@@ -73,10 +73,7 @@ class DialogueProbeTest {
     @Test
     void checkWithAnOmittedSecretFailsOnAMemberThatWouldPass() throws IOException {
         try (var server = LoopbackServer.trickling("+OK", 2)) {
-            assertResult(
-                    "down: a send step was omitted from the backup",
-                    steps("send <hidden>", "expect +OK"),
-                    server.port());
+            assertResult("down: the backup omitted the steps", steps("send <hidden>", "expect +OK"), server.port());
         }
     }
 

@@ -105,6 +105,19 @@ class HttpProbeTest {
     }
 
     @Test
+    void excerptHidesTheSecretsThatTheServerRepeats() throws IOException {
+        MonitorCheck.Http plain = check(HttpMethod.GET, Map.of("X-Key", "hunter2"), "200", "ready");
+        var request = new HttpProbeRequest(
+                HttpMethod.GET, "/health?token=s3cret", plain.request().headers());
+        try (LoopbackServer server =
+                LoopbackServer.answering("HTTP/1.1 200 OK\r\n\r\nno /health?token=s3cret for HUNTER2")) {
+            ProbeResult result =
+                    LocalProbes.probe(new MonitorCheck.Http(request, plain.expected(), plain.tls()), server.port());
+            assertTrue(result.detail().endsWith("'no /health?************ for *******'"), result.detail());
+        }
+    }
+
+    @Test
     void endlessBodyIsReadInPart() throws IOException {
         String body = "x".repeat(64 * 1024) + "ready";
         try (LoopbackServer server = LoopbackServer.answering("HTTP/1.1 200 OK\r\n\r\n" + body)) {

@@ -206,6 +206,9 @@ public final class ManifestSchema {
             forms.add(stringForm(shorthand.pattern().pattern()));
             shorthand.unquotedSchema().ifPresent(forms::add);
         });
+        if (SecretReader.takesReference(key)) {
+            forms.add(SECRET_REFERENCE);
+        }
         String single = forms.size() == 1 ? forms.getFirst() : "{\"anyOf\": [%s]}".formatted(String.join(", ", forms));
         return key.field().isRepeated() ? "{\"type\": [\"array\", \"null\"], \"items\": %s}".formatted(single) : single;
     }

@@ -248,6 +248,10 @@ final class MessageReader {
                     nested(value, at);
                 } else if (value instanceof Mapping reference && field.equals(SecretReader.STEPS)) {
                     secrets.step(reference, at).ifPresent(this::store);
+                } else if (value instanceof Mapping reference
+                        && SecretReader.takesReference(key)
+                        && SecretReader.isReference(reference)) {
+                    secrets.single(key, reference, at).ifPresent(this::store);
                 } else if (value instanceof Sequence && ServiceKeys.FILTERS.containsKey(field)) {
                     errors.add(
                             value.line(),
@@ -331,7 +335,7 @@ final class MessageReader {
             errors.add(
                     value.line(),
                     path,
-                    "only a monitor's headers and steps can come from a file or a variable: write the value here");
+                    "only a monitor's path, headers, steps and bytes in text or hex can come from a file or a variable: write the value here");
             return;
         }
         int column = switch (value) {

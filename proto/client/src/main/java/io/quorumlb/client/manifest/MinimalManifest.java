@@ -2,8 +2,6 @@ package io.quorumlb.client.manifest;
 
 import io.quorumlb.net.HostAndPort;
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.net.SecretHeaders;
-import io.quorumlb.net.SecretSteps;
 import io.quorumlb.net.SegmentChoice;
 import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.HealthMonitor;
@@ -13,6 +11,7 @@ import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Segment;
 import io.quorumlb.proto.v1.Site;
+import io.quorumlb.service.MonitorSecrets;
 import io.quorumlb.service.ServiceObjects;
 import io.quorumlb.service.ServiceTemplate;
 import java.util.ArrayList;
@@ -41,7 +40,7 @@ public final class MinimalManifest {
         Site.Builder site = ObjectDefaults.remove(export).toBuilder().clearRevision();
         for (Pool.Builder pool : site.getPoolsBuilderList()) {
             if (pool.hasMonitor()) {
-                mask(pool.getMonitorBuilder());
+                pool.setMonitor(masked(pool.getMonitor()));
             }
             // Without members, nothing else shows that NAT is possible.
             if (pool.hasDns() && pool.getForwardingValue() == 0) {
@@ -65,14 +64,11 @@ public final class MinimalManifest {
         this.objects = site.build();
     }
 
-    /** A mask tells the cluster to keep the stored secret. */
-    private static void mask(HealthMonitor.Builder monitor) {
-        List.copyOf(monitor.getHeadersMap().keySet()).stream()
-                .filter(SecretHeaders::isSecret)
-                .forEach(name -> monitor.putHeaders(name, SecretHeaders.MASK.strip()));
-        List<String> steps =
-                monitor.getStepsList().stream().map(SecretSteps::masked).toList();
-        monitor.clearSteps().addAllSteps(steps);
+    /** A mask tells the cluster to keep the stored secret. The path's is the one that an older node rejects. */
+    private static HealthMonitor masked(HealthMonitor monitor) {
+        return MonitorSecrets.omitted(monitor).toBuilder()
+                .setPath(MonitorSecrets.masked(monitor).getPath())
+                .build();
     }
 
     /** Returns the objects in the long form. */

@@ -1,15 +1,18 @@
 package io.quorumlb.client.manifest;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.quorumlb.client.manifest.YamlNode.Mapping;
 import io.quorumlb.client.manifest.YamlNode.Scalar;
 import io.quorumlb.net.SecretHeaders;
+import io.quorumlb.net.SecretPaths;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.text.TextFile;
 import io.quorumlb.text.UnreadableFileException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +27,11 @@ final class SecretReader {
             HealthMonitor.getDescriptor().findFieldByNumber(HealthMonitor.HEADERS_FIELD_NUMBER);
     static final FieldDescriptor STEPS =
             HealthMonitor.getDescriptor().findFieldByNumber(HealthMonitor.STEPS_FIELD_NUMBER);
+    private static final FieldDescriptor PATH =
+            HealthMonitor.getDescriptor().findFieldByNumber(HealthMonitor.PATH_FIELD_NUMBER);
+
+    /** The keys of a monitor whose single value may be a reference. */
+    private static final List<String> SINGLE = List.of("path", "payloadText", "payloadHex", "expectText", "expectHex");
 
     private static final String ENV = "env";
     private static final String FILE = "file";
@@ -54,6 +62,40 @@ final class SecretReader {
         return mapping.entries().stream()
                 .anyMatch(entry ->
                         entry.key() instanceof Scalar key && List.of(ENV, FILE).contains(key.value()));
+    }
+
+    /** Returns true if the key takes a reference in place of its single value. */
+    static boolean takesReference(ManifestKey key) {
+        return key.field().getContainingType().equals(HealthMonitor.getDescriptor()) && SINGLE.contains(key.name());
+    }
+
+    /** Returns the path, or the bytes, for a key that {@link #takesReference}; empty after an error. */
+    Optional<Object> single(ManifestKey key, Mapping reference, String path) {
+        return reporting(reference, path, () -> {
+            Map<String, String> keys = keys(reference);
+            String format = format(keys, PLACEHOLDER);
+            if (key.field().equals(PATH)) {
+                return path(format, secret(keys).strip());
+            }
+            if (key.name().endsWith("Text")) {
+                return ByteString.copyFromUtf8(fill(format, secret(keys)));
+            }
+            String digits = fill(format, secret(keys).strip());
+            if (digits.length() % 2 != 0 || !digits.chars().allMatch(HexFormat::isHexDigit)) {
+                throw new IllegalArgumentException(
+                        "%s does not give pairs of hexadecimal digits: correct it".formatted(source(keys)));
+            }
+            return ByteString.copyFrom(HexFormat.of().parseHex(digits));
+        });
+    }
+
+    private String path(String format, String secret) {
+        String path = fill(format, secret);
+        if (path.length() - SecretPaths.secret(path).length() > format.indexOf(PLACEHOLDER)) {
+            throw new IllegalArgumentException(
+                    "the cluster shows a path to every viewer, except for its query: give a format such as '/health?token={}'");
+        }
+        return path;
     }
 
     /** Returns the value of a header; empty after an error. */
@@ -113,7 +155,7 @@ final class SecretReader {
         return format.replace(PLACEHOLDER, secret);
     }
 
-    private Optional<String> reporting(Mapping reference, String path, Supplier<String> value) {
+    private <T> Optional<T> reporting(Mapping reference, String path, Supplier<T> value) {
         try {
             return Optional.of(value.get());
         } catch (IllegalArgumentException e) {

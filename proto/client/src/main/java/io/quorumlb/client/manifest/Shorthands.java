@@ -3,6 +3,7 @@ package io.quorumlb.client.manifest;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.quorumlb.net.SecretHeaders;
 import io.quorumlb.proto.v1.BalanceMethod;
 import io.quorumlb.proto.v1.EmptyPolicy;
 import io.quorumlb.proto.v1.Gateway;
@@ -11,6 +12,7 @@ import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Segment;
+import io.quorumlb.service.MonitorSecrets;
 import io.quorumlb.text.DurationSyntax;
 import java.util.HexFormat;
 import java.util.List;
@@ -90,10 +92,13 @@ final class Shorthands {
     /** Returns the shorthand for bytes given in hexadecimal. */
     static Shorthand hex(FieldDescriptor field) {
         return new Shorthand(
-                        "(?:[0-9a-fA-F][0-9a-fA-F]){0,1024}",
+                        "(?:[0-9a-fA-F][0-9a-fA-F]){0,1024}|" + SecretHeaders.OMITTED,
                         "up to 1024 pairs of hexadecimal digits, for example 0a1b",
                         (text, message) -> message.setField(
-                                field, ByteString.copyFrom(HexFormat.of().parseHex(text.group()))))
+                                field,
+                                SecretHeaders.isMask(text.group())
+                                        ? MonitorSecrets.MASK_BYTES
+                                        : ByteString.copyFrom(HexFormat.of().parseHex(text.group()))))
                 .orUnquoted("{\"type\": \"number\"}");
     }
 

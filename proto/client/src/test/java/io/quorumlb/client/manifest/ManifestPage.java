@@ -37,7 +37,7 @@ final class ManifestPage {
             - Bytes are Base64. Aliases that end in `Text` take UTF-8 text, and those that end in `Hex` take hexadecimal digits.
             - `[fd00:20::2]:8080` needs no quotes for lbctl, but it does for editors and other YAML tools.
             - A member's address may be a [host name](../configuration/manifests.md#host-names), which the client resolves.
-            - A monitor's header or step may be a [reference to a secret](../configuration/manifests.md#secrets): `{env: NAME}` or `{file: PATH}`, with an optional `format`.
+            - A monitor's path, header, step, `payloadText`, `payloadHex`, `expectText` or `expectHex` may be a [reference to a secret](../configuration/manifests.md#secrets): `{env: NAME}` or `{file: PATH}`, with an optional `format`.
             - Anchors, aliases and merge keys work within a document. Top-level keys that begin with `x-` are ignored and can hold anchors. Custom tags are not supported.
             - A file may be UTF-8 or UTF-16, with comments in any encoding, and at most 8 MiB. With its aliases expanded it may have 1,500,000 values, 16 MiB and 64 levels.
 

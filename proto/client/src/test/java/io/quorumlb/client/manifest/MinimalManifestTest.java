@@ -37,6 +37,7 @@ import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.Site;
+import io.quorumlb.service.MonitorSecrets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -254,16 +255,7 @@ class MinimalManifestTest {
                     .findFirst()
                     .orElseThrow()
                     .getMonitor();
-            HealthMonitor.Builder monitor = pool.getMonitorBuilder();
-            pool.getMonitor()
-                    .getHeadersMap()
-                    .forEach((name, value) -> monitor.putHeaders(
-                            name, SecretHeaders.isMask(value) ? stored.getHeadersOrThrow(name) : value));
-            for (int step = 0; step < monitor.getStepsCount(); step++) {
-                if (SecretSteps.isMask(monitor.getSteps(step))) {
-                    monitor.setSteps(step, stored.getSteps(step));
-                }
-            }
+            pool.setMonitor(MonitorSecrets.resolved(pool.getMonitor(), stored));
         }
         return result.build();
     }

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Secrets from files and environment variables. */
 class SecretReaderTest {
-    private static final Map<String, String> VARIABLES =
-            Map.of("TOKEN", "s3cret\r", "BACKSLASH", "s3cret\\n{}", "EMPTY", "\n", "LINES", "s3cret\nmore");
+    private static final Map<String, String> VARIABLES = Map.of(
+            "TOKEN", "s3cret\r", "BACKSLASH", "s3cret\\n{}", "EMPTY", "\n", "HEX", "6b", "LINES", "s3cret\nmore");
 
     private static HealthMonitor read(String monitor) {
         return ManifestReader.read(
@@ -60,6 +60,16 @@ class SecretReaderTest {
     }
 
     @Test
+    void queryAndBytesComeFromReferences() {
+        HealthMonitor monitor = read("{path: {env: TOKEN, format: '/health?token={}'},"
+                + " payloadText: {env: TOKEN, format: 'get {}'}, expectHex: {env: HEX, format: '6f{}'}}");
+        assertEquals("/health?token=s3cret", monitor.getPath());
+        assertEquals("get s3cret", monitor.getPayload().toStringUtf8());
+        assertEquals("ok", monitor.getExpect().toStringUtf8());
+        assertEquals(read("{payloadText: <hidden>}"), read("{payloadHex: <hidden>}"));
+    }
+
+    @Test
     void stringIsNeverAReference() {
         assertEquals(
                 Map.of("A", "{env: TOKEN}", "B", "${TOKEN}"),
@@ -89,7 +99,9 @@ class SecretReaderTest {
                 "{headers: {Host: {env: TOKEN}}}| headers.Host: the cluster shows this header",
                 "{steps: [send s3cret: a]}| steps[0]: expected {env: NAME} or {file: PATH}",
                 "{steps: [{env: TOKEN, format: 'expect {}'}]}| steps[0]: only sent text is secret",
-                "{path: {env: TOKEN}}| path: only a monitor's headers and steps"
+                "{path: {env: TOKEN, format: '/{}?a'}}| path: the cluster shows a path to every viewer",
+                "{payloadHex: {env: TOKEN}}| payloadHex: variable TOKEN does not give pairs of hexadecimal digits",
+                "{service: {env: TOKEN}}| service: only a monitor's path"
             })
     void mistakeIsReportedWithoutTheSecret(String monitor, String expected) {
         String error = String.valueOf(

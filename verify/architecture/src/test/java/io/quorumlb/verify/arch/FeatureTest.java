@@ -100,7 +100,7 @@ class FeatureTest {
     @Test
     void releasedLevelsGainNoFeature() {
         assertEquals(
-                Map.of(1, 12L, 2, 15L, 3, 7L, 4, 6L, 5, 9L, 6, 4L),
+                Map.of(1, 12L, 2, 15L, 3, 6L, 4, 6L, 5, 9L, 6, 4L),
                 Stream.of(Feature.values())
                         .filter(feature -> feature.isEnabledAt(FeatureLevel.PREVIOUS_RELEASE))
                         .collect(groupingBy(Feature::level, counting())),

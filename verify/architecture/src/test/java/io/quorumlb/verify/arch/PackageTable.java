@@ -450,6 +450,7 @@ final class PackageTable {
                         "consensus.model",
                         "consensus.wire",
                         "maglev",
+                        "service",
                         "proto.v1")
                 .with(PROTOBUF);
         api("error");

@@ -5,27 +5,20 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Role;
-import io.quorumlb.consensus.monitor.MonitorCheck;
-import io.quorumlb.consensus.monitor.ProbeStep;
-import io.quorumlb.consensus.wire.SnapshotSecrets;
-import io.quorumlb.net.SecretHeaders;
-import io.quorumlb.net.SecretSteps;
+import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.node.access.CallContext;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Site;
-import java.util.ArrayList;
+import io.quorumlb.service.MonitorSecrets;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 
-/** Masks secret probe header values and steps in responses, and resolves masks that come back in requests. */
+/** Masks the {@link MonitorSecrets} in responses, and resolves masks that come back in requests. */
 public final class ProbeSecrets {
     private static final Map<Descriptor, Boolean> CAN_HOLD_MONITOR = new ConcurrentHashMap<>();
 
@@ -44,7 +37,7 @@ public final class ProbeSecrets {
     @SuppressWarnings("unchecked") // A message's builder builds messages of its type.
     public static <M extends Message> M masked(M message) {
         if (message instanceof HealthMonitor monitor) {
-            return (M) SnapshotSecrets.masked(monitor, SecretHeaders.MASK);
+            return (M) MonitorSecrets.masked(monitor);
         }
         if (!canHoldMonitor(message.getDescriptorForType())) {
             return message;
@@ -76,12 +69,6 @@ public final class ProbeSecrets {
                                 .anyMatch(field -> reachesMonitor(field.getMessageType(), seen)));
     }
 
-    /** Returns true if a monitor refers to a stored secret. */
-    public static boolean hasMask(HealthMonitor monitor) {
-        return monitor.getHeadersMap().values().stream().anyMatch(SecretHeaders::isMask)
-                || monitor.getStepsList().stream().anyMatch(SecretSteps::isMask);
-    }
-
     /** Returns a manifest with the masks of all its pools resolved. */
     public static Site resolveMasks(Site site, Model model) {
         var resolved = site.toBuilder();
@@ -95,55 +82,26 @@ public final class ProbeSecrets {
     }
 
     /**
-     * Returns a monitor in which each mask is replaced by the value that the pool's current monitor has for that
-     * header.
+     * Returns a monitor in which each mask is replaced by the secret of the pool's current monitor.
      *
      * @param field path of the monitor in the request
-     * @throws io.grpc.StatusRuntimeException INVALID_ARGUMENT if there is no such value
+     * @throws io.grpc.StatusRuntimeException INVALID_ARGUMENT if there is no such secret
      */
     public static HealthMonitor resolveMasks(String field, HealthMonitor monitor, String pool, Model model) {
-        var resolved = monitor.toBuilder();
-        if (monitor.getStepsList().stream().anyMatch(SecretSteps::isMask)) {
-            resolved.clearSteps().addAllSteps(resolveSteps(field + ".steps", monitor.getStepsList(), pool, model));
+        if (!MonitorSecrets.hasMask(monitor)) {
+            return monitor;
         }
-        monitor.getHeadersMap().forEach((name, value) -> {
-            if (SecretHeaders.isMask(value)) {
-                resolved.putHeaders(
-                        name,
-                        model.pool(pool)
-                                .flatMap(existing -> existing.monitor().check() instanceof MonitorCheck.Http http
-                                        ? http.request().headers().get(name)
-                                        : Optional.empty())
-                                .orElseThrow(() -> ApiErrors.invalid(
-                                        field + ".headers",
-                                        "%s.headers: the value of %s is masked, and pool '%s' has no such header to keep: give the real value, or export as an operator"
-                                                .formatted(field, name, pool))));
-            }
-        });
-        return resolved.build();
-    }
-
-    /** Matches the sending steps with the stored ones by their order, so their number must be the same. */
-    private static List<String> resolveSteps(String field, List<String> steps, String pool, Model model) {
-        List<String> stored = model.pool(pool).stream()
-                .flatMap(existing -> existing.monitor().check() instanceof MonitorCheck.Dialogue dialogue
-                        ? dialogue.steps().stream()
-                        : Stream.empty())
-                .map(ProbeStep::text)
-                .filter(SecretSteps::isSecret)
-                .toList();
-        if (steps.stream().filter(SecretSteps::isSecret).count() != stored.size()) {
+        HealthMonitor stored = model.pool(pool)
+                .map(existing -> ModelCodec.toWire(existing).getMonitor())
+                .orElse(HealthMonitor.getDefaultInstance());
+        try {
+            return MonitorSecrets.resolved(monitor, stored);
+        } catch (MonitorSecrets.UnresolvedMaskException e) {
+            String path = field + "." + e.field();
             throw ApiErrors.invalid(
-                    field,
-                    "%s: a step is masked, and pool '%s' has no matching steps to keep: give the real text, or export as an operator"
-                            .formatted(field, pool));
+                    path,
+                    "%s: %s in pool '%s': give the real value, or export as an operator"
+                            .formatted(path, e.getMessage(), pool));
         }
-        Iterator<String> secrets = stored.iterator();
-        List<String> resolved = new ArrayList<>();
-        for (String step : steps) {
-            String kept = SecretSteps.isSecret(step) ? secrets.next() : step;
-            resolved.add(SecretSteps.isMask(step) ? kept : step);
-        }
-        return resolved;
     }
 }

@@ -6,6 +6,8 @@ import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.field.ObjectField;
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.wire.ModelCodec;
+import io.quorumlb.net.SecretHeaders;
+import io.quorumlb.net.SecretPaths;
 import io.quorumlb.node.api.request.RequestDefaults;
 import io.quorumlb.proto.v1.HashAlgorithm;
 import io.quorumlb.proto.v1.HealthMonitor;
@@ -47,7 +49,7 @@ final class FieldChecks {
                         List.of("name", "prefix,prefix6,gateways", "router", "router6", "source_addresses", "labels"));
             case Pool pool ->
                 check(
-                        pool,
+                        withValidMasks(pool),
                         Pool.newBuilder()
                                 .setName("a")
                                 .setAlgorithm(HashAlgorithm.HASH_ALGORITHM_V2)
@@ -114,6 +116,21 @@ final class FieldChecks {
                                 "labels"));
             default -> Map.of();
         };
+    }
+
+    /** The masks of a response are invalid values, but no error in a request. */
+    private static Pool withValidMasks(Pool pool) {
+        Pool.Builder valid = pool.toBuilder();
+        HealthMonitor.Builder monitor = valid.getMonitorBuilder();
+        if (SecretPaths.hasMask(monitor.getPath())) {
+            monitor.setPath(monitor.getPath().strip());
+        }
+        pool.getMonitor().getHeadersMap().forEach((name, value) -> {
+            if (SecretHeaders.isMask(value)) {
+                monitor.putHeaders(name, SecretHeaders.OMITTED);
+            }
+        });
+        return valid.build();
     }
 
     /** Returns the given groups, followed by one group for each updatable field except the excluded one. */

@@ -6,6 +6,7 @@ import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.MonitorType;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -43,10 +44,11 @@ final class MonitorWarnings {
                 .omittedSecret()
                 .ifPresent(reason ->
                         warnings.add("every probe of pool %s fails, because %s".formatted(pool.name(), reason)));
-        if (Stream.concat(monitor.getHeadersMap().values().stream(), monitor.getStepsList().stream())
+        if (Stream.of(monitor.getHeadersMap().values(), monitor.getStepsList(), List.of(monitor.getPath()))
+                .flatMap(Collection::stream)
                 .anyMatch(VARIABLE.asPredicate())) {
             warnings.add(
-                    "the check of pool %s sends a variable's name unexpanded: in a manifest, write the header or step like {env: TOKEN, format: 'Bearer {}'}"
+                    "the check of pool %s sends a variable's name unexpanded: in a manifest, write the value like {env: TOKEN, format: 'Bearer {}'}"
                             .formatted(pool.name()));
         }
         if (monitor.getType() == MonitorType.MONITOR_TYPE_HTTP
