@@ -83,6 +83,9 @@ install-client: ## install the Java client (io.quorumlb:client and io.quorumlb:p
 
 ##@ More tests
 
+# These ship nothing, so they also run on a host that cannot get the pinned JDK.
+test-package test-kubernetes: export QUORUMLB_UNPINNED_JDK = 1
+
 # The lab runs the packaged programs, so they are built before any test starts. The modules compile mostly one
 # after another, so the linters and the format check get the idle CPU time.
 compile: target/versions

@@ -34,7 +34,7 @@ class FetchJdkTest {
     void createHostAndMirror() throws Exception {
         Prerequisites.program("curl");
         Result created = new Checkout(root)
-                .with(".mvn/find-jdk", ".mvn/fetch-jdk", ".mvn/temurin.sha256")
+                .with(".mvn/find-jdk", ".mvn/fetch-jdk", ".mvn/temurin.sha256", "packaging/bundled-jdk")
                 .run("""
                         set -e
                         mkdir -p bin jdk/bin
@@ -62,6 +62,40 @@ class FetchJdkTest {
         assertEquals(0, first.status(), first::output);
         assertTrue(first.output().contains("verified and installed in " + cached()), first::output);
         assertEquals(new Result(0, cached() + "\n"), run("rm -r mirror && " + FIND_JDK));
+    }
+
+    private Result bundledJdk(String variables, String arguments) throws Exception {
+        return run(FIND_JDK.replace(
+                ".mvn/find-jdk", "JAVA_HOME=\"$PWD/jdk\" %s packaging/bundled-jdk %s".formatted(variables, arguments)));
+    }
+
+    @Test
+    void packagesFetchThePinnedReleaseAlthoughTheHostHasAnother() throws Exception {
+        pinTheMirrorsArchive();
+        Result result = bundledJdk("QUORUMLB_UNPINNED_JDK=1", "");
+        assertEquals(0, result.status(), result::output);
+        assertTrue(result.output().matches("(?s).*/quorumlb/temurin-25[.0-9]*\\+\\d+\n"), result::output);
+    }
+
+    @Test
+    void packagesUseAnInstalledPinnedRelease() throws Exception {
+        Result installed = run("""
+                sed -i 's/jdk-25[^/]*/jdk-25.0.1%2B8/' .mvn/temurin.sha256
+                echo 'IMPLEMENTOR_VERSION="Temurin-25.0.1+8"' >> jdk/release""");
+        assertEquals(0, installed.status(), installed::output);
+        assertEquals(new Result(0, root.resolve("jdk") + "\n"), bundledJdk("", "--release"));
+    }
+
+    @Test
+    void packagesBundleAnotherReleaseOnlyOnRequestAndNeverInARelease() throws Exception {
+        Result plain = bundledJdk("", "");
+        assertEquals(1, plain.status(), plain::output);
+        assertTrue(plain.output().contains("  export JAVA_HOME="), plain::output);
+        assertEquals(1, bundledJdk("QUORUMLB_UNPINNED_JDK=1", "--release").status());
+
+        Result permitted = bundledJdk("QUORUMLB_UNPINNED_JDK=1", "");
+        assertEquals(0, permitted.status(), permitted::output);
+        assertTrue(permitted.output().endsWith("only for tests\n" + root.resolve("jdk") + "\n"), permitted::output);
     }
 
     @Test
