@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from functools import partial
 
 from kernelrig import cluster, traffic
-from kernelrig.kubernetes import guide, programs
+from kernelrig.kubernetes import blocks, guide, programs
 from kernelrig.kubernetes.pods import PLACEMENT, PORT, Kubelets
 from kernelrig.kubernetes.programs import API_VIP, DEFAULT, api
 from kernelrig.network import CLIENTS, FAR, LAN, NEAR, Host
@@ -189,10 +189,10 @@ class KubernetesHosts(unittest.TestCase):
 
         with traffic.repeating([partial(request, client, target) for client in CLIENTS for target in TARGETS]):
             for node in N3, N2, N1:
-                guide.execute(guide.for_node(guide.DRAIN, node))
+                guide.execute(guide.for_node(blocks.DRAIN, node))
                 self.reboot(node)
                 until("a converged cluster", lambda: bool(N1.call("GetClusterStatus")["converged"]), interval=1)
-                guide.execute(guide.for_node(guide.UNCORDON, node))
+                guide.execute(guide.for_node(blocks.UNCORDON, node))
         print(f"[{requests} connections] ", end="")
 
     @staticmethod

@@ -1,18 +1,16 @@
-"""Executes the command blocks of the guide, which `rig` copies beside this package."""
+"""Executes the command blocks of the guide."""
 
 import re
 import shutil
-from pathlib import Path
 
 from kernelrig import cluster
 from kernelrig.kubernetes import programs
+from kernelrig.kubernetes.blocks import ADMIT, CONTROLLER, CREDENTIALS, ENDPOINT, INIT, KUBELET, SERVICE
 from kernelrig.kubernetes.pods import PORT, Kubelets
 from kernelrig.network import LAN
 from kernelrig.nodes import N1, N2, NODES, Node
 from kernelrig.system import STATE
 
-(PACKAGES, INIT, ENDPOINT, KUBEADM, ADMIT, CREDENTIALS, CONTROLLER, SERVICE, DRAIN,
- UNCORDON) = (Path(__file__).parents[2] / "kubernetes-hosts.md").read_text().split("```\n")[1::2]
 MIGRATED_VIP = LAN.v4(140)
 INSTALLED = STATE / "kubernetes-installed"
 
@@ -34,11 +32,13 @@ def add_foreign_service() -> None:
 
 
 def install() -> None:
-    """Does nothing if the guide has been executed. The rig replaces the blocks that need the Internet: PACKAGES and KUBEADM."""
+    """Does nothing if the guide has been executed. The rig replaces the blocks that need the Internet: PACKAGES, KUBEADM and PLUGIN."""
     if INSTALLED.exists():
         return
     cluster.start(INIT)
     execute(ENDPOINT)
+    for node in NODES:
+        execute(KUBELET.replace(N1.v4, node.v4).replace(N1.v6, node.v6), node)
     programs.install()
     add_foreign_service()
     execute(ADMIT + CREDENTIALS)

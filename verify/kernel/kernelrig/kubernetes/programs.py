@@ -1,12 +1,17 @@
-"""What kubeadm and a network plugin would set up: the control plane, kube-proxy, the Nodes and the routes between pods."""
+"""What kubeadm and a network plugin would set up: the control plane, kube-proxy, the Nodes and the routes between pods.
+
+A setting that the guide omits takes the default of the real program, so that the omission fails the tests.
+"""
 
 import http.client
 import json
+import re
 import shutil
 import socket
 import ssl
 from contextlib import closing
 
+from kernelrig.kubernetes.blocks import KUBEADM, PLUGIN
 from kernelrig.network import LAN, NEAR, Host
 from kernelrig.nodes import N1, NODES, Json, Node
 from kernelrig.system import PATIENCE, RigError, until
@@ -17,6 +22,7 @@ DIRECTORY = "etc/kubernetes"
 DEFAULT = "/api/v1/namespaces/default"
 POD_NETWORKS = ("10.244.0.0/16", "fd00:244::/32")
 CONTROLLERS = ("endpointslice", "garbage-collector", "serviceaccount", "serviceaccount-token", "deployment", "replicaset")
+CONNTRACK_FLAGS = {"maxPerCore": "max-per-core", "tcpCloseWaitTimeout": "tcp-timeout-close-wait"}
 KUBECONFIG = f"--kubeconfig=/{DIRECTORY}/admin.conf"
 # Like the network plugins, this lets a pod's connections leave with the address of its host.
 MASQUERADE = "\n".join(
@@ -65,7 +71,7 @@ def start_api_server(node: Node) -> None:
 
 def start_proxy(node: Node, mode: str = "nftables") -> None:
     start(node, "kube-proxy", KUBECONFIG, f"--proxy-mode={mode}", f"--cluster-cidr={','.join(POD_NETWORKS)}",
-          "--conntrack-max-per-core=0", "--conntrack-tcp-timeout-close-wait=0")
+          *(f"--conntrack-{flag}={value}" for key, flag in CONNTRACK_FLAGS.items() for value in re.findall(rf"\b{key}: (\w+)", KUBEADM)))
     until(f"kube-proxy on {node.name}", lambda: node.shell("curl -sf 127.0.0.1:10256/healthz"), interval=1)
 
 
@@ -82,13 +88,32 @@ def pod_prefixes(node: Node) -> tuple[str, str]:
     return f"10.244.{node.number}.", f"fd00:244:{node.number}::"
 
 
+def node_addresses(node: Node) -> list[str]:
+    """Returns the addresses that a kubelet reports: those of --node-ip, or else only the IPv4 address."""
+    options = node.disk / "etc/default/kubelet"
+    given = re.search(r"--node-ip=(\S+)", options.read_text() if options.exists() else "")
+    return given[1].split(",") if given else [node.v4]
+
+
+def plugin_address(node: Node, family: int) -> str:
+    """Returns the address through which Calico routes to a host's pods: the Node's if configured, or else the newest interface's."""
+    if f"nodeAddressAutodetectionV{family}: {{kubernetes: NodeInternalIP}}" in PLUGIN:
+        found = [address for address in node_addresses(node) if (":" in address) == (family == 6)]
+    else:
+        links = json.loads(node.shell(f"ip -j -{family} address show scope global"))
+        found = [address["local"] for link in reversed(links) for address in link["addr_info"] if address]
+    if not found:
+        raise RigError(f"the network plugin finds no IPv{family} address of {node.name}")
+    return found[0]
+
+
 def boot(node: Node) -> None:
     """Starts what a host's kubelet and network plugin would start."""
     node.forward()
     for other in NODES:
         if other != node:
             v4, v6 = pod_prefixes(other)
-            node.ip(f"route replace {v4}0/24 via {other.v4}", f"route replace {v6}/64 via {other.v6}")
+            node.ip(f"route replace {v4}0/24 via {plugin_address(other, 4)}", f"route replace {v6}/64 via {plugin_address(other, 6)}")
     node.run("nft", "-f", "-", stdin=MASQUERADE + "\n")
     start_api_server(node)
     start_proxy(node)
@@ -125,6 +150,6 @@ def install() -> None:
         api("POST", "/api/v1/nodes", {
             "metadata": {"name": node.name, "labels": {"node.kubernetes.io/exclude-from-external-load-balancers": ""}},
             "spec": {"taints": [{"key": "node-role.kubernetes.io/control-plane", "effect": "NoSchedule"}]},
-            "status": {"addresses": [{"type": "InternalIP", "address": address} for address in (node.v4, node.v6)]}})
+            "status": {"addresses": [{"type": "InternalIP", "address": address} for address in node_addresses(node)]}})
         boot(node)
     until("the default service account", lambda: api("GET", f"{DEFAULT}/serviceaccounts/default"), interval=1)
