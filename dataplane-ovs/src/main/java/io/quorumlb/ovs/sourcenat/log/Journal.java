@@ -8,19 +8,15 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends lines to journald, as {@code systemd-cat} does. It has its own connection, because lines that filled the standard
  * output would block every thread that logs.
  *
- * <p>The lines go to a journal namespace. In the host's journal, clients could displace other messages, and exhaust the rate
- * limit of a syslog daemon that reads it. That journal gets the lines only while the namespace is unavailable.
+ * <p>The lines go only to a journal namespace. In the host's journal, groups such as {@code adm} could read the clients'
+ * addresses, and clients could displace other messages.
  */
 public final class Journal implements LogDestination {
-    private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
-
     /** The directory with journald's sockets. */
     public static final Path DIRECTORY = Path.of("/run/systemd");
 
@@ -30,73 +26,52 @@ public final class Journal implements LogDestination {
      */
     private static final String HEADER = "quorumlb-connections\n\n7\n0\n0\n0\n0\n";
 
-    private final Stream namespace;
-    private final Stream host;
-    private boolean usesHost;
+    private final Path socket;
+
+    /** Null before the first write and after a failure. */
+    private @Nullable SocketChannel channel;
 
     /** Creates the destination, which connects with its first write. */
     public Journal(Path directory) {
-        namespace = new Stream(directory.resolve("journal.quorumlb/stdout"));
-        host = new Stream(directory.resolve("journal/stdout"));
+        socket = directory.resolve("journal.quorumlb/stdout");
     }
 
     @Override
     public void write(ByteBuffer lines) throws IOException {
-        try {
-            namespace.connect();
-        } catch (IOException unavailable) {
-            host.write(lines);
-            if (!usesHost) {
-                LOG.warn(
-                        "event=connection-log-shared the connection log goes to the host's journal, where it can displace other messages, because {} is unavailable ({}); start systemd-journald@quorumlb.socket",
-                        namespace.socket,
-                        unavailable.getMessage());
-            }
-            usesHost = true;
-            return;
+        SocketChannel open = channel;
+        if (open == null) {
+            open = connect();
+            send(open, US_ASCII.encode(HEADER));
         }
-        usesHost = false;
-        namespace.write(lines);
+        channel = null;
+        send(open, lines);
+        channel = open;
+    }
+
+    private SocketChannel connect() throws IOException {
+        try {
+            return SocketChannel.open(UnixDomainSocketAddress.of(socket));
+        } catch (IOException unavailable) {
+            throw new IOException(
+                    "%s is unavailable (%s); start systemd-journald@quorumlb.socket"
+                            .formatted(socket, unavailable.getMessage()),
+                    unavailable);
+        }
+    }
+
+    private static void send(SocketChannel channel, ByteBuffer bytes) throws IOException {
+        try {
+            while (bytes.hasRemaining()) {
+                channel.write(bytes);
+            }
+        } catch (IOException failed) {
+            channel.close();
+            throw failed;
+        }
     }
 
     @Override
     public String toString() {
         return "the journal";
-    }
-
-    /** A connection to one journald, which is opened again after a failure. */
-    private static final class Stream {
-        private final Path socket;
-        private @Nullable SocketChannel channel;
-
-        Stream(Path socket) {
-            this.socket = socket;
-        }
-
-        void connect() throws IOException {
-            write(ByteBuffer.allocate(0));
-        }
-
-        void write(ByteBuffer bytes) throws IOException {
-            SocketChannel open = channel;
-            if (open == null) {
-                open = SocketChannel.open(UnixDomainSocketAddress.of(socket));
-                send(open, US_ASCII.encode(HEADER));
-            }
-            channel = null;
-            send(open, bytes);
-            channel = open;
-        }
-
-        private static void send(SocketChannel channel, ByteBuffer bytes) throws IOException {
-            try {
-                while (bytes.hasRemaining()) {
-                    channel.write(bytes);
-                }
-            } catch (IOException failed) {
-                channel.close();
-                throw failed;
-            }
-        }
     }
 }

@@ -3,6 +3,8 @@ package io.quorumlb.ovs.sourcenat.log;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.testing.Await;
 import io.quorumlb.testing.OvsTools;
@@ -55,11 +57,12 @@ class JournalTest {
     }
 
     @Test
-    void recordsLeaveTheHostsLogsAloneOnceTheNamespaceExists() throws IOException {
+    void recordsNeverReachTheHostsLogs() throws IOException {
         var journal = new Journal(directory.resolve("run/systemd"));
         awaitSocket("journal");
-        journal.write(US_ASCII.encode("without namespace\n"));
-        await("rsyslog has the record", () -> log("all").contains("without namespace"));
+        IOException failure =
+                assertThrows(IOException.class, () -> journal.write(US_ASCII.encode("without namespace\n")));
+        assertTrue(failure.toString().contains("start systemd-journald@quorumlb.socket"), failure::toString);
 
         command("namespace");
         awaitSocket("journal.quorumlb");
@@ -68,7 +71,7 @@ class JournalTest {
 
         command("login");
         await("rsyslog has the login", () -> log("secure").contains("Accepted publickey"));
-        assertFalse(log("all").contains("in namespace"));
+        assertFalse(log("all").contains(" namespace\n"));
     }
 
     /** Uses the manual's command. */
