@@ -51,14 +51,15 @@ final class LostCommits {
                 LogCondition.COMMITS_LOST,
                 lost.isEmpty()
                         ? ""
-                        : "the other voters have lost commits: this node has committed configuration revision %d, up to Raft entry %d of term %d, but the leader %s lacks that entry and has committed up to entry %d"
+                        : "the other voters have lost commits: this node has committed configuration revision %d, up to Raft entry %d of term %d, but the leader %s lacks that entry and has committed up to entry %d; %s"
                                 .formatted(
                                         stateMachine.revision(),
                                         applied.getIndex(),
                                         applied.getTerm(),
                                         PeerIds.node(RaftPeerId.valueOf(
                                                 request.getServerRequest().getRequestorId())),
-                                        request.getLeaderCommit()));
+                                        request.getLeaderCommit(),
+                                        stateMachine.saveLostState()));
     }
 
     /** Returns true if two entries cannot be in one log, in which terms never decrease. */

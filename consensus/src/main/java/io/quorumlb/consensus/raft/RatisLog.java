@@ -142,6 +142,7 @@ public final class RatisLog implements ReplicatedLog {
         votes = new VoteFile(log, settings.electionMin().dividedBy(2));
         stateMachine = new RatisStateMachine(
                 new SnapshotStore(settings.directory(), settings.identity()),
+                new StateCopies(settings),
                 reserve,
                 tuning,
                 events,

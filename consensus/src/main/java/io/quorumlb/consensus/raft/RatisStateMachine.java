@@ -60,6 +60,7 @@ final class RatisStateMachine extends BaseStateMachine {
     private final PendingProposals submissions;
     private final RaftMembership membership;
     private final SnapshotStore snapshots;
+    private final StateCopies copies;
     private final LogReserve reserve;
     private final RaftTuning tuning;
     /** Set by {@link #initialize}, before Ratis starts its threads. */
@@ -75,6 +76,10 @@ final class RatisStateMachine extends BaseStateMachine {
     /** The snapshot that another thread encodes; used only by the apply thread. */
     private Optional<CompletableFuture<SnapshotStore.Encoded>> encoding = Optional.empty();
 
+    /** The state with the entry that it belongs to, for other threads. */
+    private volatile SnapshotStore.Snapshot lastApplied =
+            new SnapshotStore.Snapshot(SnapshotStore.INITIAL_ENTRY, 0, ClusterState.empty());
+
     /** The Raft log index of the snapshot that was loaded last. */
     private volatile long loadedIndex = RaftLog.INVALID_LOG_INDEX;
 
@@ -82,6 +87,7 @@ final class RatisStateMachine extends BaseStateMachine {
 
     RatisStateMachine(
             SnapshotStore snapshots,
+            StateCopies copies,
             LogReserve reserve,
             RaftTuning tuning,
             EventStream events,
@@ -89,6 +95,7 @@ final class RatisStateMachine extends BaseStateMachine {
             PendingProposals submissions,
             RaftMembership membership) {
         this.snapshots = snapshots;
+        this.copies = copies;
         this.reserve = reserve;
         this.tuning = tuning;
         this.events = events;
@@ -104,6 +111,11 @@ final class RatisStateMachine extends BaseStateMachine {
 
     long revision() {
         return state.revision();
+    }
+
+    /** Saves the applied state, which the leader lacks. Returns the result as text for the operator. */
+    String saveLostState() {
+        return copies.saveLost(lastApplied);
     }
 
     /** Returns the server's division info; empty until the server is running. */
@@ -171,6 +183,7 @@ final class RatisStateMachine extends BaseStateMachine {
     @Override
     public void pause() {
         try {
+            copies.saveReplaced(lastApplied);
             sync().forceReceivedSnapshot();
         } catch (IOException e) {
             notifyLogFailed(e, null);
@@ -198,6 +211,7 @@ final class RatisStateMachine extends BaseStateMachine {
         encoding = Optional.empty();
         Optional<SnapshotStore.Snapshot> snapshot = snapshots.load();
         if (snapshot.isPresent()) {
+            lastApplied = snapshot.get();
             state = snapshot.get().state();
             reserve.onApplied(
                     state, snapshots.storage().getLatestSnapshot().getFile().getFileSize());
@@ -321,6 +335,7 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     private void recordApplied(long term, long index) {
+        lastApplied = new SnapshotStore.Snapshot(TermIndex.valueOf(term, index), indexOffset, state);
         // A read barrier passes once the index is updated, so the node must have the state by then.
         events.publish(new LogEvent.Advanced(index + indexOffset, state));
         updateLastAppliedTermIndex(term, index);

@@ -1,13 +1,17 @@
 package io.quorumlb.consensus.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.backup.BackupFile;
 import io.quorumlb.consensus.log.LogCondition;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +41,7 @@ class LostCommitsTest {
             }
             cluster.commit(new Command.DeletePool("none"));
             third.awaitState(cluster.leader().state());
+            ClusterState committed = third.state();
             long term = third.leadership().term();
             cluster.stop();
 
@@ -58,6 +63,11 @@ class LostCommitsTest {
                     "names its commits",
                     node -> node.condition(LogCondition.COMMITS_LOST).matches(".* revision [78], up to Raft entry .*"));
             reverted.forEach(node -> assertEquals("", node.condition(LogCondition.COMMITS_LOST)));
+            Path saved = Path.of(third.condition(LogCondition.COMMITS_LOST).replaceAll(".* saved in ", ""));
+            ClusterState copy = ClusterBootstrap.state(BackupFile.read(Files.readAllBytes(saved), Optional.empty()));
+            // The node learns of its last commit only from a leader.
+            assertTrue(copy.revision() >= committed.revision() - 1);
+            assertEquals(third.state().model(), copy.model());
         }
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.backup.BackupFile;
 import io.quorumlb.consensus.log.LogEvent;
 import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
@@ -19,9 +20,11 @@ import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -192,6 +195,7 @@ class RatisRecoveryTest {
             cluster.commit(TestCluster.segment(1));
             TestNode late = cluster.followers().getFirst();
             late.awaitState(cluster.leader().state());
+            ClusterState replaced = late.state();
             late.close();
             for (int i = 2; i <= 300; i++) {
                 cluster.commit(TestCluster.segment(i));
@@ -202,6 +206,13 @@ class RatisRecoveryTest {
                     .filter(LogEvent.Advanced.class::isInstance)
                     .count();
             assertTrue(advances < 150, "%d single entries: not by snapshot".formatted(advances));
+            Path log = late.settings().directory();
+            Path copy = log.resolveSibling(log.getFileName() + ".replaced.backup");
+            assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(copy)));
+            assertEquals(
+                    replaced.model(),
+                    ClusterBootstrap.state(BackupFile.read(Files.readAllBytes(copy), Optional.empty()))
+                            .model());
             cluster.commit(new Command.DeleteSegment("s300"));
             late.awaitState(cluster.leader().state());
             assertTrue(late.confirmed());
