@@ -137,6 +137,9 @@ public enum Feature {
 
     // Release 1.4.0.
 
+    /** A webhook may have no limit on its attempts. Those with the earlier default limit lose it. */
+    UNLIMITED_WEBHOOK_ATTEMPTS(7),
+
     /** A member may not be a cluster port of a node, and a tenant's VIP must lie in a segment or a VIP prefix. */
     ADDRESS_CONFINEMENT(7);
 

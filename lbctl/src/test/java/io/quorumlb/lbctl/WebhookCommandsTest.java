@@ -50,14 +50,15 @@ class WebhookCommandsTest {
                     .writes("test event delivered to " + origin + "/***\n");
 
             Path backup = directory.resolve("backup");
-            cluster.runUntil("backup --omit-secrets " + backup, result -> result.status() == 0).prints("secrets were omitted");
+            cluster.runUntil("backup --omit-secrets " + backup, result -> result.status() == 0)
+                    .prints("secrets were omitted");
             assertFalse(ClusterSnapshot.parseFrom(BackupFile.read(Files.readAllBytes(backup), Optional.empty())
                             .state())
                     .toString()
                     .contains("hunter2"));
 
             cluster.runUntil("webhook set ops --pause", result -> result.status() == 0);
-            cluster.runUntil("webhook list -o wide", result -> result.out().contains("paused"));
+            cluster.runUntil("webhook list -o wide", result -> result.out().matches("(?s).*paused.*unlimited.*"));
             cluster.runUntil("webhook delete ops", result -> result.err().contains("does not exist"));
         } finally {
             receiver.stop(0);

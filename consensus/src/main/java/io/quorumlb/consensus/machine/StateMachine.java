@@ -167,6 +167,8 @@ public final class StateMachine {
                         "feature_level",
                         "the cluster is at feature level %d and cannot go back to %d"
                                 .formatted(state.featureLevel(), level))
-                : new ApplyResult(state.withFeatureLevel(level), new Outcome.Done(0, state.revision()));
+                : new ApplyResult(
+                        WebhookCommands.afterUpgrade(state, state.withFeatureLevel(level)),
+                        new Outcome.Done(0, state.revision()));
     }
 }

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param events the kinds and types of events to send
  * @param ca the CAs to trust; empty for the system's
  * @param timeout the time limit of one attempt
- * @param attemptsMax the number of failed attempts after which a message is lost
+ * @param attemptsMax the number of failed attempts after which a message is lost, or {@link #UNLIMITED}
  * @param paused true if events are queued but not sent
  */
 @RecordBuilder
@@ -27,6 +27,9 @@ public record Webhook(
         int attemptsMax,
         boolean paused)
         implements WebhookBuilder.With {
+    /** The limit on attempts with which a message is retried for as long as the queue has room. */
+    public static final int UNLIMITED = 0;
+
     /** Copies the lists. */
     public Webhook {
         secrets = List.copyOf(secrets);

@@ -34,7 +34,9 @@ public record WebhookPatch(
             .toList();
     private static final int SECRETS_MAX = 2;
     private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(15);
-    private static final int ATTEMPTS_DEFAULT = 60;
+
+    /** The default limit on attempts below {@link Feature#UNLIMITED_WEBHOOK_ATTEMPTS}. */
+    static final int ATTEMPTS_DEFAULT = 60;
 
     /** Changes nothing. */
     public static final WebhookPatch NONE = new WebhookPatch(
@@ -58,7 +60,7 @@ public record WebhookPatch(
         }
         events.forEach(WebhookPatch::requireEvent);
         timeout.ifPresent(time -> requireRange("timeout_millis", time.toMillis(), 1_000, 60_000));
-        attemptsMax.ifPresent(count -> requireRange("max_attempts", Integer.toUnsignedLong(count), 1, 10_000));
+        attemptsMax.ifPresent(count -> requireRange("max_attempts", Integer.toUnsignedLong(count), 0, 10_000));
     }
 
     /** Returns the feature that added a kind or type of event; empty if webhooks have always had it. */

@@ -85,10 +85,17 @@ public record WebhookQueue(
             return next.counters(failed).webhook(webhook.withPaused(true)).build();
         }
         // A loss report stays until a message with events can carry it.
-        boolean drop = events == 0 ? backlog.size() > 0 : attempts + 1 >= webhook.attemptsMax();
+        boolean drop = events == 0 ? backlog.size() > 0 : isLastAttempt();
         return drop
                 ? next.counters(failed.afterLoss(events, millis)).build().nextMessage(millis)
                 : next.counters(failed).attempts(attempts + 1).build();
+    }
+
+    /** Even without a limit the head yields to a full backlog, because the receiver may reject just this message. */
+    private boolean isLastAttempt() {
+        return webhook.attemptsMax() == Webhook.UNLIMITED
+                ? backlog.size() >= EventBacklog.CAPACITY
+                : attempts + 1 >= webhook.attemptsMax();
     }
 
     private WebhookQueue nextMessage(long millis) {

@@ -46,6 +46,17 @@ public record Webhooks(SortedMap<String, WebhookQueue> queues, RecordedStates re
         return withQueues(next);
     }
 
+    /** Removes the limit on attempts from the webhooks that have the default of the earlier feature levels. */
+    public Webhooks withoutDefaultLimits() {
+        Webhooks next = this;
+        for (WebhookQueue queue : queues.values()) {
+            if (queue.webhook().attemptsMax() == WebhookPatch.ATTEMPTS_DEFAULT) {
+                next = next.put(queue.withWebhook(queue.webhook().withAttemptsMax(Webhook.UNLIMITED)));
+            }
+        }
+        return next;
+    }
+
     /** Removes a webhook. The last one takes all state with it, because nothing updates that any more. */
     public Webhooks without(String name) {
         var next = new TreeMap<>(queues);

@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.ObjectName;
+import io.quorumlb.consensus.webhook.Webhook;
 import io.quorumlb.consensus.webhook.WebhookPatch;
 import io.quorumlb.feature.Feature;
 import io.quorumlb.proto.v1.LevelProto;
@@ -70,7 +71,9 @@ public final class FeatureLevels {
                 Math.max(required(update), requiredByMask(update.getUpdateMask(), update.getValues()));
             case WebhookSettings settings ->
                 Math.max(
-                        required(settings),
+                        settings.hasMaxAttempts() && settings.getMaxAttempts() == Webhook.UNLIMITED
+                                ? Math.max(required(settings), Feature.UNLIMITED_WEBHOOK_ATTEMPTS.level())
+                                : required(settings),
                         settings.getEventsList().stream()
                                 .flatMap(event -> WebhookPatch.requiredFeature(event).stream())
                                 .mapToInt(Feature::level)

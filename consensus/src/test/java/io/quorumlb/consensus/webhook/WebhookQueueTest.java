@@ -56,6 +56,21 @@ class WebhookQueueTest {
     }
 
     @Test
+    void withoutALimitTheHeadStaysUntilTheBacklogIsFull() {
+        WebhookQueue queue = empty.withWebhook(empty.webhook().withAttemptsMax(Webhook.UNLIMITED))
+                .append(events(1, 1), 1)
+                .append(events(2, EventBacklog.CAPACITY), 1);
+        for (int i = 0; i < 20_000; i++) {
+            queue = queue.afterAttempt(FAILED, 2);
+        }
+        assertEquals(EventBacklog.CAPACITY, queue.size());
+        assertEquals(0, queue.counters().lost());
+
+        queue = queue.append(events(0, 0), 3).afterAttempt(FAILED, 4);
+        assertEquals(Optional.of(new WebhookMessage(2, 2, 1, events(2, 101), 4)), queue.head());
+    }
+
+    @Test
     void gonePausesWithoutLoss() {
         WebhookQueue queue =
                 empty.append(events(1, 1), 1).afterAttempt(FAILED, 2).afterAttempt(DeliveryResult.of(410), 3);

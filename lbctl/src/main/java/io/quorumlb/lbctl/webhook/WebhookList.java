@@ -54,7 +54,7 @@ public final class WebhookList implements SessionCommand {
                     Cell.of(webhook.getLost()),
                     Cell.of(String.join(",", webhook.getEventsList())),
                     Cell.of(DurationText.exact(webhook.getTimeoutMillis())),
-                    Cell.of(webhook.getMaxAttempts()),
+                    webhook.getMaxAttempts() == 0 ? Cell.of("unlimited") : Cell.of(webhook.getMaxAttempts()),
                     Cell.of(webhook.getCustomCa() ? "custom" : "system"),
                     Cell.of(webhook.getSecretCount()),
                     Cell.of(

@@ -54,7 +54,8 @@ final class WebhookOptions {
     @Option(
             names = "--max-attempts",
             paramLabel = "N",
-            description = "Attempts before a message is dropped, 1..10000. Default: 60, about an hour.")
+            description =
+                    "Attempts before a message is dropped, 1..10000. Default: 0, which retries it while the queue has room.")
     private Optional<Integer> attempts = Optional.empty();
 
     /** Returns the specified settings. */

@@ -45,6 +45,14 @@ public final class WebhookCommands {
         };
     }
 
+    /** Returns the state after a rise of the feature level, in which the webhooks have the defaults of that level. */
+    public static ClusterState afterUpgrade(ClusterState before, ClusterState after) {
+        return after.supports(Feature.UNLIMITED_WEBHOOK_ATTEMPTS)
+                        && !before.supports(Feature.UNLIMITED_WEBHOOK_ATTEMPTS)
+                ? after.withWebhooks(after.webhooks().withoutDefaultLimits())
+                : after;
+    }
+
     private static ApplyResult create(ClusterState state, Webhook webhook, long stream) {
         Optional<WebhookQueue> existing = state.webhooks().find(webhook.name());
         if (existing.isPresent()) {

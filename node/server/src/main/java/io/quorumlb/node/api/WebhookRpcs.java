@@ -9,6 +9,7 @@ import io.quorumlb.consensus.webhook.WebhookPatch;
 import io.quorumlb.consensus.webhook.WebhookQueue;
 import io.quorumlb.consensus.webhook.Webhooks;
 import io.quorumlb.consensus.wire.WebhookCodec;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.write.WritePlan;
@@ -23,12 +24,13 @@ import java.security.GeneralSecurityException;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 
 /** The RPCs for webhooks. */
 record WebhookRpcs(RpcRegistry rpcs, StateWatch watch) {
     void register() {
         rpcs.plan(ControlServiceGrpc.getCreateWebhookMethod(), (request, origin) -> {
-            WebhookPatch patch = patch(request.getSettings());
+            WebhookPatch patch = withDefaults(patch(request.getSettings()));
             Webhook webhook = Commands.validated("name", () -> patch.create(request.getName()));
             long stream =
                     WebhookCodec.stream(origin.request() + " " + watch.current().appliedIndex());
@@ -45,6 +47,12 @@ record WebhookRpcs(RpcRegistry rpcs, StateWatch watch) {
                 ControlServiceGrpc.getTestWebhookMethod(),
                 (request, _) -> plan(request.getName(), new WebhookCommand.SendTest(request.getName())));
         rpcs.read(ControlServiceGrpc.getListWebhooksMethod(), request -> list(request.getName()));
+    }
+
+    private WebhookPatch withDefaults(WebhookPatch patch) {
+        return patch.attemptsMax().isEmpty() && watch.current().cluster().supports(Feature.UNLIMITED_WEBHOOK_ATTEMPTS)
+                ? patch.withAttemptsMax(Optional.of(Webhook.UNLIMITED))
+                : patch;
     }
 
     private static WritePlan plan(String name, WebhookCommand command) {

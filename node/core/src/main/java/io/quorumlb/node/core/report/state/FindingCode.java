@@ -277,7 +277,7 @@ public enum FindingCode {
             "commits-lost",
             Severity.ERROR,
             "The leader lacks entries that this node has committed, so the node cannot follow it. A majority of the voters was [reverted to older disks](../operations/recovery.md#reverted-disks).",
-            "Save this node's state with 'lbctl backup' on it. To continue without the lost commits, stop it, run 'lbnode reset', start it, and run 'lbctl node replace' on another node. To keep them instead, stop all nodes and run 'lbnode recover' on this one."),
+            "To continue without the lost commits, stop this node, run 'lbnode reset', start it, and run 'lbctl node replace' on another node. To keep them instead, stop all nodes and run 'lbnode recover' on this one, or restore the backup that it has saved."),
     RAFT_VOTERS_DIFFER(
             "raft-voters-differ",
             Severity.ERROR,
@@ -675,7 +675,7 @@ public enum FindingCode {
             "webhook-loss",
             Severity.WARNING,
             "A webhook dropped events in the last 24 hours, from a full queue or after the last attempt.",
-            "Make the receiver read the current state from the API. To survive longer outages, raise --max-attempts or narrow --events with 'lbctl webhook set'."),
+            "Make the receiver read the current state from the API. To survive longer outages, set --max-attempts 0 or narrow --events with 'lbctl webhook set'."),
     MIXED_SWITCHES(
             "mixed-switches",
             Severity.WARNING,
