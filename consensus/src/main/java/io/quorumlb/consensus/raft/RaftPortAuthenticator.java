@@ -5,7 +5,6 @@ import io.quorumlb.consensus.model.PeerRejectionReason;
 import io.quorumlb.consensus.model.RejectedPeer;
 import java.util.EnumSet;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -27,6 +26,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiators;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
 /**
@@ -58,7 +58,6 @@ final class RaftPortAuthenticator implements GrpcServices.Customizer, ServerInte
     private static final int RESETS_MAX = 2_000;
 
     private static final int RESETS_SECONDS = 10;
-    private static final int HANDSHAKE_SECONDS = 10;
 
     private final String cluster;
     private final ByteString group;
@@ -105,12 +104,15 @@ final class RaftPortAuthenticator implements GrpcServices.Customizer, ServerInte
 
     @Override
     public NettyServerBuilder customize(NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
-        tls.ifPresent(secured -> builder.protocolNegotiator(new TlsOrPlainText(secured, this::reject)));
-        return builder.intercept(this)
+        return RaftConnections.limit(
+                        builder,
+                        tls.isPresent()
+                                ? new TlsOrPlainText(tls.get(), this::reject)
+                                : InternalProtocolNegotiators.serverPlaintext())
+                .intercept(this)
                 .fallbackHandlerRegistry(bridged)
                 .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
-                .maxRstFramesPerWindow(RESETS_MAX, RESETS_SECONDS)
-                .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
+                .maxRstFramesPerWindow(RESETS_MAX, RESETS_SECONDS);
     }
 
     @Override

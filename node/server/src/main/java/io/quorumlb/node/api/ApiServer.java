@@ -12,13 +12,13 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.quorumlb.node.api.error.ErrorDetailSchema;
 import io.quorumlb.node.connection.BoundedRequests;
 import io.quorumlb.node.connection.CallThreads;
-import io.quorumlb.node.connection.ConnectionLimits;
 import io.quorumlb.node.connection.EventLoops;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.peer.PeerAccess;
 import io.quorumlb.node.peer.PeerEndpoint;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
+import io.quorumlb.quota.ConnectionLimits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -44,7 +44,6 @@ public final class ApiServer implements AutoCloseable {
     private static final int CALLS_PER_CONNECTION_MAX = 128;
     private static final Duration STOP_MAX = Duration.ofSeconds(1);
     private static final ConnectionLimits CLIENTS = new ConnectionLimits(512, 128);
-    private static final ConnectionLimits PEERS = new ConnectionLimits(256, 32);
 
     /** Limit on the bytes that a port buffers for calls that have not been processed yet. */
     private static final long STREAM_BYTES_MAX = 64 << 20;
@@ -160,7 +159,7 @@ public final class ApiServer implements AutoCloseable {
                 addresses.peer(),
                 peers.credentials(),
                 builder -> peerLoops
-                        .bootstrap(builder, PEERS, STREAM_BYTES_MAX)
+                        .bootstrap(builder, ConnectionLimits.PEERS, STREAM_BYTES_MAX)
                         .directExecutor()
                         .callExecutor(new PeerCallExecutors())
                         // A fixed window spares each message the HTTP/2 ping that estimates the bandwidth.

@@ -2,6 +2,7 @@ package io.quorumlb.node.connection;
 
 import io.netty.channel.Channel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.quorumlb.quota.ConnectionLimits;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;

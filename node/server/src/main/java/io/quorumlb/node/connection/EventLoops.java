@@ -5,6 +5,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
+import io.quorumlb.quota.ConnectionLimits;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

@@ -1,5 +1,6 @@
 package io.quorumlb.node.connection;
 
+import io.quorumlb.quota.ConnectionLimits;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.Comparator;

@@ -4,25 +4,17 @@ import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.ServerTransportFilter;
 import io.netty.channel.Channel;
-import java.net.InetAddress;
+import io.quorumlb.quota.ConnectionLimits;
+import io.quorumlb.quota.ConnectionQuota;
 import java.net.InetSocketAddress;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 
-/**
- * Counts the connections of one port from the moment they are accepted. When the port is full, a connection from an
- * address with few connections displaces the oldest one of the address with the most, so that no client can lock others
- * out.
- */
+/** Applies a {@link ConnectionQuota} to the connections of one port. */
 final class OpenConnections extends ServerTransportFilter {
-    private final ConnectionLimits limits;
-    private final Map<InetAddress, Map<InetSocketAddress, Channel>> open = new LinkedHashMap<>();
-    private int count;
+    private final ConnectionQuota<Channel> quota;
 
     OpenConnections(ConnectionLimits limits) {
-        this.limits = limits;
+        this.quota = new ConnectionQuota<>(limits);
     }
 
     /** Returns true if the connection is admitted. It is counted until it closes. */
@@ -31,57 +23,20 @@ final class OpenConnections extends ServerTransportFilter {
             // Already closed.
             return false;
         }
-        Optional<Map.Entry<InetSocketAddress, Channel>> displaced;
-        synchronized (this) {
-            int same = connections(from.getAddress());
-            if (same >= limits.perAddress()) {
-                return false;
-            }
-            displaced = count < limits.total() ? Optional.empty() : displacedBy(same);
-            if (count >= limits.total() && displaced.isEmpty()) {
-                return false;
-            }
-            displaced.ifPresent(oldest -> remove(oldest.getValue(), oldest.getKey()));
-            open.computeIfAbsent(from.getAddress(), _ -> new LinkedHashMap<>()).put(from, connection);
-            count++;
+        Optional<Channel> surplus = quota.add(from, connection);
+        if (surplus.equals(Optional.of(connection))) {
+            return false;
         }
-        displaced.ifPresent(oldest -> GrpcConnection.close(oldest.getValue()));
-        connection.closeFuture().addListener(_ -> remove(connection, from));
+        surplus.ifPresent(GrpcConnection::close);
+        connection.closeFuture().addListener(_ -> quota.remove(from, connection));
         return true;
     }
 
-    private int connections(InetAddress address) {
-        return open.getOrDefault(address, Map.of()).size();
-    }
-
-    private Optional<Map.Entry<InetSocketAddress, Channel>> displacedBy(int newcomers) {
-        return open.values().stream()
-                .max(Comparator.comparingInt(Map::size))
-                .filter(most -> most.size() > newcomers + 1)
-                .map(most -> most.entrySet().iterator().next());
-    }
-
-    private synchronized void remove(Channel connection, InetSocketAddress from) {
-        Map<InetSocketAddress, Channel> same = open.get(from.getAddress());
-        // Another connection may have reused the client port of a displaced one.
-        if (same != null && same.remove(from, connection)) {
-            count--;
-            if (same.isEmpty()) {
-                open.remove(from.getAddress());
-            }
-        }
-    }
-
-    private synchronized Optional<Channel> find(InetSocketAddress from) {
-        return Optional.ofNullable(
-                open.getOrDefault(from.getAddress(), Map.of()).get(from));
-    }
-
-    /** Makes the connection available to call handlers. */
+    /** Ends the handshake, and makes the connection available to call handlers. */
     @Override
     public Attributes transportReady(Attributes attributes) {
         return attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress from
-                ? find(from)
+                ? quota.establish(from)
                         .map(channel -> attributes.toBuilder()
                                 .set(GrpcConnection.KEY, new GrpcConnection(channel, from.getAddress()))
                                 .build())

@@ -1,6 +1,6 @@
 package io.quorumlb.node.http;
 
-import io.quorumlb.node.connection.ConnectionLimits;
+import io.quorumlb.quota.ConnectionLimits;
 import java.time.Duration;
 
 /**

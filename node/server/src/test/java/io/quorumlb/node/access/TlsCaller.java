@@ -7,6 +7,7 @@ import io.quorumlb.node.tls.ReloadingKeyManager;
 import io.quorumlb.node.tls.ServerIdentity;
 import io.quorumlb.testing.Await;
 import io.quorumlb.text.Pem;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -30,6 +31,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 public final class TlsCaller {
     private static final int TIMEOUT_MILLIS = (int) Await.HANG.toMillis();
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
+
+    private static final int SETTINGS = 4;
 
     private TlsCaller() {}
 
@@ -73,6 +76,28 @@ public final class TlsCaller {
             socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.getOutputStream().write(records.array(), 0, records.position());
             var _ = socket.getInputStream().readAllBytes();
+        }
+    }
+
+    /** Opens an HTTP/2 connection with a good certificate, and returns once the node has accepted it. */
+    public static Socket connected(InetSocketAddress port, TestCa ca, String alias) throws Exception {
+        SSLSocket socket = socket(port, ca, Optional.of(alias));
+        socket.getOutputStream().write(PREFACE);
+        roundTrip(socket);
+        // The node acknowledges the first frame before it counts the connection as established.
+        roundTrip(socket);
+        return socket;
+    }
+
+    /** Sends an empty SETTINGS frame and waits for its acknowledgement. Throws if the connection has ended. */
+    public static void roundTrip(Socket socket) throws IOException {
+        socket.getOutputStream().write(ByteBuffer.allocate(9).putInt(SETTINGS).array());
+        var in = new DataInputStream(socket.getInputStream());
+        boolean acknowledged = false;
+        while (!acknowledged) {
+            int lengthAndType = in.readInt();
+            acknowledged = in.readByte() == 1 && lengthAndType == SETTINGS;
+            in.skipNBytes(Integer.BYTES + (long) (lengthAndType >>> 8));
         }
     }
 

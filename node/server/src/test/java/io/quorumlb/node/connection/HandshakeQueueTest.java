@@ -2,6 +2,7 @@ package io.quorumlb.node.connection;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlb.quota.ConnectionLimits;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;

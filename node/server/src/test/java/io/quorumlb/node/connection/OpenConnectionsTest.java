@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
+import io.quorumlb.quota.ConnectionLimits;
 import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;

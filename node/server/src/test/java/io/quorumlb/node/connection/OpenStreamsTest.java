@@ -12,6 +12,7 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
+import io.quorumlb.quota.ConnectionLimits;
 import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -14,14 +14,19 @@ import io.quorumlb.consensus.model.PeerTls;
 import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.node.access.TestCa;
 import io.quorumlb.node.access.TlsCaller;
+import io.quorumlb.node.connection.EventLoops;
 import io.quorumlb.node.tls.RenewalStore;
+import io.quorumlb.quota.ConnectionLimits;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -37,7 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests authentication on the Raft port and the peer port. */
+/** Tests authentication and connection limits on the Raft port and the peer port. */
 @Tag("slow")
 class PeerPortsTest {
     private static final NodeId N1 = new NodeId("n1");
@@ -52,6 +57,8 @@ class PeerPortsTest {
     private Path directory;
 
     private final List<RejectedPeer> refused = new CopyOnWriteArrayList<>();
+    private final EventLoops loops = new EventLoops("test-io-", 1);
+    private final List<Socket> sockets = new ArrayList<>();
     private LogNode log;
     private PeerAccess peers;
     private Server gossip;
@@ -78,8 +85,11 @@ class PeerPortsTest {
         log = new LogNode(N1, N1, addresses, directory, Optional.of(settings));
         peers = PeerAccess.open(
                 Optional.of(settings), N1, new TreeSet<>(addresses.keySet()), _ -> {}, refused::add, RenewalStore.NONE);
-        gossip = NettyServerBuilder.forAddress(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), peers.serverCredentials())
+        gossip = loops.bootstrap(
+                        NettyServerBuilder.forAddress(
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), peers.serverCredentials()),
+                        ConnectionLimits.PEERS,
+                        1 << 20)
                 .addService(new HealthStatusManager().getHealthService())
                 .build()
                 .start();
@@ -87,7 +97,11 @@ class PeerPortsTest {
 
     @AfterEach
     void close() throws Exception {
+        for (Socket socket : sockets) {
+            socket.close();
+        }
         gossip.shutdownNow().awaitTermination();
+        loops.close();
         peers.close();
         log.close();
     }
@@ -129,6 +143,51 @@ class PeerPortsTest {
                 port, PeerRejectionReason.CERTIFICATE, "its certificate 'CN=n2,OU=quorumlb-node' is not trusted: ");
         TlsCaller.refused(address(port), ca, Optional.of("client"));
         assertRefused(port, PeerRejectionReason.CERTIFICATE, "its certificate names no node: ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "peer"})
+    void idleConnectionsDisplaceNoPeerAndLockNoneOut(String port) throws Exception {
+        try (Socket early = TlsCaller.connected(address(port), ca, "n2")) {
+            // The peer's own address, and then enough others to fill the port.
+            openIdle(port, 1, ConnectionLimits.PEERS.perAddress() + 1);
+            for (int host = 2; host < 12; host++) {
+                openIdle(port, host, ConnectionLimits.PEERS.perAddress());
+                TlsCaller.roundTrip(early);
+            }
+            try (Socket late = TlsCaller.connected(address(port), ca, "n2")) {
+                TlsCaller.roundTrip(early);
+                TlsCaller.roundTrip(late);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "peer"})
+    void addressIsLimitedToItsQuota(String port) throws Exception {
+        for (int i = 0; i < ConnectionLimits.PEERS.perAddress(); i++) {
+            sockets.add(TlsCaller.connected(address(port), ca, "n2"));
+            // The node closes a silent connection.
+            for (Socket open : sockets) {
+                TlsCaller.roundTrip(open);
+            }
+        }
+        assertThrows(IOException.class, () -> TlsCaller.connected(address(port), ca, "n2"));
+        TlsCaller.roundTrip(sockets.getFirst());
+    }
+
+    @Test
+    void raftPortClosesAConnectionWithoutHandshake() throws Exception {
+        openIdle("raft", 2, 1);
+        sockets.getFirst().setSoTimeout((int) Await.HANG.toMillis());
+        assertEquals(-1, sockets.getFirst().getInputStream().read());
+    }
+
+    private void openIdle(String port, int host, int count) throws IOException {
+        InetSocketAddress to = address(port);
+        for (int i = 0; i < count; i++) {
+            sockets.add(new Socket(to.getAddress(), to.getPort(), InetAddress.ofLiteral("127.0.0." + host), 0));
+        }
     }
 
     /** The other port is where it asks whether it may join. */

@@ -124,6 +124,7 @@ final class PackageTable {
         "ovs.packet",
         "maglev",
         "net",
+        "quota",
         "service",
         "proto.v1"
     };
@@ -133,6 +134,7 @@ final class PackageTable {
     static {
         pure(SHARED);
         pure("net");
+        shell("quota");
         pure("maglev", "net");
         pure("consensus.monitor", "maglev", "net");
         pure("consensus.model", "consensus.monitor", "maglev", "net");
@@ -281,6 +283,7 @@ final class PackageTable {
         shell(
                         "consensus.raft",
                         "backup",
+                        "quota",
                         "disk",
                         "consensus.log",
                         "consensus.machine",
@@ -410,7 +413,8 @@ final class PackageTable {
                         "proto.v1")
                 .with(PROTOBUF, GRPC, NETTY, SLF4J);
         // jdk.net provides the peer credentials of a unix socket.
-        shell("node.connection", "node.tls", "consensus.model", "linux").with(PROTOBUF, GRPC, NETTY, SLF4J, "jdk.net");
+        shell("node.connection", "node.tls", "consensus.model", "linux", "quota")
+                .with(PROTOBUF, GRPC, NETTY, SLF4J, "jdk.net");
         shell(
                         "node.access",
                         "text",
@@ -486,7 +490,8 @@ final class PackageTable {
                         "consensus.model",
                         "proto.v1")
                 .with(PROTOBUF, GRPC, SLF4J);
-        shell("node.http", "node.connection", "node.tls", "maglev", "net").with("io.netty", SLF4J);
+        shell("node.http", "node.connection", "node.tls", "maglev", "net", "quota")
+                .with("io.netty", SLF4J);
         shell("node.webui", "node.http");
         shell("node.json", "node.connection", "node.http").with(PROTOBUF, "com.google.rpc", GRPC, JACKSON, SLF4J);
         shell("node.announce", "node.core", "maglev", "net");
