@@ -4,6 +4,7 @@ import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.DiscoveredMember;
 import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.edit.ClusterPortRule;
 import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.FollowedPool;
@@ -30,9 +31,11 @@ final class ChangeSet {
 
     private final ClusterState state;
     private final Pool pool;
+    private final ClusterPortRule portRule;
     private SortedMap<MemberKey, DiscoveredMember> accepted = new TreeMap<>();
 
-    ChangeSet(ClusterState state, Pool pool) {
+    ChangeSet(ClusterState state, Pool pool, ClusterPortRule portRule) {
+        this.portRule = portRule;
         this.state = state;
         this.pool = pool;
     }
@@ -52,7 +55,9 @@ final class ChangeSet {
         ApplyResult result = StateMachine.apply(state, command(all, ""));
         Optional<String> obstacle = result.outcome() instanceof Outcome.Rejected rejection
                 ? Optional.of(rejection.message())
-                : findGuardHold(result.state());
+                : portRule.check(state.model(), result.state().model())
+                        .map(ClusterPortRule.Violation::message)
+                        .or(() -> findGuardHold(result.state()));
         if (obstacle.isEmpty()) {
             accepted = all;
         }

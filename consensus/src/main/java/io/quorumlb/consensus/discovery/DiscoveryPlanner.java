@@ -2,6 +2,7 @@ package io.quorumlb.consensus.discovery;
 
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.DiscoveredMember;
+import io.quorumlb.consensus.machine.edit.ClusterPortRule;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Discovery;
@@ -38,7 +39,12 @@ public final class DiscoveryPlanner {
     private final ChangeSet changes;
     private final List<String> problems = new ArrayList<>();
 
-    private DiscoveryPlanner(ClusterState state, Pool pool, DnsListing listing, SortedMap<Integer, Health> health) {
+    private DiscoveryPlanner(
+            ClusterState state,
+            Pool pool,
+            DnsListing listing,
+            SortedMap<Integer, Health> health,
+            ClusterPortRule portRule) {
         this.state = state;
         this.pool = pool;
         this.listing = listing;
@@ -50,17 +56,22 @@ public final class DiscoveryPlanner {
         state.generation(pool.id())
                 .ifPresent(current -> current.eligible().forEach(member -> eligible.add(member.id())));
         this.weights = new SrvWeights(state.model(), pool, listing.listed());
-        this.changes = new ChangeSet(state, pool);
+        this.changes = new ChangeSet(state, pool, portRule);
     }
 
     /**
      * Returns the next command for a pool with a DNS name, or empty if neither a member nor the problem changes.
      *
      * @param health the verdicts and holds by member ID; an absent member is undecided
+     * @param portRule the rule for the addresses that the leader knows
      */
     public static Optional<Command.SyncDiscovered> plan(
-            ClusterState state, Pool pool, DnsListing listing, SortedMap<Integer, Health> health) {
-        return new DiscoveryPlanner(state, pool, listing, health).plan();
+            ClusterState state,
+            Pool pool,
+            DnsListing listing,
+            SortedMap<Integer, Health> health,
+            ClusterPortRule portRule) {
+        return new DiscoveryPlanner(state, pool, listing, health, portRule).plan();
     }
 
     private Optional<Command.SyncDiscovered> plan() {

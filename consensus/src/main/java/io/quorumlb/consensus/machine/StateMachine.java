@@ -141,6 +141,8 @@ public final class StateMachine {
             case Command.BootstrapCluster bootstrap -> MembershipCommands.bootstrap(state, bootstrap);
             case Command.SetNode set -> MembershipCommands.set(state, set);
             case Command.RemoveNode remove -> MembershipCommands.remove(state, remove);
+            case Command.SetClusterPorts(var ports) ->
+                new ApplyResult(state.withNodes(state.nodes().withPorts(ports)), new Outcome.Done(0, state.revision()));
             case Command.SetMaintenance set -> NodeServiceCommands.setMaintenance(state, set);
             case Command.AssignGateways assign -> GatewayAssignments.assign(state, assign);
             case Command.AssignVips assign -> OwnershipCommands.assign(state, assign);

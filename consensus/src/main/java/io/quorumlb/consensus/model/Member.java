@@ -124,4 +124,9 @@ public record Member(
     public Member withIds(int newId, int pool, int segment) {
         return with().id(newId).poolId(pool).segmentId(segment).ceiling(weight).build();
     }
+
+    /** Returns true if the member may get traffic and probes. A deleted one does while it waits for its replacement. */
+    public boolean mayServe() {
+        return !retired() || replacedAfter() > 0;
+    }
 }

@@ -280,6 +280,19 @@ public final class Model {
         return ids;
     }
 
+    /** Returns the IDs of the pools that may reach other addresses or ports than in an earlier configuration. */
+    public SortedSet<Integer> poolsWithChangedTargets(Model before) {
+        SortedSet<Integer> ids = new TreeSet<>(pools.changedSince(before.pools()));
+        ids.addAll(poolsOf(members.changedSince(before.members())));
+        for (int id : listeners.changedSince(before.listeners())) {
+            listeners.find(id).ifPresent(listener -> {
+                ids.add(listener.poolId());
+                fallbackOf(listener).ifPresent(pool -> ids.add(pool.id()));
+            });
+        }
+        return ids;
+    }
+
     /** Returns the listeners that a pool serves, in ID order. */
     public List<Listener> listenersOf(int poolId) {
         return index.listenersByPool.get().getOrDefault(poolId, List.of());

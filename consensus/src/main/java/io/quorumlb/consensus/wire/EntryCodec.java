@@ -88,6 +88,7 @@ public final class EntryCodec {
                 entry.setSetSlotFunction(WireEnums.SLOT_FUNCTION.toWire(function));
             case Command.SetProvisionalTakeover(boolean enabled) -> entry.setSetProvisionalTakeover(enabled);
             case Command.SetFeatureLevel(int level) -> entry.setSetFeatureLevel(level);
+            case Command.SetClusterPorts set -> entry.setSetClusterPorts(NodesCodec.toWire(set));
             case Command.SetConnectionTag(long tag) -> entry.setSetConnectionTag(tag);
             case Command.TrackSlots(var planned) -> entry.setTrackSlots(toWire(planned));
             case Command.MoveListeners(long revision) -> entry.setMoveListeners(revision);
@@ -239,6 +240,7 @@ public final class EntryCodec {
             case SET_PROVISIONAL_TAKEOVER -> new Command.SetProvisionalTakeover(entry.getSetProvisionalTakeover());
             case SET_FEATURE_LEVEL ->
                 new Command.SetFeatureLevel(FeatureLevels.requireSupported(entry.getSetFeatureLevel()));
+            case SET_CLUSTER_PORTS -> NodesCodec.fromWire(entry.getSetClusterPorts());
             case SET_CONNECTION_TAG -> new Command.SetConnectionTag(entry.getSetConnectionTag());
             case TRACK_SLOTS -> new Command.TrackSlots(fromWire(entry.getTrackSlots()));
             case MOVE_LISTENERS -> new Command.MoveListeners(entry.getMoveListeners());

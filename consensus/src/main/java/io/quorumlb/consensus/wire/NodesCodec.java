@@ -3,6 +3,7 @@ package io.quorumlb.consensus.wire;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterNodes;
 import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.ClusterPorts;
 import io.quorumlb.consensus.model.Enrollment;
 import io.quorumlb.consensus.model.Maintenance;
 import io.quorumlb.consensus.model.NodeId;
@@ -10,6 +11,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.proto.v1.ClusterSnapshot;
 import io.quorumlb.proto.v1.FoundCluster;
 import io.quorumlb.proto.v1.NodeMaintenance;
+import io.quorumlb.proto.v1.SetClusterPorts;
 import io.quorumlb.proto.v1.SetMaintenance;
 import io.quorumlb.proto.v1.SetNode;
 import io.quorumlb.proto.v1.SnapshotOutOfService;
@@ -28,6 +30,9 @@ public final class NodesCodec {
         nodes.members().values().forEach(node -> message.addNodes(toWire(node)));
         message.addAllOutOfService(reasons(nodes.outOfService()));
         nodes.maintenance().forEach((node, maintenance) -> message.addMaintenance(toWire(node, maintenance)));
+        if (!nodes.ports().equals(ClusterPorts.DEFAULT)) {
+            message.addAllClusterPorts(nodes.ports().numbers());
+        }
     }
 
     static ClusterNodes fromWire(ClusterSnapshot message) {
@@ -38,7 +43,10 @@ public final class NodesCodec {
         return new ClusterNodes(
                 members,
                 reasons("snapshot.out_of_service", message.getOutOfServiceList()),
-                maintenance(message.getMaintenanceList()));
+                maintenance(message.getMaintenanceList()),
+                message.getClusterPortsCount() == 0
+                        ? ClusterPorts.DEFAULT
+                        : new ClusterPorts(message.getClusterPortsList()));
     }
 
     static FoundCluster toWire(Command.BootstrapCluster bootstrap) {
@@ -51,6 +59,14 @@ public final class NodesCodec {
         return new Command.BootstrapCluster(message.getNodesList().stream()
                 .map(node -> fromWire("found_cluster.nodes", node))
                 .toList());
+    }
+
+    static SetClusterPorts toWire(Command.SetClusterPorts set) {
+        return SetClusterPorts.newBuilder().addAllPorts(set.ports().numbers()).build();
+    }
+
+    static Command.SetClusterPorts fromWire(SetClusterPorts message) {
+        return new Command.SetClusterPorts(new ClusterPorts(message.getPortsList()));
     }
 
     static SetNode toWire(Command.SetNode set) {

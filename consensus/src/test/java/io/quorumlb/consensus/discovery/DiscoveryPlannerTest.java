@@ -5,12 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.DiscoveredMember;
+import io.quorumlb.consensus.machine.edit.ClusterPortRule;
 import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.ClusterPorts;
 import io.quorumlb.consensus.model.Discovery;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.PoolGuards;
+import io.quorumlb.consensus.model.VotingRole;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -119,6 +124,22 @@ class DiscoveryPlannerTest {
         web.pass(Duration.ofHours(1));
 
         assertEquals(List.of(1), web.members());
+    }
+
+    @Test
+    void clusterPortOfANodeIsSkipped() {
+        var ports = new ClusterPorts(List.of(8080));
+        web.apply(new Command.SetClusterPorts(ports));
+        web.apply(new Command.BootstrapCluster(
+                List.of(new ClusterNode(new NodeId("n1"), DnsPool.key(2).address(), VotingRole.VOTER, "disk"))));
+        // Only the leader knows that the node has a second address.
+        web.portRule = new ClusterPortRule(
+                ports,
+                address -> Optional.of(new NodeId("n1"))
+                        .filter(_ -> address.equals(DnsPool.key(3).address())));
+        web.list(1, 2, 3, 4);
+        assertEquals(List.of(1, 4), web.members());
+        assertTrue(web.problem().contains("would reach port 8080 of node n1"), web.problem());
     }
 
     @Test

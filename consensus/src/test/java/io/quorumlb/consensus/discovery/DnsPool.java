@@ -8,9 +8,11 @@ import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.edit.ClusterPortRule;
 import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.ClusterPorts;
 import io.quorumlb.consensus.model.Discovery;
 import io.quorumlb.consensus.model.DnsSource;
 import io.quorumlb.consensus.model.IpPrefix;
@@ -48,6 +50,7 @@ final class DnsPool {
 
     ClusterState state = TestStates.latest();
     final SortedSet<Integer> down = new TreeSet<>();
+    ClusterPortRule portRule = new ClusterPortRule(ClusterPorts.DEFAULT, _ -> Optional.empty());
     private DnsListing listing = DnsListing.unknown("");
 
     /** Creates the pool; with port 0 it uses SRV records. */
@@ -128,7 +131,7 @@ final class DnsPool {
                 .membersOf(ID)
                 .forEach(
                         member -> health.put(member.id(), down.contains(host(member.key())) ? Health.DOWN : Health.UP));
-        return DiscoveryPlanner.plan(state, state.model().pool("web").orElseThrow(), listing, health);
+        return DiscoveryPlanner.plan(state, state.model().pool("web").orElseThrow(), listing, health, portRule);
     }
 
     /** Commits plans until there are none. No guard may hold a generation. */

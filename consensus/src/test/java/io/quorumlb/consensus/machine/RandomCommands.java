@@ -11,6 +11,7 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.ClusterPorts;
 import io.quorumlb.consensus.model.Enrollment;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.Guard;
@@ -72,6 +73,7 @@ public final class RandomCommands {
     private final SplittableRandom resetting;
     private final SplittableRandom serving;
     private final SplittableRandom takingOver;
+    private final SplittableRandom listening;
     private final RandomObjects updateValues;
     private final RandomObjects objects;
     private final RandomGenerations generations;
@@ -91,6 +93,7 @@ public final class RandomCommands {
         resetting = new SplittableRandom(seed + 200_000_000);
         serving = new SplittableRandom(seed + 299_000_000);
         takingOver = new SplittableRandom(seed + 320_000_000);
+        listening = new SplittableRandom(seed + 395_000_000);
         tracking = new SplittableRandom(seed + 50_000_000);
         running = new SplittableRandom(seed + 270_000_000);
         generations = new RandomGenerations(random, upgrading, objects);
@@ -149,6 +152,9 @@ public final class RandomCommands {
             case Command.UpdateMember _ when resetting.nextInt(8) == 0 -> reset(state);
             case Command.UpdateMember _
             when takingOver.nextInt(12) == 0 -> new Command.SetProvisionalTakeover(takingOver.nextInt(3) == 0);
+            case Command.SetNode _
+            when listening.nextInt(8) == 0 ->
+                new Command.SetClusterPorts(new ClusterPorts(List.of(7_501, listening.nextInt(7_502, 7_510))));
             case Command.UpdatePool _
             when tracking.nextInt(4) == 0 -> new Command.SetConnectionTag(tracking.nextLong());
             case Command.CommitGeneration commit

@@ -8,6 +8,7 @@ import io.quorumlb.consensus.machine.RandomCommands;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.ClusterPorts;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.webhook.WebhookCommand;
@@ -38,6 +39,7 @@ class EveryCommandTest {
         Stream.of(
                         new Command.SetSlotFunction(SlotFunction.DP_HASH),
                         new Command.SetProvisionalTakeover(false),
+                        new Command.SetClusterPorts(new ClusterPorts(List.of(7501, 7502))),
                         new Command.MoveListeners(7),
                         new Command.PromoteMember("db", "db2", 7),
                         new Command.ConfirmLeases(1, 7),

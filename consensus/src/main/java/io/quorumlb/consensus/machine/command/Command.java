@@ -5,6 +5,7 @@ import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.ClusterPorts;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.GuardOverride;
@@ -471,6 +472,9 @@ public sealed interface Command {
 
     /** Turns provisional takeovers on or off. The configuration revision does not change. */
     record SetProvisionalTakeover(boolean enabled) implements Command {}
+
+    /** Records the ports on which the nodes listen. The configuration revision does not change. */
+    record SetClusterPorts(ClusterPorts ports) implements Command {}
 
     /**
      * Raises the feature level once every node supports it, so that later entries may require it. The configuration

@@ -219,7 +219,8 @@ public final class AddressChecks {
                                                 describe(model, member),
                                                 model.forwardingOf(member.poolId())
                                                         .label(),
-                                                node.witness() ? "witness" : "node")));
+                                                node.witness() ? "witness" : "node")))
+                .or(() -> ClusterPortRule.checkNewNode(state, node));
     }
 
     /**

@@ -72,6 +72,7 @@ final class ConfigValidator {
                 .or(() -> PreferredNodeChecks.validate(transaction, next))
                 .or(() -> transaction.prefixLists().validate(next))
                 .or(() -> AddressFamilyChecks.validate(transaction, next))
+                .or(() -> ClusterPortRule.validate(transaction.before(), next))
                 .or(validator::checkPairs)
                 .or(validator::checkReplyKeys)
                 .or(() -> transaction.firstError(

@@ -169,8 +169,8 @@ public final class MembershipCommands {
         SortedSet<NodeId> ids = new TreeSet<>(members.keySet());
         SortedSet<NodeId> forwarders = nodes.withMembers(members).forwarders();
         ClusterState next = inheritGateways(state, forwarders)
-                .withNodes(
-                        new ClusterNodes(members, retain(ids, nodes.outOfService()), retain(ids, nodes.maintenance())))
+                .withNodes(new ClusterNodes(
+                        members, retain(ids, nodes.outOfService()), retain(ids, nodes.maintenance()), nodes.ports()))
                 .withOwnership(state.ownership().retainNodes(forwarders));
         return new ApplyResult(next, new Outcome.Done(0, next.revision()));
     }

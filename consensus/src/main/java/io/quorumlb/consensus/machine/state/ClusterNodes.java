@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.machine.state;
 
 import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.ClusterPorts;
 import io.quorumlb.consensus.model.Maintenance;
 import io.quorumlb.consensus.model.NodeId;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -18,12 +19,14 @@ import java.util.TreeSet;
  *     define it
  * @param outOfService the nodes that must not receive traffic, with the reasons
  * @param maintenance the nodes that an operator has taken out of traffic
+ * @param ports the ports on which every node listens
  */
 @RecordBuilder
 public record ClusterNodes(
         SortedMap<NodeId, ClusterNode> members,
         SortedMap<NodeId, String> outOfService,
-        SortedMap<NodeId, Maintenance> maintenance)
+        SortedMap<NodeId, Maintenance> maintenance,
+        ClusterPorts ports)
         implements ClusterNodesBuilder.With {
     public ClusterNodes {
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
@@ -33,7 +36,7 @@ public record ClusterNodes(
 
     /** Returns the node state of a new cluster. */
     public static ClusterNodes none() {
-        return new ClusterNodes(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+        return new ClusterNodes(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), ClusterPorts.DEFAULT);
     }
 
     /** Returns true if a node may receive traffic: it is no witness, is in service and is not in maintenance. */

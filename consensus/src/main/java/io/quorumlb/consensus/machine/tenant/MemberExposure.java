@@ -8,9 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -40,7 +38,7 @@ final class MemberExposure {
     /** Returns the first new overlap. Every object that the write changed must be the tenant's. */
     static Optional<Overlap> find(Model before, Model after, Predicate<Member> isForeign) {
         var exposure = new MemberExposure(before, after);
-        exposure.changedPools().forEach(exposure::collect);
+        after.poolsWithChangedTargets(before).forEach(exposure::collect);
         return exposure.grown.isEmpty()
                 ? Optional.empty()
                 : after.members().values().stream()
@@ -51,33 +49,15 @@ final class MemberExposure {
                         .findFirst();
     }
 
-    private SortedSet<Integer> changedPools() {
-        SortedSet<Integer> pools = new TreeSet<>(after.pools().changedSince(before.pools()));
-        pools.addAll(after.poolsOf(after.members().changedSince(before.members())));
-        for (int id : after.listeners().changedSince(before.listeners())) {
-            after.listeners().find(id).ifPresent(listener -> {
-                pools.add(listener.poolId());
-                after.fallbackOf(listener).ifPresent(pool -> pools.add(pool.id()));
-            });
-        }
-        return pools;
-    }
-
-    /** A deleted member that waits for its replacement still gets the pool's traffic and probes. */
-    private static boolean mayServe(Member member) {
-        return !member.retired() || member.replacedAfter() > 0;
-    }
-
     private void collect(int poolId) {
         List<PortRange> ports = usedPorts(after, poolId);
         List<PortRange> earlier = usedPorts(before, poolId);
         boolean widened = !ports.stream().allMatch(earlier::contains);
-        for (Member member : after.membersOf(poolId).stream()
-                .filter(MemberExposure::mayServe)
-                .toList()) {
+        for (Member member :
+                after.membersOf(poolId).stream().filter(Member::mayServe).toList()) {
             boolean known = before.members()
                     .find(member.id())
-                    .filter(old -> mayServe(old) && old.key().equals(member.key()))
+                    .filter(old -> old.mayServe() && old.key().equals(member.key()))
                     .isPresent();
             if (widened || !known) {
                 grown.computeIfAbsent(member.key().address(), _ -> new ArrayList<>())

@@ -17,6 +17,7 @@ import io.quorumlb.node.core.install.HashFingerprint;
 import io.quorumlb.node.core.install.PrimaryLease;
 import io.quorumlb.node.core.install.RevisionVerifier;
 import io.quorumlb.node.core.install.TableCompleteness;
+import io.quorumlb.node.core.leader.ClusterPortsChoice;
 import io.quorumlb.node.core.leader.ConnectionTagChoice;
 import io.quorumlb.node.core.leader.FeatureLevelUpgrade;
 import io.quorumlb.node.core.leader.GenerationProposer;
@@ -102,6 +103,7 @@ enum StepPhase {
             new Task("service grants", ServiceGrants::tick),
             new Task("feature level", FeatureLevelUpgrade::tick),
             new Task("connection tag", ConnectionTagChoice::tick),
+            new Task("cluster ports", ClusterPortsChoice::tick),
             new Task("membership", MembershipChanges::tick),
             new Task("slot function choice", SlotFunctionChoice::tick),
             new Task("status events", StatusEvents::tick),

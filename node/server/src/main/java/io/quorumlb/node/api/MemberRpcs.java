@@ -113,7 +113,7 @@ record MemberRpcs(
     /** Waits for this node's state only if the plan depends on it, so that other requests are forwarded at once. */
     private WritePlan createMember(CreateMemberRequest request) throws InterruptedException {
         Command.CreateMember given = Commands.of(request);
-        boolean restricted = LinkCheck.restrictsMembers(watch.current());
+        boolean restricted = LinkCheck.restricts(watch.current(), given.member());
         NodeState state = restricted || given.segment().isEmpty() || MemberLabels.lacksTenantLabels(given.member())
                 ? rpcs.applied()
                 : watch.current();

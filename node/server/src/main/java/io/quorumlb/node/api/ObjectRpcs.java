@@ -38,7 +38,9 @@ record ObjectRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner configPlanne
         rpcs.read(
                 ControlServiceGrpc.getListListenersMethod(),
                 request -> Listings.listeners(watch.current(), ListQuery.of(ObjectKind.LISTENER, request)));
-        rpcs.write(ControlServiceGrpc.getSetListenerWhenEmptyMethod(), Commands::of);
+        rpcs.write(
+                ControlServiceGrpc.getSetListenerWhenEmptyMethod(),
+                request -> LinkChecks.require(watch.current(), Commands.of(request)));
         rpcs.write(ControlServiceGrpc.getDeleteListenerMethod(), Commands::of);
         rpcs.planOrDryRun(ControlServiceGrpc.getDeleteCascadeMethod(), configPlanner::deleteCascade);
         rpcs.write(ControlServiceGrpc.getSetLabelsMethod(), Commands::of);
@@ -58,7 +60,8 @@ record ObjectRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner configPlanne
     private WritePlan createListener(CreateListenerRequest request) throws InterruptedException {
         NodeState state = rpcs.applied();
         Command.CreateListener command = Commands.of(request, state);
-        return InferredCreates.listener(command, state).orElseGet(() -> WritePlan.of(command));
+        return InferredCreates.listener(command, state)
+                .orElseGet(() -> WritePlan.of(LinkChecks.require(state, command)));
     }
 
     private WritePlan createPool(CreatePoolRequest request) throws InterruptedException {

@@ -18,6 +18,7 @@ import io.quorumlb.node.api.pool.PromotionHandler;
 import io.quorumlb.node.api.pool.UpgradeHandler;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.ListQuery;
+import io.quorumlb.node.api.write.LinkChecks;
 import io.quorumlb.node.api.write.WritePlan;
 import io.quorumlb.node.core.install.HashFingerprint;
 import io.quorumlb.node.core.state.NodeState;
@@ -77,11 +78,13 @@ record TableRpcs(
 
     private WritePlan setMonitor(SetHealthMonitorRequest request) throws InterruptedException {
         if (!MonitorSecrets.hasMask(request.getMonitor())) {
-            return WritePlan.of(Commands.of(request));
+            return WritePlan.of(LinkChecks.require(watch.current(), Commands.of(request)));
         }
         ClusterState cluster = rpcs.applied().cluster();
         var monitor = ProbeSecrets.resolveMasks("monitor", request.getMonitor(), request.getPool(), cluster.model());
-        return WritePlan.of(Commands.of(request.toBuilder().setMonitor(monitor).build()))
+        return WritePlan.of(LinkChecks.require(
+                        watch.current(),
+                        Commands.of(request.toBuilder().setMonitor(monitor).build())))
                 .validAt(cluster.revision());
     }
 

@@ -1,5 +1,6 @@
 package io.quorumlb.node.config;
 
+import io.quorumlb.consensus.model.ClusterPorts;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.raft.ClusterBootstrap;
@@ -210,6 +211,8 @@ public record NodeConfiguration(
                 .withMembership(ClusterMembership.configured(nodes).withWitnesses(witnesses))
                 .withBgp(announce.isPresent())
                 .withVipRules(new VipRules(vipPrefixes))
+                .withPorts(
+                        new ClusterPorts(List.of(ports.raft(), ports.peer(), ports.api(), ports.json(), ports.http())))
                 .withDatapath(dataplane.datapathType())
                 .withConntrackZones(dataplane.conntrackZones());
     }

@@ -27,7 +27,7 @@ class FormerNodesTest {
             var id = new NodeId("n" + i);
             members.put(id, new ClusterNode(id, IpAddress.parse("192.0.2." + i), VotingRole.VOTER, "disk"));
         }
-        former.applied(new ClusterNodes(members, new TreeMap<>(), new TreeMap<>()));
+        former.applied(ClusterNodes.none().withMembers(members));
     }
 
     private boolean expected(PeerRejectionReason reason, String port, int host, MonotonicTime now) {

@@ -238,7 +238,7 @@ final class PackageTable {
         coreLogic("leader", "ranking", "proposal", "forwarding", "install", "path", "report");
         coreLogic("health", "forwarding", "install", "network", "path", "report");
         coreLogic("gossip", "health", "report");
-        coreLogic("discovery", "proposal", "report");
+        coreLogic("discovery", "proposal", "query", "report");
         coreLogic("webhook", "proposal", "report");
         coreLogic(
                 "raft",

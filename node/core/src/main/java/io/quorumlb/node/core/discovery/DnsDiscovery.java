@@ -19,6 +19,7 @@ import io.quorumlb.node.core.discovery.state.DnsResult;
 import io.quorumlb.node.core.discovery.state.NameWatch;
 import io.quorumlb.node.core.proposal.Proposals;
 import io.quorumlb.node.core.proposal.state.ProposalTopic;
+import io.quorumlb.node.core.query.LinkCheck;
 import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
@@ -144,8 +145,8 @@ public final class DnsDiscovery {
         if (watch.settled().equals(Optional.of(inputs))) {
             return next;
         }
-        Optional<Command.SyncDiscovered> command =
-                DiscoveryPlanner.plan(cluster, pool, inputs.listing(), inputs.health());
+        Optional<Command.SyncDiscovered> command = DiscoveryPlanner.plan(
+                cluster, pool, inputs.listing(), inputs.health(), LinkCheck.clusterPortRule(step.state()));
         if (watch.listing().isEmpty()) {
             // Failover between priorities does not wait for DNS, but the previous leader's problem stands until then.
             command = command.filter(sync -> !sync.members().isEmpty()).map(sync -> sync.withProblem(problem));

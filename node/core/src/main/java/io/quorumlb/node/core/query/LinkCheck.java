@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.query;
 
+import io.quorumlb.consensus.machine.edit.ClusterPortRule;
 import io.quorumlb.consensus.machine.edit.NodeMemberRule;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
@@ -45,7 +46,13 @@ public final class LinkCheck {
         return check.checkSegments()
                 .or(check::checkModes)
                 .or(check::checkNewMembers)
-                .or(check::checkNewListeners);
+                .or(check::checkNewListeners)
+                .or(check::checkClusterPorts);
+    }
+
+    /** Returns the rule for the cluster ports, on every address that this node knows to be a node's. */
+    public static ClusterPortRule clusterPortRule(NodeState state) {
+        return new ClusterPortRule(state.settings().ports(), address -> KnownHosts.node(state, address));
     }
 
     /** Returns true if a node is known to share its link to the segment with its host. */
@@ -60,10 +67,11 @@ public final class LinkCheck {
                 : KnownHosts.node(state, member.key().address());
     }
 
-    /** Returns false if no new member can conflict, so that its creation need not be simulated. */
-    public static boolean restrictsMembers(NodeState state) {
+    /** Returns false if a new member cannot conflict, so that its creation need not be simulated. */
+    public static boolean restricts(NodeState state, Member member) {
         Model model = state.cluster().model();
-        return Stream.concat(
+        return KnownHosts.node(state, member.key().address()).isPresent()
+                || Stream.concat(
                                 state.settings().segments().keySet().stream(),
                                 model.segments().values().stream().map(Segment::name))
                         .anyMatch(segment -> KnownHosts.sharing(state, segment).isPresent())
@@ -128,6 +136,13 @@ public final class LinkCheck {
                 .flatMap(listener -> VipCheck.unannounceable(state, after, listener.vip()).stream()
                         .map(message -> new Conflict(ObjectKind.LISTENER, listener.name(), "vip", message)))
                 .findFirst();
+    }
+
+    private Optional<Conflict> checkClusterPorts() {
+        return clusterPortRule(state)
+                .check(before, after)
+                .map(found ->
+                        new Conflict(found.subject().kind(), found.subject().name(), found.field(), found.message()));
     }
 
     private Optional<String> checkShared(Pool pool, Member member, NodeId node) {

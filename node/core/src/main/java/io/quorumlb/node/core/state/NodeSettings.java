@@ -2,6 +2,7 @@ package io.quorumlb.node.core.state;
 
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterNodes;
+import io.quorumlb.consensus.model.ClusterPorts;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
  * @param featureLevel the highest supported feature level: {@link FeatureLevel#known}, or less to emulate an older
  *     version
  * @param vipRules the addresses that may become VIPs
+ * @param ports the ports on which this node listens, like all others
  * @param datapath the switch's datapath type
  * @param conntrackZones the conntrack zones that its flows use
  * @param disk the ID of its data directory; empty if it has none, as in tests
@@ -51,6 +53,7 @@ public record NodeSettings(
         SortedMap<String, Attachment> segments,
         int featureLevel,
         VipRules vipRules,
+        ClusterPorts ports,
         DatapathType datapath,
         ConntrackZones conntrackZones,
         String disk,
@@ -87,6 +90,7 @@ public record NodeSettings(
                 segments,
                 FeatureLevel.known(),
                 VipRules.NONE,
+                ClusterPorts.DEFAULT,
                 DatapathType.NETDEV,
                 new ConntrackZones.Unconfigured(),
                 "",

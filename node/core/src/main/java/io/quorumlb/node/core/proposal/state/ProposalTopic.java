@@ -59,6 +59,9 @@ public enum ProposalTopic {
     /** The tag that turns the replicated connection table on. */
     CONNECTION_TAG(new Interval(ofMillis(500))),
 
+    /** The ports on which the nodes listen. */
+    CLUSTER_PORTS(new Interval(ofMillis(500))),
+
     /** The slot function of a new cluster. */
     SLOT_FUNCTION(new Interval(ofMillis(500))),
 
