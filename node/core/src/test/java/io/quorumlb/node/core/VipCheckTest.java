@@ -1,11 +1,15 @@
 package io.quorumlb.node.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.query.VipCheck;
 import io.quorumlb.node.core.state.ClusterMembership;
 import io.quorumlb.node.core.state.NodeState;
@@ -51,6 +55,19 @@ class VipCheckTest {
         var cluster = SimCluster.converged();
         cluster.run(SECOND);
         assertEquals(Optional.empty(), objection(cluster.node(ClusterFixture.N1).state(), "10.10.0.99"));
+    }
+
+    @Test
+    void tenantMayUseTheConfiguredNetworksOutsideTheSegments() {
+        var settings = ClusterFixture.settings(ClusterFixture.N1, 1);
+        var create = new Command.CreateListener(
+                "web", TestObjects.listener(0, "l", IpAddress.parse("fd00:99::10"), Protocol.TCP, 80, 0));
+        assertTrue(VipCheck.forbiddenForTenant(NodeState.initial(settings, new MonotonicTime(0)), create)
+                .isPresent());
+        var allowed = settings.withVipRules(new VipRules(List.of(IpPrefix.parse("fd00:99::/64"))));
+        assertEquals(
+                Optional.empty(),
+                VipCheck.forbiddenForTenant(NodeState.initial(allowed, new MonotonicTime(0)), create));
     }
 
     @Test

@@ -225,7 +225,7 @@ record ConfigurationField<T>(String path, ValueType<T> type, Presence presence, 
             "vipPrefixes",
             ValueType.PREFIXES,
             "192.0.2.128/25",
-            "networks that VIPs must belong to; unrestricted by default");
+            "networks that VIPs must belong to; by default any, but for tenants only segments");
     static final ConfigurationField<Optional<Path>> SOCKET = withDefault(
             "socket",
             ValueType.SOCKET_OR_OFF,

@@ -55,6 +55,12 @@ class TenantTest {
               members {pool: 'shared' name: 'm' segment: 'lan' address: '10.20.0.8:80' OWN}
               pools {name: 'near' OWN}
               members {pool: 'near' name: 'm' segment: 'lan' address: '10.20.0.7:80' static_mac: '02:00:00:00:00:07' OWN}
+              segments {name: 'edge' prefix: '10.10.0.0/24' gateways {node: 'n1' address: '10.10.0.251'}}
+              pools {name: 'proxies' forwarding: FORWARDING_SOURCE_NAT OWN}
+              members {pool: 'proxies' name: 'n1' segment: 'edge' address: '10.10.0.11:30080' OWN}
+              pools {name: 'wide' forwarding: FORWARDING_SOURCE_NAT OWN}
+              listeners {name: 'wide' vip: '198.51.100.4' protocol: PROTOCOL_TCP all_ports: true pool: 'wide' OWN}
+              listeners {name: 'lent' vip: '198.51.100.9' protocol: PROTOCOL_UDP port: 53 pool: 'wide' OWN}
               load_balancers {name: 'theirs' vip: '198.51.100.1'}
               load_balancers {name: 'ours' vip: '198.51.100.2' OWN}
               listeners {name: 'guest' load_balancer: 'ours' protocol: PROTOCOL_UDP port: 53 pool: 'theirs'}
@@ -99,8 +105,8 @@ class TenantTest {
             SetLabels       | kind: OBJECT_KIND_POOL name: 'theirs' OWN                        | delete pools[theirs]
             SetLabels       | kind: OBJECT_KIND_POOL name: 'ours'                              | give pools[ours] the labels {}
             SetLabels       | kind: OBJECT_KIND_SEGMENT name: 'lan' OWN                        | change segments
-            CreateService   | service {name: 'x' vip: '198.51.100.9:80'}                       | the labels {}
-            UpdateService   | service {name: 'db' vip: '198.51.100.9:80' OWN}                  | [db
+            CreateService   | service {name: 'x' vip: '10.20.0.109:80'}                       | the labels {}
+            UpdateService   | service {name: 'db' vip: '10.20.0.109:80' OWN}                  | [db
             DeleteService   | name: 'theirs'                                                   | listeners[theirs]
             DeleteListener  | name: 'theirs'                                                   | listeners[theirs]
             DeleteCascade   | kind: OBJECT_KIND_POOL name: 'ours'                              | members[ours/guest]
@@ -119,7 +125,7 @@ class TenantTest {
             CreateMember    | member {pool: 'theirs' name: 'x' segment: 'lan' address: '10.20.0.9:80' OWN}   | members[theirs/x]
             CreateMember    | member {pool: 'ours' name: 'x' segment: 'lan' address: '10.20.0.9:80' static_mac: '02:00:00:00:00:01' OWN} | static MAC
             CreatePool | pool {name: 'x' forwarding: FORWARDING_TUNNEL monitor {type: MONITOR_TYPE_TCP} OWN} | tunnel
-            CreateLoadBalancer | load_balancer {name: 'x' vip: '198.51.100.9' overflow {senders: '10.1.0.1'} OWN} | overflow
+            CreateLoadBalancer | load_balancer {name: 'x' vip: '10.20.0.109' overflow {senders: '10.1.0.1'} OWN} | overflow
             DrainMember     | pool: 'source' member: 'off' deadline_millis: 9000 final_action: DRAIN_ACTION_DELETE | members[mirror/off]
             CreateMember    | member {pool: 'ours' name: 'x' segment: 'lan' address: '10.20.0.7:6379' OWN}   | belongs to members[db/m]
             CreatePool      | pool {name: 'x' follow: 'shared' port: 6379 OWN}                 | belongs to members[db/other]
@@ -129,6 +135,10 @@ class TenantTest {
             CreateListener  | listener { WEB vip: '198.51.100.9' pool: 'spare' member_port: 6379 when_empty: EMPTY_POLICY_FALLBACK_POOL fallback_pool: 'near' OWN} | belongs to members[db/m]
             DeleteMember    | pool: 'near' member: 'm'                                         | also applies to members[db/m]
             DrainMember     | pool: 'near' member: 'm' deadline_millis: 9000 final_action: DRAIN_ACTION_DELETE | also applies to members[db/m]
+            CreateListener  | listener { WEB vip: '203.0.113.9' pool: 'ours' OWN}              | outside every segment
+            CreateLoadBalancer | load_balancer {name: 'x' vip6: '2001:db8::9' OWN}             | outside every segment
+            CreateService   | service {name: 'x' vip: '203.0.113.9:80' OWN}                    | outside every segment
+            Apply           | site {load_balancers {name: 'x' vip: '203.0.113.9' OWN}} dry_run: true | outside every segment
             Undo            | revision: 1                                                      | requires role operator
             DryRun          | create_segment {}                                                | requires role
             DryRun          | drain_member {pool: 'db' member: 'm'}                            | lacks those labels
@@ -185,9 +195,35 @@ class TenantTest {
     }
 
     @Test
+    void tenantUsesAVipOutsideTheSegmentsThatAnOperatorGaveIt() {
+        write(admin, "CreateService", "service {name: 'given' vip: '203.0.113.7:80' OWN}");
+        write(tenant, "UpdateService", "service {name: 'given' vip: '203.0.113.7:80,443' OWN}");
+        write(tenant, "DeleteService", "name: 'given'");
+    }
+
+    /** 10.10.0.11 is the node's address on the uplink, which the committed membership does not have. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            CreateMember     | member {pool: 'proxies' name: 'x' segment: 'edge' address: '10.10.0.11:7401' OWN}
+            CreateListener   | listener { WEB vip: '10.20.0.109' pool: 'proxies' member_port: 7402 OWN}
+            SetHealthMonitor | pool: 'proxies' monitor {type: MONITOR_TYPE_TCP port: 7480}
+            CreatePool       | pool {name: 'x' follow: 'proxies' port: 7403 OWN}
+            SetListenerWhenEmpty | listener: 'wide' when_empty: EMPTY_POLICY_FALLBACK_POOL fallback_pool: 'proxies'
+            CreateService    | service {name: 'x' vip: '10.20.0.109:80,81:7401' members {address: '10.10.0.11:81'} OWN}
+            Apply            | site {listeners {name: 'x' protocol: PROTOCOL_TCP all_ports: true vip: '10.20.0.109' pool: 'proxies' OWN}}
+            """)
+    void noCallerReachesAClusterPort(String method, String request) {
+        for (Channel caller : List.of(tenant, admin)) {
+            String message = String.valueOf(failed(Code.INVALID_ARGUMENT, () -> write(caller, method, request))
+                    .getMessage());
+            assertTrue(message.contains("of a node belong to the cluster"), message);
+        }
+    }
+
+    @Test
     void tenantManagesItsService() {
-        write(tenant, "CreateService", "service {name: 'mail' vip: '198.51.100.77:25,587' OWN}");
-        write(tenant, "UpdateService", "service {name: 'mail' vip: '198.51.100.77:25' OWN}");
+        write(tenant, "CreateService", "service {name: 'mail' vip: '10.20.0.177:25,587' OWN}");
+        write(tenant, "UpdateService", "service {name: 'mail' vip: '10.20.0.177:25' OWN}");
         write(tenant, "DeleteService", "name: 'mail'");
     }
 
@@ -197,7 +233,7 @@ class TenantTest {
                 site {
                   pools {name: 'app' UNIT}
                   members {pool: 'app' name: 'm' segment: 'lan' address: '10.20.0.20:80' UNIT}
-                  load_balancers {name: 'app' vip: '198.51.100.20' UNIT}
+                  load_balancers {name: 'app' vip: '10.20.0.120' UNIT}
                   listeners { WEB load_balancer: 'app' pool: 'app' UNIT}
                 }
                 """.replace("UNIT", "OWN labels {key: 'unit' value: 'app'}"));

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.query;
 
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
@@ -7,6 +8,7 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.VipRules;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Checks an address before it becomes a VIP, because announcing it would cut off any host that uses it. The check knows
@@ -53,6 +55,33 @@ public final class VipCheck {
                 ("VIP %s is outside every segment (%s) and needs BGP, but no node runs BIRD; choose an unused address"
                                 + " inside a segment, or add the 'announce' section to node.yaml")
                         .formatted(vip, prefixes.isEmpty() ? "there is none yet" : prefixes));
+    }
+
+    /**
+     * Returns the reason why a tenant may not make a write, if it has a new VIP that lies neither in a segment nor in a
+     * VIP prefix. The nodes would announce that address by BGP. The check does not simulate the write, so it also holds
+     * for one that only a newer state accepts.
+     */
+    public static Optional<String> forbiddenForTenant(NodeState state, Command command) {
+        Model model = state.cluster().model();
+        return vips(command)
+                .filter(vip -> !model.hasVip(vip) && model.segmentOf(vip).isEmpty())
+                .filter(vip ->
+                        state.settings().vipRules().prefixes().stream().noneMatch(prefix -> prefix.contains(vip)))
+                .findFirst()
+                .map(
+                        "a tenant cannot use VIP %s, which is outside every segment and vipPrefixes: choose an address inside them, or ask an operator to add its network to vipPrefixes on every node"
+                                ::formatted);
+    }
+
+    private static Stream<IpAddress> vips(Command command) {
+        return switch (command) {
+            case Command.Batch batch -> batch.parts().stream().flatMap(VipCheck::vips);
+            case Command.CreateListener(String _, var listener) -> Stream.of(listener.vip());
+            case Command.SetListener(String _, var listener) -> Stream.of(listener.vip());
+            case Command.CreateLoadBalancer(var created) -> created.vips().stream();
+            default -> Stream.empty();
+        };
     }
 
     private static Optional<String> describeOwner(NodeState state, IpAddress address) {

@@ -2,6 +2,7 @@ package io.quorumlb.node.api.write;
 
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Origin;
+import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
@@ -11,6 +12,7 @@ import io.quorumlb.node.core.query.AddressInUse;
 import io.quorumlb.node.core.query.LinkCheck;
 import io.quorumlb.node.core.query.NewAddresses;
 import io.quorumlb.node.core.query.NewAddresses.Claim;
+import io.quorumlb.node.core.query.VipCheck;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.proto.v1.WriteOptions;
@@ -87,10 +89,15 @@ public final class AddressGate {
         /**
          * Probes a command's new addresses.
          *
-         * @throws io.grpc.StatusRuntimeException INVALID_ARGUMENT if one is in use
+         * @throws io.grpc.StatusRuntimeException INVALID_ARGUMENT if one is in use, PERMISSION_DENIED if a tenant may not have it
          */
         Result require(Command command) {
             Set<IpAddress> takenOver = takenOver();
+            if (isTenant()) {
+                VipCheck.forbiddenForTenant(watch.current(), command).ifPresent(reason -> {
+                    throw ApiErrors.rejected(new Outcome.Rejected(Outcome.Cause.FORBIDDEN, "vip", reason));
+                });
+            }
             long now = nanoTime.getAsLong();
             silentAt.values().removeIf(at -> now - at > SILENCE_VALID.toNanos());
             // This node may not be at the expected revision yet, so the simulation leaves the preconditions out.
