@@ -18,6 +18,7 @@ import io.quorumlb.ovs.packet.TransportFrame;
 import io.quorumlb.ovs.pipeline.sourcenat.PathCheckFlows;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +56,7 @@ public final class PathChecker {
      * One check.
      *
      * @param syn the headers before the translation
+     * @param startedAt its start, on the monotonic clock
      * @param sent completes with the translated headers; empty if the switch has not sent the SYN
      */
     private record Attempt(
@@ -62,6 +64,7 @@ public final class PathChecker {
             ConntrackZones zones,
             TransportFrame syn,
             int sequence,
+            long startedAt,
             CompletableFuture<Optional<TransportFrame>> sent,
             CompletableFuture<PathCheck.Result> result) {
         OutgoingFrame packet(List<Action> actions) {
@@ -82,9 +85,15 @@ public final class PathChecker {
         this.bridge = bridge;
     }
 
-    /** Runs checks, and returns their results in the same order. Blocks for at most 1.5 times {@link PathCheck#TIMEOUT}. */
+    /** Runs checks, and returns their results in the same order. Blocks for at most 1.5 times their longest timeout. */
     public List<PathCheck.Result> check(ConntrackZones zones, List<PathCheck> checks) {
-        return check(zones, checks, PathCheck.TIMEOUT);
+        return check(
+                zones,
+                checks,
+                checks.stream()
+                        .map(PathCheck::timeout)
+                        .max(Comparator.naturalOrder())
+                        .orElse(Duration.ZERO));
     }
 
     /**
@@ -129,8 +138,14 @@ public final class PathChecker {
                     Protocol.TCP.number(),
                     Lazy.RANDOM.nextInt(FIRST_PORT, PORTS),
                     check.target().port());
-            var attempt =
-                    new Attempt(check, zones, syn, sequence, new CompletableFuture<>(), new CompletableFuture<>());
+            var attempt = new Attempt(
+                    check,
+                    zones,
+                    syn,
+                    sequence,
+                    System.nanoTime(),
+                    new CompletableFuture<>(),
+                    new CompletableFuture<>());
             if (attempts.putIfAbsent(syn.from(), attempt) == null) {
                 return attempt;
             }
@@ -220,7 +235,8 @@ public final class PathChecker {
         if (response.sequence() != attempt.sequence()) {
             return List.of();
         }
-        attempt.result().complete(new PathCheck.Result(attempt.check(), response.outcome(), response.mtu()));
+        Duration roundTrip = Duration.ofNanos(System.nanoTime() - attempt.startedAt());
+        attempt.result().complete(new PathCheck.Result(attempt.check(), response.outcome(), response.mtu(), roundTrip));
         return response.outcome() == Outcome.ACCEPTED ? reset(attempt) : List.of();
     }
 

@@ -12,11 +12,18 @@ import java.time.Duration;
  * @param mac the node's MAC address on that port
  * @param nextHop the MAC address of the member, or of the router that leads to it
  * @param source one of the node's source addresses
+ * @param timeout the time that the member has to respond
  */
 public record PathCheck(
-        int memberId, int port, MacAddress mac, MacAddress nextHop, IpAddress source, MemberKey target) {
-    /** The time that the member has to respond. */
-    public static final Duration TIMEOUT = Duration.ofMillis(400);
+        int memberId,
+        int port,
+        MacAddress mac,
+        MacAddress nextHop,
+        IpAddress source,
+        MemberKey target,
+        Duration timeout) {
+    /** The timeout for a nearby member. It ends before the next heartbeat, which starts the next check. */
+    public static final Duration TIMEOUT_MIN = Duration.ofMillis(400);
 
     /** The end of a check. */
     public enum Outcome {
@@ -34,8 +41,19 @@ public record PathCheck(
      * The result of a check.
      *
      * @param mtu the largest IP packet that the member accepts by the MSS option of its SYN-ACK; 0 without one
+     * @param roundTrip the time until the response; zero without one
      */
-    public record Result(PathCheck check, Outcome outcome, int mtu) {}
+    public record Result(PathCheck check, Outcome outcome, int mtu, Duration roundTrip) {
+        /** Creates the result of an immediate response, or of none. */
+        public Result(PathCheck check, Outcome outcome, int mtu) {
+            this(check, outcome, mtu, Duration.ZERO);
+        }
+    }
+
+    /** Creates the check of a nearby member. */
+    public PathCheck(int memberId, int port, MacAddress mac, MacAddress nextHop, IpAddress source, MemberKey target) {
+        this(memberId, port, mac, nextHop, source, target, TIMEOUT_MIN);
+    }
 
     /** Returns a result without an MTU. */
     public Result ended(Outcome outcome) {

@@ -9,6 +9,7 @@ import io.quorumlb.simulation.SimPorts.Port;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -37,28 +38,41 @@ final class SimPathProbes {
 
     void check(NodeEffect.CheckPaths request) {
         if (!node.ovs.forwards() || node.ovs.isCut()) {
-            results.accept(PathCheck.TIMEOUT, request.notSent());
+            results.accept(PathCheck.TIMEOUT_MIN, request.notSent());
             return;
         }
         List<PathCheck.Result> ended =
                 request.checks().stream().map(this::check).toList();
-        boolean waits = ended.stream().anyMatch(result -> result.outcome() == PathCheck.Outcome.TIMED_OUT);
-        results.accept(waits ? PathCheck.TIMEOUT : ROUND_TRIP, new NodeEvent.PathsChecked(ended));
+        Duration time = ended.stream()
+                .map(result -> result.outcome() == PathCheck.Outcome.TIMED_OUT
+                        ? result.check().timeout()
+                        : result.roundTrip())
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+        results.accept(time, new NodeEvent.PathsChecked(ended));
     }
 
     private PathCheck.Result check(PathCheck check) {
         int host = SimTopology.host(check.target().ipv4().orElseThrow());
-        if (host == 0 || !world.reaches(node, host) || !exchanges(host, check)) {
+        SeededRandom jitter = new SeededRandom(world.now()).fork(check.source().toString());
+        Duration time = ROUND_TRIP
+                .plus(Distance.ofMember(world, host).roundTrip(jitter))
+                .plus(world.nodeLoad.delay(node.id));
+        if (host == 0
+                || !world.reaches(node, host)
+                || !exchanges(host, check)
+                || time.compareTo(check.timeout()) >= 0) {
             return check.ended(PathCheck.Outcome.TIMED_OUT);
         }
         Optional<SimBans.Rule> ban = world.bans.find(host, check.source());
-        if (ban.isPresent()) {
-            return check.ended(ban.get().rejects() ? PathCheck.Outcome.REJECTED : PathCheck.Outcome.TIMED_OUT);
+        if (ban.isPresent() && !ban.get().rejects()) {
+            return check.ended(PathCheck.Outcome.TIMED_OUT);
         }
-        return world.hosts.refuses(node.id, host, check.target().port(), world.settings.monitor())
-                ? check.ended(PathCheck.Outcome.REJECTED)
+        return ban.isPresent()
+                        || world.hosts.refuses(node.id, host, check.target().port(), world.settings.monitor())
+                ? new PathCheck.Result(check, PathCheck.Outcome.REJECTED, 0, time)
                 : new PathCheck.Result(
-                        check, PathCheck.Outcome.ACCEPTED, world.ports.interfaceMtu(world.ports.of(host)));
+                        check, PathCheck.Outcome.ACCEPTED, world.ports.interfaceMtu(world.ports.of(host)), time);
     }
 
     /** The response goes to the node that has the source address now, which relays it. */
@@ -72,8 +86,7 @@ final class SimPathProbes {
                                 && world.lan.connected(via.id, node.id)
                                 && world.ports.passes(server, SimPorts.of(via.id), SimPorts.SMALL)
                                 && world.ports.passes(SimPorts.of(via.id), own, SimPorts.SMALL))
-                        .isPresent()
-                && world.nodeLoad.delay(node.id).compareTo(PathCheck.TIMEOUT) < 0;
+                        .isPresent();
     }
 
     void echo(NodeEffect.SendEchoes request) {

@@ -79,6 +79,8 @@ enum Trait {
     API_READS(40),
     /** Idle timeouts of 10 s, so that handovers end during the run. */
     SHORT_TIMEOUTS(15),
+    /** Half of the clients and members have round trips of 0.3 to 2 s with jitter, and one frame in ten is repeated. */
+    DISTANT(0),
 
     // Checks that need a healed cluster.
     THEN_IDLE(3),

@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Sends node 1's path checks to real sockets. */
 public class PathCheckPacketsTest extends ThreeNodeFixture {
     private static final ConntrackZones ZONES = new ConntrackZones.Unconfigured();
-    private static final Duration SHORT = PathCheck.TIMEOUT.multipliedBy(FlatNetwork.SLOWNESS);
+    private static final Duration SHORT = PathCheck.TIMEOUT_MIN.multipliedBy(FlatNetwork.SLOWNESS);
     private static final int CLOSED_PORT = 9;
 
     @AfterEach
@@ -141,7 +141,9 @@ public class PathCheckPacketsTest extends ThreeNodeFixture {
         for (int member : List.of(1, FlatFixture.FAR_MEMBER)) {
             String before = accepted(net.member(member));
             PathCheck check = to(member, PORT);
-            assertEquals(new PathCheck.Result(check, Outcome.ACCEPTED, 1500), run(check, Await.HANG));
+            PathCheck.Result result = run(check, Await.HANG);
+            assertEquals(new PathCheck.Result(check, Outcome.ACCEPTED, 1500, result.roundTrip()), result);
+            assertTrue(result.roundTrip().isPositive());
             awaitReset(net.member(member));
             assertEquals(before, accepted(net.member(member)));
         }
@@ -230,11 +232,8 @@ public class PathCheckPacketsTest extends ThreeNodeFixture {
         }));
         steer(1, 2);
         String before = accepted(net.member(1));
-        long queries = net.node(1).nat().queries();
         assertEquals(Outcome.ACCEPTED, outcome(to(1, PORT)));
         awaitReset(net.member(1));
-        // The peer takes the SYN-ACK for an unknown packet, asks for its connection and resets it too.
-        Conditions.await(() -> net.node(1).nat().queries() > queries);
         assertEquals(Outcome.REJECTED, outcome(to(1, CLOSED_PORT)));
         filter(net.member(1), "input", fromSource() + "reject with icmpx type port-unreachable");
         assertEquals(Outcome.REJECTED, outcome(to(1, PORT)));

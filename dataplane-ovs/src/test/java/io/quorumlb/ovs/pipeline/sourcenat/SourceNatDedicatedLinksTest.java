@@ -140,9 +140,10 @@ class SourceNatDedicatedLinksTest {
                 DualStackFixture.host(DualStackFixture.P2),
                 DualStackFixture.gateways(family, 20).getFirst(),
                 new MemberKey(member(family), 8080));
-        assertEquals(
-                List.of(new PathCheck.Result(check, PathCheck.Outcome.ACCEPTED, 1500)),
-                node.pathChecker().check(new ConntrackZones.Unconfigured(), List.of(check), Await.HANG));
+        PathCheck.Result result = node.pathChecker()
+                .check(new ConntrackZones.Unconfigured(), List.of(check), Await.HANG)
+                .getFirst();
+        assertEquals(new PathCheck.Result(check, PathCheck.Outcome.ACCEPTED, 1500, result.roundTrip()), result);
     }
 
     /** The segment's host stands for a peer. Both directions pass the switch, which the ingress guard does not hinder. */

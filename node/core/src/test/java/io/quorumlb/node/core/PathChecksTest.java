@@ -46,6 +46,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A source NAT pool whose members block some nodes' source addresses, while their health checks pass. */
@@ -134,6 +135,41 @@ class PathChecksTest {
                                 outcome == Outcome.REJECTED ? "rejects" : "drops",
                                 checks(N1).getFirst().source())),
                 findings(N1));
+    }
+
+    /** Makes a member respond to all nodes after a delay. The health checks pass as before. */
+    private void delay(int member, Duration roundTrip) {
+        sim.nodes()
+                .forEach(node -> node.paths = check -> {
+                    Duration time = check.memberId() == member ? roundTrip : Duration.ZERO;
+                    return time.compareTo(check.timeout()) < 0
+                            ? new PathCheck.Result(check, Outcome.ACCEPTED, 1500, time)
+                            : check.ended(Outcome.TIMED_OUT);
+                });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500, 500", "2000, 500", "4000, 5000"})
+    void memberThatBecomesDistantCostsOneMoreCheck(int roundTripMillis, int monitorMillis) {
+        sim.log.operator(new Command.UpdatePool(
+                "app",
+                PoolFields.MONITOR.to(TestObjects.monitor(
+                        new MonitorCheck.Tcp(), Duration.ofSeconds(5), Duration.ofMillis(monitorMillis), 2, 3))));
+        Duration roundTrip = Duration.ofMillis(roundTripMillis);
+        delay(MEMBER, roundTrip);
+        for (int round = 0; round < 4; round++) {
+            connect(N1);
+            sim.run(Duration.ofSeconds(5));
+        }
+
+        assertTrue(serves(MEMBER));
+        assertEquals(ServiceHealth.State.SERVING, cluster.service(N2, OF_N1).state());
+        assertEquals(
+                1,
+                checks(N1).stream()
+                        .filter(check ->
+                                check.memberId() == MEMBER && check.timeout().compareTo(roundTrip) <= 0)
+                        .count());
     }
 
     @Test

@@ -44,7 +44,14 @@ public final class PathResults {
 
     public static void onChecked(StepContext step, List<PathCheck.Result> results) {
         List<Route> inFlight = step.paths().schedule().inFlight();
-        PathScheduler.update(step, step.paths().schedule().withInFlight(List.of()));
+        List<PathCheck> ended = results.stream().map(PathCheck.Result::check).toList();
+        PathScheduler.update(
+                step,
+                step.paths()
+                        .schedule()
+                        .withInFlight(inFlight.stream()
+                                .filter(route -> !ended.contains(route.check()))
+                                .toList()));
         for (PathCheck.Result result : results) {
             for (Route route : inFlight) {
                 if (route.check().equals(result.check())) {
@@ -80,6 +87,9 @@ public final class PathResults {
             // The run of failures starts again, unless it is already reported.
             store(step, id, before.withFailure(before.failure().filter(PathHistory.Failure::lasting)));
             return;
+        }
+        if (result.outcome() != PathCheck.Outcome.TIMED_OUT) {
+            after = after.withRoundTrip(Optional.of(result.roundTrip()));
         }
         if (after.blocked().isPresent() && step.paths().report().blocked().isEmpty()) {
             PathScheduler.checkAll(step); // A firewall rule is often the same on all members.

@@ -13,6 +13,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Protocol;
+import io.quorumlb.net.RoundTrip;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.network.state.Attachment;
@@ -21,9 +22,11 @@ import io.quorumlb.node.core.path.state.PathHistory;
 import io.quorumlb.node.core.path.state.PathSchedule.Route;
 import io.quorumlb.node.core.report.state.PathIds;
 import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.packet.PathCheck;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -32,6 +35,11 @@ import java.util.OptionalInt;
 
 /** Decides which members get path checks, and from which source addresses to which ports. */
 public final class PathRoutes {
+    /** Covers the first three repetitions of a lost SYN-ACK. */
+    private static final Duration TIMEOUT_MAX = Duration.ofSeconds(10);
+
+    private static final Duration RESULT_OVERDUE = Duration.ofSeconds(2);
+
     private PathRoutes() {}
 
     /** Returns the reason why a node does not check a member; empty if it does. */
@@ -111,7 +119,8 @@ public final class PathRoutes {
     }
 
     /** Returns a path's next route; empty if the switch has no way to the member. */
-    static Optional<Route> route(NodeState state, SwitchIntent verified, MemberMacs macs, int pathId) {
+    static Optional<Route> route(
+            NodeState state, SwitchIntent verified, MemberMacs macs, int pathId, MonotonicTime now) {
         Model model = state.cluster().model();
         Member member = model.members().get(PathIds.memberOf(pathId));
         Segment segment = member == null ? null : model.segments().get(member.segmentId());
@@ -128,17 +137,38 @@ public final class PathRoutes {
         if (port == null || link == null || nextHop.isEmpty() || sources.isEmpty()) {
             return Optional.empty();
         }
-        int index = state.paths()
-                        .histories()
-                        .getOrDefault(pathId, PathHistory.UNCHECKED)
-                        .route()
-                % sources.size();
+        PathHistory path = state.paths().histories().getOrDefault(pathId, PathHistory.UNCHECKED);
+        int index = path.route() % sources.size();
         if (!port.sources().contains(sources.get(index))) {
             return Optional.empty();
         }
         var target = new MemberKey(address, ports(model, member).get(PathIds.portIndexOf(pathId)));
+        Duration timeout = path.timeout(longestTimeout(model, member), now);
         var check = new PathCheck(
-                member.id(), port.port().number(), port.port().mac(), nextHop.get(), sources.get(index), target);
-        return Optional.of(new Route(pathId, check, index, sources.size(), link));
+                member.id(),
+                port.port().number(),
+                port.port().mac(),
+                nextHop.get(),
+                sources.get(index),
+                target,
+                timeout);
+        return Optional.of(new Route(
+                pathId,
+                check,
+                index,
+                sources.size(),
+                link,
+                now.plus(timeout.multipliedBy(2).plus(RESULT_OVERDUE))));
+    }
+
+    /** A member that is quick enough for its health check is quick enough for a path check. */
+    private static Duration longestTimeout(Model model, Member member) {
+        long monitor = model.pools()
+                .find(member.poolId())
+                .orElseThrow()
+                .monitor()
+                .timeout()
+                .toMillis();
+        return Duration.ofMillis(Math.clamp(monitor, RoundTrip.MAX.toMillis(), TIMEOUT_MAX.toMillis()));
     }
 }

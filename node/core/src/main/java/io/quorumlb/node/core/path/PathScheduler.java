@@ -17,14 +17,17 @@ import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.packet.PathCheck;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Starts this node's path checks, with each heartbeat. A member's port gets one per minute, and more while clients connect to it
@@ -45,8 +48,6 @@ public final class PathScheduler {
     /** Keeps an idle node cheap. A large cluster takes longer than a minute for a round. */
     private static final int ROUTINE_CHECKS_MAX = 4;
 
-    private static final Duration RESULT_OVERDUE = Duration.ofSeconds(3);
-
     /** The checks of a suspicion precede those that new connections cause, so that the first verdict comes soon. */
     private static final Duration SUSPICION_LEAD = Duration.ofMinutes(2);
 
@@ -62,14 +63,10 @@ public final class PathScheduler {
         followConfiguration(step);
         followPeers(step);
         PathSchedule schedule = step.paths().schedule();
-        boolean waits = !schedule.inFlight().isEmpty()
-                && !step.now.reached(schedule.sentAt().plus(RESULT_OVERDUE));
         // A switch that is filling its table could give a check the port of a connection that is not restored yet.
         boolean ready =
                 step.log().caughtUp() && step.datapath().table().report().status() != TableStatus.FILLING;
-        if (ready
-                && !waits
-                && (schedule.urgent().isDue(step.now) || schedule.routine().isDue(step.now))) {
+        if (ready && (schedule.urgent().isDue(step.now) || schedule.routine().isDue(step.now))) {
             step.datapath().comparison().lastMatched().ifPresent(verified -> start(step, verified));
         }
     }
@@ -172,11 +169,19 @@ public final class PathScheduler {
     private static void start(StepContext step, SwitchIntent verified) {
         SortedSet<Integer> due = new TreeSet<>();
         PathSchedule schedule = step.paths().schedule();
+        // A path has one check at a time, and a distant member delays no other.
+        List<Route> inFlight = schedule.inFlight().stream()
+                .filter(route -> !step.now.reached(route.overdueAt()))
+                .collect(Collectors.toCollection(ArrayList::new));
+        Set<Integer> busy = inFlight.stream().map(Route::pathId).collect(Collectors.toSet());
         Deadlines urgent = schedule.urgent();
-        while (due.size() < CHECKS_MAX && urgent.isDue(step.now)) {
-            int id = urgent.first();
-            urgent = urgent.without(id);
-            due.add(id);
+        for (Deadlines rest = urgent;
+                due.size() < CHECKS_MAX && rest.isDue(step.now);
+                rest = rest.without(rest.first())) {
+            if (!busy.contains(rest.first())) {
+                urgent = urgent.without(rest.first());
+                due.add(rest.first());
+            }
         }
         // The result sets the next time. This one applies if there is no result.
         Deadlines routine = schedule.routine();
@@ -188,21 +193,24 @@ public final class PathScheduler {
         while (due.size() < limit && routine.isDue(step.now)) {
             int id = routine.first();
             routine = routine.with(id, retry);
-            due.add(id);
+            if (!busy.contains(id)) {
+                due.add(id);
+            }
         }
         List<Route> routes = routes(step, verified, due);
+        inFlight.addAll(routes);
         update(
                 step,
                 schedule.with()
                         .urgent(urgent)
                         .routine(routine)
-                        .inFlight(routes)
-                        .sentAt(step.now)
+                        .inFlight(inFlight)
                         .build());
-        if (!routes.isEmpty()) {
-            step.emit(new NodeEffect.CheckPaths(
-                    verified.zones(), routes.stream().map(Route::check).toList()));
-        }
+        routes.stream()
+                .map(Route::check)
+                .collect(Collectors.groupingBy(PathCheck::timeout, TreeMap::new, Collectors.toList()))
+                .values()
+                .forEach(checks -> step.emit(new NodeEffect.CheckPaths(verified.zones(), checks)));
     }
 
     private static List<Route> routes(StepContext step, SwitchIntent verified, SortedSet<Integer> ids) {
@@ -211,7 +219,7 @@ public final class PathScheduler {
         List<Route> routes = new ArrayList<>();
         for (int id : ids) {
             if (PathRoutes.isChecked(state, id)) {
-                PathRoutes.route(state, verified, macs, id).ifPresent(routes::add);
+                PathRoutes.route(state, verified, macs, id, step.now).ifPresent(routes::add);
             }
         }
         return routes;

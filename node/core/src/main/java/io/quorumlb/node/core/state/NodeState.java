@@ -103,7 +103,7 @@ public record NodeState(
                 BalanceState.initial(now),
                 FingerprintState.initial(now),
                 CounterState.none(),
-                PathState.initial(now),
+                PathState.initial(),
                 TakeoverState.initial(now),
                 CertificateState.NONE,
                 StateDigestState.initial(now),

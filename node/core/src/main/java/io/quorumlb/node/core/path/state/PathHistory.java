@@ -3,6 +3,7 @@ package io.quorumlb.node.core.path.state;
 import io.quorumlb.consensus.model.IdFilter;
 import io.quorumlb.node.core.report.state.PathReport;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.packet.PathCheck;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import java.util.Optional;
  * @param lossyUntil the time until which the path counts as one that loses packets
  * @param mtu the MTU that the member has announced; 0 if that is unknown
  * @param sizeCheckedAt the time at which the member was last given to an echo round
+ * @param roundTrip the time that the last response has taken
  */
 @RecordBuilder
 public record PathHistory(
@@ -29,10 +31,20 @@ public record PathHistory(
         Optional<MonotonicTime> lossyUntil,
         Optional<ReturnDelay> returnDelay,
         int mtu,
-        Optional<MonotonicTime> sizeCheckedAt)
+        Optional<MonotonicTime> sizeCheckedAt,
+        Optional<Duration> roundTrip)
         implements PathHistoryBuilder.With {
     public static final PathHistory UNCHECKED = new PathHistory(
-            Optional.empty(), 0, 0, Optional.empty(), 0, Optional.empty(), Optional.empty(), 0, Optional.empty());
+            Optional.empty(),
+            0,
+            0,
+            Optional.empty(),
+            0,
+            Optional.empty(),
+            Optional.empty(),
+            0,
+            Optional.empty(),
+            Optional.empty());
 
     /** The paths that may appear in the node's report or in its faults. */
     public static final IdFilter<PathHistory> NOTEWORTHY =
@@ -49,6 +61,11 @@ public record PathHistory(
     private static final int LOSSY_TIMEOUTS_MIN = 24;
     private static final Duration LOSSY_FOR = Duration.ofMinutes(10);
     private static final int CONTRADICTIONS_MIN = 2;
+
+    private static final int TIMEOUT_PER_ROUND_TRIP = 3;
+
+    /** By this time the cluster has acted on a run of failures, so its checks need not be quick. */
+    private static final Duration QUICK_FOR = Duration.ofSeconds(30);
 
     /**
      * Consecutive failures on one route.
@@ -102,6 +119,21 @@ public record PathHistory(
         return failure.filter(Failure::isConfirmed).isPresent();
     }
 
+    /**
+     * Returns the timeout of the next check. It follows the last round trip, so that a nearby member's ban is found soon. The
+     * second check of a run has the full time, so that a member which has become slow ends the run.
+     *
+     * @param longest the time after which a member counts as silent, however distant it is
+     */
+    public Duration timeout(Duration longest, MonotonicTime now) {
+        boolean full = failure.map(run -> run.count == 1 || now.reached(run.since.plus(QUICK_FOR)))
+                .orElse(roundTrip.isEmpty());
+        long usual = roundTrip.orElse(Duration.ZERO).toMillis() * TIMEOUT_PER_ROUND_TRIP;
+        return full
+                ? longest
+                : Duration.ofMillis(Math.clamp(usual, PathCheck.TIMEOUT_MIN.toMillis(), longest.toMillis()));
+    }
+
     /** Counts a SYN-ACK on one of {@code count} routes. */
     public PathHistory accepted(int index, int count, int announcedMtu, MonotonicTime now) {
         boolean complete = index + 1 == count;
@@ -118,7 +150,8 @@ public record PathHistory(
                         ? Optional.of(ReturnDelay.after(returnDelay, now))
                         : returnDelay.filter(delay -> !delay.isForgotten(now)),
                 announcedMtu,
-                sizeCheckedAt);
+                sizeCheckedAt,
+                roundTrip);
     }
 
     /**

@@ -15,17 +15,11 @@ import java.util.List;
  * @param urgent by path ID, the checks that follow up a failure or a new connection
  * @param routine by path ID, the other checks
  * @param inFlight the checks whose results are outstanding
- * @param sentAt the time of their start
  * @param sizesDue the IDs of the paths whose members the next echo round includes
  */
 @RecordBuilder
 public record PathSchedule(
-        Model model,
-        Deadlines urgent,
-        Deadlines routine,
-        List<Route> inFlight,
-        MonotonicTime sentAt,
-        List<Integer> sizesDue)
+        Model model, Deadlines urgent, Deadlines routine, List<Route> inFlight, List<Integer> sizesDue)
         implements PathScheduleBuilder.With {
     /**
      * One of a path's routes, of which there is one per source address.
@@ -33,15 +27,16 @@ public record PathSchedule(
      * @param index its position among them
      * @param count their number
      * @param link the link that it takes
+     * @param overdueAt the time from which its check's result counts as lost
      */
-    public record Route(int pathId, PathCheck check, int index, int count, Attachment link) {}
+    public record Route(int pathId, PathCheck check, int index, int count, Attachment link, MonotonicTime overdueAt) {}
 
     public PathSchedule {
         inFlight = List.copyOf(inFlight);
         sizesDue = List.copyOf(sizesDue);
     }
 
-    static PathSchedule initial(MonotonicTime now) {
-        return new PathSchedule(Model.empty(), Deadlines.NONE, Deadlines.NONE, List.of(), now, List.of());
+    static PathSchedule initial() {
+        return new PathSchedule(Model.empty(), Deadlines.NONE, Deadlines.NONE, List.of(), List.of());
     }
 }

@@ -2,7 +2,6 @@ package io.quorumlb.node.core.path.state;
 
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.node.core.report.state.PathReport;
-import io.quorumlb.node.core.time.MonotonicTime;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -23,8 +22,8 @@ public record PathState(IdMap<PathHistory> histories, PathSchedule schedule, Sor
         links = Collections.unmodifiableSortedMap(links);
     }
 
-    public static PathState initial(MonotonicTime now) {
-        return new PathState(IdMap.empty(), PathSchedule.initial(now), new TreeMap<>());
+    public static PathState initial() {
+        return new PathState(IdMap.empty(), PathSchedule.initial(), new TreeMap<>());
     }
 
     public PathState withHistory(int id, PathHistory path) {
