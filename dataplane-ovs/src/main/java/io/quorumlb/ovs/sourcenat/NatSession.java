@@ -40,11 +40,13 @@ import io.quorumlb.ovs.sourcenat.upkeep.RecoveryScan;
 import io.quorumlb.ovs.sourcenat.upkeep.RefreshScan;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
@@ -284,10 +286,26 @@ final class NatSession implements AutoCloseable {
         List<NatConnection> young = announcer.announce(byYouth.getOrDefault(true, List.of()).stream()
                 .map(NatConnection::client)
                 .toList());
-        List<NatCopy> found = Stream.concat(young.stream(), byYouth.getOrDefault(false, List.of()).stream())
+        List<NatConnection> others = byYouth.getOrDefault(false, List.of());
+        List<NatCopy> found = Stream.of(young, others, recentlyClosed(request.wanted(), young, others))
+                .flatMap(List::stream)
                 .map(connection -> context.scope().copy(connection, false))
                 .toList();
         return new NatPeers.Done(found, rejected);
+    }
+
+    /** Returns the closed connections that the lookups have missed. Their last data may still be on its way to a distant end. */
+    private List<NatConnection> recentlyClosed(
+            List<Tuple> wanted, List<NatConnection> young, List<NatConnection> others) {
+        Set<Tuple> missing = new HashSet<>(wanted);
+        Stream.concat(young.stream(), others.stream()).forEach(found -> {
+            missing.remove(found.client().request());
+            missing.remove(found.reply());
+        });
+        return missing.isEmpty()
+                ? List.of()
+                : table.recentlyClosed(
+                        closed -> missing.remove(closed.client().request()) || missing.remove(closed.reply()));
     }
 
     /** A peer that has missed the end of a connection also lists it to the others, so all of them get the end again. */

@@ -1,7 +1,9 @@
 package io.quorumlb.ovs.sourcenat.reset;
 
+import io.quorumlb.net.RoundTrip;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.packet.TcpHeader;
 import io.quorumlb.ovs.pipeline.SourceNatRules;
 import io.quorumlb.ovs.sourcenat.context.NatContext;
 import io.quorumlb.ovs.sourcenat.copy.CopyStore;
@@ -22,9 +24,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides about TCP packets without an entry. Their connection may be too young to have been copied, or its copy may be
  * lost, so the peers are asked first. The sender is reset only if no switch that may be forwarding has the connection.
+ *
+ * <p>A member in a handshake is never reset. The userspace datapath finds a connection only from the client's ACK on, which
+ * can take any time. The relay carries the handshake meanwhile, and the member gives up a dead one by itself.
  */
 public final class UnknownPackets {
-    /** A peer of the userspace datapath learns of a handshake only from the relayed packet. */
+    /** A peer of the userspace datapath learns of a connection only from the relayed ACK. */
     private static final long FIRST_QUERY = TimeUnit.MILLISECONDS.toNanos(150);
 
     private static final long QUERY_INTERVAL = TimeUnit.MILLISECONDS.toNanos(250);
@@ -51,6 +56,10 @@ public final class UnknownPackets {
     private final NatContext context;
     private final Resets resets;
     private final LinkedHashMap<Tuple, Held> held = new LinkedHashMap<>();
+
+    /** The time of the last SYN-ACK by reply, the earliest first. With TCP Fast Open, data follows it before any ACK. */
+    private final LinkedHashMap<Tuple, Long> handshakes = new LinkedHashMap<>();
+
     private @Nullable Round round;
     private long nextAt;
 
@@ -67,7 +76,13 @@ public final class UnknownPackets {
     public void onPacket(ReportedPacket packet) {
         Tuple tuple = packet.tuple();
         Held earlier = held.get(tuple);
-        if (resets.hasEnded(tuple)) {
+        // A probe has the sequence number 0, and its handshake has no client.
+        if (packet.tcp().has(TcpHeader.SYN) && packet.tcp().acknowledgement() != 1) {
+            handshakes.putLast(tuple, context.now());
+            if (handshakes.size() > HELD_MAX) {
+                handshakes.pollFirstEntry();
+            }
+        } else if (resets.hasEnded(tuple)) {
             resets.reset(packet, tuple);
         } else if (context.scope().isActive() && (earlier != null || held.size() < HELD_MAX)) {
             held.put(tuple, new Held(packet, earlier == null ? context.now() : earlier.since()));
@@ -134,10 +149,15 @@ public final class UnknownPackets {
         }
         for (Tuple tuple : stillUnknown(finished.wanted)) {
             Held entry = held.remove(tuple);
-            if (entry != null) {
+            if (entry != null && (entry.packet().tcp().has(TcpHeader.SYN) || !mayBeInHandshake(tuple))) {
                 resets.reset(entry.packet(), tuple);
             }
         }
+    }
+
+    private boolean mayBeInHandshake(Tuple reply) {
+        Long synAckAt = handshakes.get(reply);
+        return synAckAt != null && context.now() - synAckAt < 2 * RoundTrip.MAX.toNanos();
     }
 
     /** Forgets the packets whose connection has arrived meanwhile, and returns the others. */
